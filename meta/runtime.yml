@@ -4,10 +4,8 @@ requires_ansible: '>=2.19.0'
 action_groups:
   testbed:
     - ask_contracts
-    - ask_state
     - baremetal_host
     - clock
-    - collect
     - container_lab
     - contracts
     - disk
@@ -24,28 +22,22 @@ action_groups:
     - partition
     - power
     - power_program
-    - preflight
     - pressure
     - process
     - services
-    - stage
     - storage
     - topology
     - vm_lab
 plugin_routing:
   modules:
-    ask_state:
-      action_plugin: foundation.testbed.stage
     clock:
       action_plugin: foundation.testbed.fault
     disk:
       action_plugin: foundation.testbed.fault
     disk_fill:
       action_plugin: foundation.testbed.fault
-    heal:
-      action_plugin: foundation.testbed.stage
     healthy:
-      action_plugin: foundation.testbed.stage
+      action_plugin: foundation.testbed.heal
     link:
       action_plugin: foundation.testbed.fault
     name_service:

@@ -1,180 +1,100 @@
 ---
-# Carry out a run, from the compiled plan to the verdict.
+# The life of a run, from the compiled plan to the verdict. Its steps share the run's folder and nothing else.
 - name: Configure the system for the scenario
-  hosts: nodes
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
   gather_facts: false
   vars_files:
-    - "{{ (hostvars['localhost'].testbed_run | default({})).variables_file | default('/dev/null') }}"
+    - ["{{ testbed_folder }}/role_variables.json", /dev/null]
   tasks:
     - name: Deploy it with the scenario's options
-      ansible.builtin.include_tasks: tasks/configure_system.yml
-      when: testbed_has_options
+      ansible.builtin.import_tasks: tasks/configure_system.yml
 
 - name: Check every node
-  hosts: nodes:observers
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('prepare') }}"
   gather_facts: false
   tasks:
     - name: Check enrolment, supported faults, leftovers and health
+      foundation.testbed.preflight: {folder: "{{ testbed_folder }}"}
       timeout: 600
-      foundation.testbed.preflight:
-        testbed_id: "{{ testbed_id }}"
-        agent_sha256: "{{ hostvars['localhost'].testbed_run.agent_sha256 }}"
-        systems: "{{ testbed_applications }}"
-        faults: "{{ hostvars['localhost'].testbed_run.faults[inventory_hostname] }}"
-        prometheus: "{{ testbed_plan.monitor.prometheus | default('') }}"
-        role_variables: "{{ testbed_options if testbed_has_options else {} }}"
-        queries: "{{ hostvars['localhost'].testbed_run.queries[inventory_hostname] | default({}) }}"
-      register: testbed_preflight
-      ignore_unreachable: true
-
-    - name: Read the steady state
-      ansible.builtin.include_tasks: tasks/ask_state.yml
-      vars:
-        testbed_wait_s: 0
-      when: testbed_has_steady_state
+      ignore_errors: true # noqa: ignore-errors (a timeout counts as no answer)
 
 - name: Start the run or refuse it
-  hosts: localhost
-  connection: local
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('control') }}"
   gather_facts: false
+  connection: local
   any_errors_fatal: true
   tasks:
     - name: Judge the answers and choose the start instant
-      foundation.testbed.admit:
-        folder: "{{ testbed_folder }}"
-        plan: "{{ testbed_plan }}"
-        systems: "{{ testbed_run.systems }}"
-        answers: "{{ testbed_hosts | foundation.testbed.answers(hostvars, 'testbed_preflight') }}"
-        states: "{{ testbed_hosts | foundation.testbed.answers(hostvars, 'testbed_state') }}"
-      register: testbed_admission
+      foundation.testbed.admit: {folder: "{{ testbed_folder }}"}
 
 - name: Stage every node
-  hosts: nodes:observers
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('prepare') }}"
   gather_facts: false
   tasks:
     - name: Stage the node's part of the plan and arm it
+      foundation.testbed.stage: {folder: "{{ testbed_folder }}"}
       timeout: 600
-      foundation.testbed.stage:
-        testbed_id: "{{ testbed_id }}"
-        program: "{{ hostvars['localhost'].testbed_admission.programs[inventory_hostname] }}"
-      register: testbed_stage
-      ignore_unreachable: true
-      ignore_errors: true # the run is then aborted, with all reasons in its report
+      ignore_errors: true # noqa: ignore-errors (a timeout counts as no answer)
 
 - name: Confirm that all are armed
-  hosts: localhost
-  connection: local
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('control') }}"
   gather_facts: false
+  connection: local
   tasks:
-    - name: Confirm that every node waits for the start instant
-      foundation.testbed.confirm:
-        folder: "{{ testbed_folder }}"
-        answers: "{{ testbed_hosts | foundation.testbed.answers(hostvars, 'testbed_stage') }}"
-      register: testbed_confirmation
-
-    - name: Start the provider's faults, or abort the run
-      when: not testbed_aborted
-      block:
-        - name: Start the provider's faults
-          foundation.testbed.power_program:
-            testbed_id: "{{ testbed_plan.testbed_id }}"
-            state_dir: "{{ testbed_state_dir | default(omit) }}"
-            run: "{{ testbed_run.run }}"
-            start_wall_ns: "{{ testbed_admission.start_wall_ns }}"
-            records: "{{ testbed_folder }}/nodes"
-            plan: "{{ testbed_plan }}"
-          vars:
-            ansible_python_interpreter: "{{ ansible_playbook_python }}"
-      rescue:
-        - name: Abort the run
-          foundation.testbed.confirm:
-            folder: "{{ testbed_folder }}"
-            answers:
-              the provider: "{{ ansible_failed_result }}"
-          register: testbed_confirmation
+    - name: Confirm that every node waits for the start instant, and arm the provider
+      foundation.testbed.confirm: {folder: "{{ testbed_folder }}"}
 
 - name: Watch the run
-  hosts: observers:nodes
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('watch') }}"
   gather_facts: false
   tasks:
     - name: Show progress until the plan has ended
+      foundation.testbed.watch: {folder: "{{ testbed_folder }}"}
       timeout: "{{ (2 * testbed_plan.duration_s + 3600) | int }}"
-      foundation.testbed.watch:
-        folder: "{{ testbed_folder }}"
-        start_wall_ns: "{{ hostvars['localhost'].testbed_admission.start_wall_ns }}"
-      register: testbed_watch
-      when: not testbed_aborted
 
-- name: Wait for the provider's faults, or end them
-  hosts: localhost
-  connection: local
+- name: End the provider's faults
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('switch') }}"
   gather_facts: false
+  connection: local
   tasks:
     - name: Wait until they have ended, or end them and switch nodes on
-      foundation.testbed.power_program:
-        testbed_id: "{{ testbed_plan.testbed_id }}"
-        state_dir: "{{ testbed_state_dir | default(omit) }}"
-        state: "{{ 'absent' if testbed_aborted or testbed_stopped else 'ended' }}"
-        run: "{{ testbed_run.run }}"
-        records: "{{ testbed_folder }}/nodes"
-        plan: "{{ testbed_plan }}"
-      vars:
-        ansible_python_interpreter: "{{ ansible_playbook_python }}"
+      foundation.testbed.power_program: {testbed_id: "{{ testbed_id }}", folder: "{{ testbed_folder }}"}
 
-- name: Collect the records
-  hosts: nodes:observers
+- name: Heal a run that ends early
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('heal') }}"
   gather_facts: false
   tasks:
-    - name: Heal the nodes of a run that could not start, or was stopped
+    - name: End the run and revert its faults
+      foundation.testbed.heal: {testbed_id: "{{ testbed_id }}", run: "{{ testbed_folder | basename }}"}
       timeout: 600
-      foundation.testbed.heal:
-        testbed_id: "{{ testbed_id }}"
-        run: "{{ hostvars['localhost'].testbed_run.run }}"
       ignore_unreachable: true
-      when: testbed_aborted or testbed_stopped
 
-    - name: Wait until the steady state is back
-      ansible.builtin.include_tasks: tasks/steady_state.yml
-      when:
-        - testbed_has_steady_state
-        - not testbed_aborted
-        - not testbed_stopped
+- name: Wait for the steady state
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('recover') }}"
+  gather_facts: false
+  tasks:
+    - name: Read and judge it until it is back
+      ansible.builtin.import_tasks: tasks/steady_state.yml
 
+- name: Collect the records
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('collect') }}"
+  gather_facts: false
+  tasks:
     - name: Collect records and logs
+      foundation.testbed.collect: {folder: "{{ testbed_folder }}"}
       timeout: 1800
-      foundation.testbed.collect:
-        testbed_id: "{{ testbed_id }}"
-        run: "{{ hostvars['localhost'].testbed_run.run }}"
-        dest: "{{ testbed_folder }}/nodes"
-        units: "{{ testbed_units }}"
-        log_paths: "{{ testbed_log_paths }}"
-        since_wall_ns: "{{ hostvars['localhost'].testbed_admission.start_wall_ns }}"
-      when: testbed_stage is not failed # a host that refused the run has no records
 
 - name: Restore the system's configuration
-  hosts: nodes
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
   gather_facts: false
   tasks:
     - name: Deploy it without the scenario's options
-      when: testbed_has_options
-      block:
-        - name: Deploy the system again
-          ansible.builtin.include_role:
-            name: "foundation.testbed.{{ testbed_system }}"
-
-        - name: Remove the scenario's options
-          ansible.builtin.include_tasks: tasks/forget_options.yml
-      rescue:
-        - name: Warn that the next run will refuse this node
-          ansible.builtin.debug:
-            msg: The system still has the options of this scenario. playbooks/deploy.yml removes them.
+      ansible.builtin.import_tasks: tasks/restore_system.yml
 
 - name: Judge
-  hosts: localhost
-  connection: local
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('control') }}"
   gather_facts: false
+  connection: local
   tasks:
     - name: Judge the records and write the report
-      foundation.testbed.judge:
-        run: "{{ testbed_folder }}"
-        runs_dir: "{{ testbed_folder | dirname }}"
+      foundation.testbed.judge: {run: "{{ testbed_folder }}", runs_dir: "{{ testbed_folder | dirname }}"}

@@ -16,4 +16,4 @@
         loop_var: system
 
     - name: Remove the options of earlier scenarios
-      ansible.builtin.include_tasks: tasks/forget_options.yml
+      ansible.builtin.import_tasks: tasks/forget_options.yml

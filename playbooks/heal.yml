@@ -4,16 +4,12 @@
   hosts: localhost
   connection: local
   gather_facts: false
-  vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Revert them, and continue with the nodes even if that fails
       block:
         - name: Stop all power programs, switch nodes on, repair their disks
           foundation.testbed.power_program:
             testbed_id: "{{ testbed_id }}"
-            state_dir: "{{ testbed_state_dir | default(omit) }}"
-            state: absent
             run: "{{ run | default(omit) }}"
           register: heal_power
       rescue:

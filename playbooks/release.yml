@@ -3,14 +3,10 @@
   hosts: localhost
   connection: local
   gather_facts: false
-  vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Stop all power programs of the bare-metal hosts
       foundation.testbed.power_program:
         testbed_id: "{{ testbed_id }}"
-        state_dir: "{{ testbed_state_dir | default(omit) }}"
-        state: absent
       when: testbed_provider == "baremetal"
 
 - name: Release the bare-metal hosts

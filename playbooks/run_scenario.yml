@@ -18,14 +18,6 @@
 
 - name: Carry out the plan
   ansible.builtin.import_playbook: carry_out.yml
-  when: not ansible_check_mode
   vars:
-    testbed_folder: "{{ hostvars['localhost'].testbed_run.folder }}"
-    testbed_plan: "{{ hostvars['localhost'].testbed_run.plan }}"
-    testbed_system: "{{ testbed_plan.scenario.system }}"
-    testbed_options: "{{ testbed_plan.role_variables | default({}) }}"
-    testbed_has_options: "{{ testbed_options | length > 0 and testbed_system in testbed_applications }}"
-    testbed_has_steady_state: "{{ testbed_plan.steady_state | default([]) | length > 0 }}"
-    testbed_hosts: "{{ groups['nodes'] + groups['observers'] }}"
-    testbed_aborted: "{{ hostvars['localhost'].testbed_confirmation.aborted | length > 0 }}"
-    testbed_stopped: "{{ hostvars[groups['observers'][0]].testbed_watch.stopped | default(false) }}"
+    testbed_folder: "{{ hostvars['localhost'].testbed_run.folder | default('') }}"
+    testbed_plan: "{{ lookup('ansible.builtin.file', testbed_folder ~ '/plan.json') | from_json }}"

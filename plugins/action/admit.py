@@ -6,78 +6,62 @@ from __future__ import annotations
 
 import time
 from datetime import UTC, datetime
-from pathlib import Path
-
-from ansible.plugins.action import ActionBase
 
 from ..module_utils.lab.command import LabError
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.judge import steady_state
-from ..plugin_utils.plan.compiler import node_programs
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.records.plan import Plan
 from ..plugin_utils.run import admission, main_process
-from ..plugin_utils.run.power_client import hypervisor_of, power_client
-from ..plugin_utils.run.provider_faults import lab_of
+from ..plugin_utils.run.power_client import power_client
+from ..plugin_utils.run.step import Step
 
 
-class ActionModule(ActionBase):
-    """Start a run, or refuse it with the verdict `unknown` and all reasons."""
+class ActionModule(Step):
+    """Choose the start instant of a run, or refuse it with the verdict `unknown` and all reasons."""
 
-    def run(self, tmp=None, task_vars=None):
-        result = super().run(tmp, task_vars)
-        _validation, options = self.validate_argument_spec(
-            {
-                "folder": {"type": "path", "required": True},
-                "plan": {"type": "dict", "required": True},
-                "systems": {"type": "dict", "required": True},
-                "answers": {"type": "dict", "required": True},
-                "states": {"type": "dict", "default": {}},
-            }
-        )
-        folder, plan = Path(options["folder"]), options["plan"]
-        record = run_folder.read(folder)
-        verdict = admission.admit(options["answers"])
-        refuse_busy_provider(verdict, plan, task_vars)
-        running = [
-            name for name, systems in options["systems"].items() if plan["scenario"]["system"] in systems
-        ]
-        steady = steady_state.judged(Plan.read(folder).steady_state, running, options["states"])
-        before = [entry.model_dump(by_alias=True) for entry in steady]
-        run_folder.update(folder, steady_state={"before": before} if before else {})
-        admission.refuse_unsteady(verdict, steady)
+    def take(self):
+        answers = self.take_answers()
+        verdict = admission.admit(answers)
+        refuse_busy_provider(verdict, self.plan, self.task_vars)
+        admission.refuse_unsteady(verdict, self._steady_state(answers))
         if main_process.interrupted():
             verdict.refuse(admission.BEFORE_THE_START, ExitStatus.VERDICT_UNKNOWN)
-        run_folder.mark_step(folder, "stage")
-        if verdict.reasons:
-            run_folder.update(folder, refused={"reasons": verdict.reasons, "status": int(verdict.status)})
-            from ..plugin_utils.run.conclude import conclude  # slow import, only needed here
+        run_folder.mark_step(self.folder, "stage")
+        if not verdict.reasons:
+            return {"start_wall_ns": self._start(answers)}
+        run_folder.update(self.folder, refused={"reasons": verdict.reasons, "status": int(verdict.status)})
+        from ..plugin_utils.run.conclude import conclude  # slow import, only needed here
 
-            return {**result, **conclude(folder, preflight=verdict.reasons, status=verdict.status)}
-        now_ns = time.time_ns()
-        asked_ns = min(answer["asked_wall_ns"] for answer in options["answers"].values())
+        return conclude(self.folder, preflight=verdict.reasons, status=verdict.status)
+
+    def _steady_state(self, answers):
+        """Judge and record the steady state before the run."""
+        states = {host: answer.get("state", {}) for host, answer in answers.items()}
+        steady = steady_state.judged(self.plan.steady_state, self.plan.members, states)
+        before = [entry.model_dump(by_alias=True) for entry in steady]
+        run_folder.update(self.folder, steady_state={"before": before} if before else {})
+        return steady
+
+    def _start(self, answers):
+        """Choose the start instant, and record it with the hosts' clocks and versions."""
+        now_ns, asked_ns = time.time_ns(), min(answer["asked_wall_ns"] for answer in answers.values())
         start_wall_ns = admission.start_instant(now_ns, (now_ns - asked_ns) / 1e9)
-        clocks = {host: answer["clock"] for host, answer in options["answers"].items()}
-        versions = {
-            host: answer["versions"] for host, answer in options["answers"].items() if answer.get("versions")
-        }
+        versions = {host: answer["versions"] for host, answer in answers.items() if answer.get("versions")}
         run_folder.update(
-            folder,
+            self.folder,
             start_wall_ns=start_wall_ns,
-            clock_offset_ms={host: clock["offset_ms"] for host, clock in clocks.items()},
-            clock_error_ms={host: clock["error_ms"] for host, clock in clocks.items()},
+            clock_offset_ms={host: answer["clock"]["offset_ms"] for host, answer in answers.items()},
+            clock_error_ms={host: answer["clock"]["error_ms"] for host, answer in answers.items()},
             started_at=datetime.fromtimestamp(start_wall_ns / 1e9, UTC).isoformat(),
-            versions={**record["versions"], "system": versions},
+            versions={**run_folder.read(self.folder)["versions"], "system": versions},
         )
-        programs = node_programs(plan, folder.name, start_wall_ns, options["systems"])
-        return {**result, "changed": False, "programs": programs, "start_wall_ns": start_wall_ns}
+        return start_wall_ns
 
 
 def refuse_busy_provider(verdict, plan, task_vars):
     """Refuse the run if the provider is busy with another one, unreachable, or has a wrong clock."""
     try:
-        lab = lab_of(plan["testbed_id"], task_vars)
-        client = power_client(lab, task_vars["hostvars"], hypervisor_of(task_vars["groups"]))
+        client = power_client(plan.testbed_id, task_vars)
         answer = client.ask("living")
     except LabError as error:
         verdict.refuse(str(error), ExitStatus.UNREACHABLE)

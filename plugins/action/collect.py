@@ -10,25 +10,28 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.paths import packed_run, run_dir
 from ..plugin_utils.records.node_archive import MOST_BYTES, BadArchive, unpack
 from ..plugin_utils.records.run_folder import COLLECTED
-from ..plugin_utils.run.node_task import run_on_node
+from ..plugin_utils.run.step import Step
 
 
-class ActionModule(ActionBase):
+class ActionModule(Step):
     """Make the node pack its records, then fetch and unpack them into a folder named after the host.
 
     The node may be hostile, so the controller alone chooses the paths on both sides.
     """
 
-    def run(self, tmp=None, task_vars=None):
-        result = super().run(tmp, task_vars)
-        run = self._task.args["run"]
-        archive, folder = packed_run(run), Path(self._task.args["dest"]) / task_vars["inventory_hostname"]
-        result.update(run_on_node(self))
+    def take(self):
+        run = self.folder.name
+        archive, folder = packed_run(run), self.folder / "nodes" / self.host
+        result = self.ask(
+            "collect",
+            run=run,
+            units=list(self.variables["testbed_units"]),
+            log_paths=list(self.variables["testbed_log_paths"]),
+            since_wall_ns=self.start_wall_ns,
+        )
         if result.get("failed") or self._task.check_mode:
             return result
         if self._connection.become is not None:  # files are fetched as the login user

@@ -14,12 +14,10 @@ import ansible
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..plugin_utils.cluster.monitoring import queries_of
 from ..plugin_utils.cluster.power_switches import unreadable_settings
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.plan.compiler import faults_to_check
 from ..plugin_utils.plan.importing import Importing, compiled
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.plan import Plan
@@ -62,16 +60,8 @@ class ActionModule(ActionBase):
         for line in read.unmapped:
             Display().warning(f"{path.name}: left out: {line}")
         Display().display(timeline(plan) if self._task.check_mode else overview(plan))
-        result.update(
-            plan=read.plan,
-            systems=cluster.systems,
-            faults={host: faults_to_check(read.plan, host) for host in [*cluster.nodes, *cluster.observers]},
-            queries={plan.observers[0].name: queries_of(plan)},
-            agent_sha256=sha256(agent_archive()).hexdigest(),
-            changed=True,
-        )
         if self._task.check_mode:
-            return result
+            return {**result, "changed": True}
         folder = run_folder.create(
             Path(options["runs_dir"]),
             path.with_name("scenario.yml") if path.suffix == ".json" else path,
@@ -80,6 +70,7 @@ class ActionModule(ActionBase):
                 "scenario": plan.scenario.name,
                 "seed": plan.seed,
                 "began_wall_ns": began_wall_ns,
+                "agent_sha256": sha256(agent_archive()).hexdigest(),
                 "command": command_to_repeat({"scenario": options["scenario"], **overrides}, task_vars),
                 "provider": task_vars["hostvars"][next(iter(cluster.nodes))]["testbed_provider"],
                 "versions": {"ansible": ansible.release.__version__, "python": sys.version.split()[0]},
@@ -88,10 +79,9 @@ class ActionModule(ActionBase):
         )
         if read.imported:
             write_text(folder / "scenario.yml", read.imported)
-        variables = folder / "role_variables.json"
-        write_json(variables, plan.role_variables)
+        write_json(folder / "role_variables.json", plan.role_variables)
         run_folder.mark_step(folder, "preflight")
-        return {**result, "run": folder.name, "folder": str(folder), "variables_file": str(variables)}
+        return {**result, "changed": True, "folder": str(folder)}
 
 
 def command_to_repeat(variables: dict, task_vars) -> str:

@@ -9,7 +9,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.lab.command import LabError
 from ..plugin_utils.run.node_task import run_on_node
 from ..plugin_utils.run.power_client import power_client
-from ..plugin_utils.run.provider_faults import lab_of, listed, unreachable
+from ..plugin_utils.run.provider_faults import listed, unreachable
 
 
 class ActionModule(ActionBase):
@@ -17,12 +17,9 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
-        args = dict(self._task.args)
-        node, hostvars = task_vars["inventory_hostname"], task_vars["hostvars"]
         try:
-            lab = lab_of(str(args.get("testbed_id", "")), task_vars)
-            client = power_client(lab, hostvars, hostvars[node].get("testbed_hypervisor_host"))
-            faults = listed(client.ask("faults", node=node)["faults"])
+            client = power_client(str(self._task.args.get("testbed_id", "")), task_vars)
+            faults = listed(client.ask("faults", node=task_vars["inventory_hostname"])["faults"])
         except LabError as error:
             return {**result, "failed": True, "msg": str(error)}
         if unreachable(faults):

@@ -7,28 +7,37 @@ from __future__ import annotations
 import re
 import time
 
-from ansible.plugins.action import ActionBase
-
+from ..plugin_utils.cluster.monitoring import queries_of
 from ..plugin_utils.inputs.printable import printable
+from ..plugin_utils.plan.programs import faults_to_check
+from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.clock_reading import compare_clock
-from ..plugin_utils.run.node_task import run_on_node
+from ..plugin_utils.run.step import Question
 
 
-class ActionModule(ActionBase):
-    """Run the preflight checks on the node, and compare its clock with this machine's."""
+class ActionModule(Question):
+    """Run the preflight checks on a host, read its steady state, and compare its clock with ours."""
 
-    def run(self, tmp=None, task_vars=None):
-        result = super().run(tmp, task_vars)
-        asked_wall_ns = time.time_ns()
-        result.update(run_on_node(self), asked_wall_ns=asked_wall_ns)
-        if result.get("failed"):
-            return result
-        if task_vars.get("testbed_provider") == "container":  # containers share this machine's clock
-            return {**result, "clock": {"offset_ms": 0.0, "error_ms": 0.0}}
+    def answer(self):
+        plan, asked_wall_ns = self.plan, time.time_ns()
+        answer = self.ask(
+            "preflight",
+            agent_sha256=run_folder.read(self.folder)["agent_sha256"],
+            systems=list(self.variables["testbed_applications"]),
+            faults=faults_to_check(plan, self.host),
+            prometheus=plan.monitor.prometheus,
+            queries=queries_of(plan) if self.host == plan.observers[0].name else {},
+            role_variables=plan.role_variables if self.host in plan.members else {},
+        )
+        if answer.get("failed"):
+            return answer
+        answer.update(asked_wall_ns=asked_wall_ns, state=self.ask_state(0.0) if plan.steady_state else {})
+        if self.variables["testbed_provider"] == "container":  # containers share this machine's clock
+            return {**answer, "clock": {"offset_ms": 0.0, "error_ms": 0.0}}
         try:
-            return {**result, "clock": compare_clock(self._node_clock_ns)}
+            return {**answer, "clock": compare_clock(self._node_clock_ns)}
         except ValueError as error:
-            return {**result, "failed": True, "msg": f"its clock cannot be read: {error}"}
+            return {"failed": True, "msg": f"its clock cannot be read: {error}"}
 
     def _node_clock_ns(self) -> int:
         text = self._low_level_execute_command("date +%s%N", executable="/bin/sh")["stdout"].strip()

@@ -1,16 +1,17 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Controller side of `stage` and other modules that run entirely in the agent (`plugin_routing`)."""
+"""Controller side of `foundation.testbed.stage`."""
 
 from __future__ import annotations
 
-from ansible.plugins.action import ActionBase
+from ..plugin_utils.plan.programs import program_of
+from ..plugin_utils.run.step import Question
 
-from ..plugin_utils.run.node_task import run_on_node
 
+class ActionModule(Question):
+    """Give a host its part of the plan, and arm it."""
 
-class ActionModule(ActionBase):
-    """Run the task in the node's agent."""
-
-    def run(self, tmp=None, task_vars=None):
-        return {**super().run(tmp, task_vars), **run_on_node(self)}
+    def answer(self):
+        systems = self.variables["testbed_applications"]
+        program = program_of(self.plan, self.host, self.folder.name, self.start_wall_ns, systems)
+        return self.ask("stage", program=program)

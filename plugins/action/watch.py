@@ -5,46 +5,40 @@
 from __future__ import annotations
 
 import time
-from pathlib import Path
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.records.plan import Plan
 from ..plugin_utils.run import main_process
-from ..plugin_utils.run.watching import Progress, Watch, give_up_s, read_progress, watched
+from ..plugin_utils.run.step import Step
+from ..plugin_utils.run.watching import Progress, Watch, give_up_s, read_progress
 
 ASK_EVERY_S = 1.0
 HEED_EVERY_S = 0.1
+LINE_EVERY_S = 2.0
+# Seconds before and after the planned end in which a host is asked more often, so that no time is lost.
+ENDING_S = 2.0
 
 
-class ActionModule(ActionBase):
+class ActionModule(Step):
     """Show the run's progress until it ends, or until the user or an abort condition stops it.
 
     Each observer, and each node with a load generator, has its own worker; the first one shows the progress
     of all.
     """
 
-    def run(self, tmp=None, task_vars=None):
-        result = super().run(tmp, task_vars)
-        _validation, options = self.validate_argument_spec(
-            {
-                "folder": {"type": "path", "required": True},
-                "start_wall_ns": {"type": "int", "required": True},
-                "interval_s": {"type": "float", "default": 2.0},
-            }
+    def take(self):
+        folder, plan, own, hosts = (
+            self.folder,
+            self.plan,
+            self.host,
+            list(self.task_vars["ansible_play_hosts"]),
         )
-        folder = Path(options["folder"])
-        plan = Plan.read(folder)
-        own, hosts = task_vars["inventory_hostname"], watched(plan, task_vars["ansible_play_hosts"])
-        if own not in hosts:
-            return {**result, "changed": False, "finished": True, "stopped": False}
-        progress, watch = Progress(folder), Watch(plan, options["interval_s"], Display())
+        progress, watch = Progress(folder), Watch(plan, LINE_EVERY_S, Display())
         finished = stopped = False
         while not (finished or stopped):
-            now_s = time.time() - options["start_wall_ns"] / 1e9
+            now_s = time.time() - self.start_wall_ns / 1e9
             progress.post(own, *self._look(folder.name))
             finished, generators = progress.read(hosts if own == hosts[0] else [own])
             if own == hosts[0]:
@@ -55,10 +49,10 @@ class ActionModule(ActionBase):
             if now_s > give_up_s(plan):
                 break
             if not (finished or stopped):
-                heed_for(ASK_EVERY_S)
+                heed_for(2 * HEED_EVERY_S if abs(now_s - plan.duration_s) < ENDING_S else ASK_EVERY_S)
         if own == hosts[0]:
             run_folder.mark_step(folder, "collect")
-        return {**result, "changed": False, "finished": finished, "stopped": bool(stopped)}
+        return {"finished": finished, "stopped": bool(stopped)}
 
     def _look(self, run: str) -> tuple[bool, list]:
         """Read the host's progress; a failed connection is ignored, as the run does not need one."""

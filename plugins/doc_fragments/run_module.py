@@ -19,3 +19,11 @@ attributes:
     support: none
 author: Foundation Testbed contributors (@foundation)
 """
+
+    FOLDER = r"""
+options:
+  folder:
+    description: Folder of the run, as M(foundation.testbed.compile) returned it.
+    type: path
+    required: true
+"""

@@ -21,7 +21,7 @@ DOCUMENTATION:
       required: true
 EXAMPLES: |
   - ansible.builtin.debug:
-      msg: "{{ groups['nodes'] | foundation.testbed.answers(hostvars, 'testbed_preflight') }}"
+      msg: "{{ groups['nodes'] | foundation.testbed.answers(hostvars, 'lab_baremetal_plan') }}"
 RETURN:
   _value:
     description: The variable's value by host.

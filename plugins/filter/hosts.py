@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import Any
 
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
+from ..plugin_utils.run import hosts
 
 
 def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -40,6 +42,11 @@ def failures(result: Mapping[str, Any]) -> str:
     return "; ".join(f"{one.get('item')}: {one.get('msg', 'it failed')}" for one in failed)
 
 
+def hosts_to(folder: str, step: str) -> list[str]:
+    """Return the hosts that take a step of a run; in check mode there is no folder, and no host."""
+    return hosts.hosts_to(Path(folder), step) if folder else []
+
+
 class FilterModule:
     """Filters of this file."""
 
@@ -49,5 +56,6 @@ class FilterModule:
             "lab_nodes": lab_nodes,
             "answers": answers,
             "failures": failures,
+            "hosts_to": hosts_to,
             "enrolment_plan": enrolment_plan,
         }

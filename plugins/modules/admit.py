@@ -10,56 +10,19 @@ short_description: Start a run or refuse it
 description:
   - Judges the answers of all hosts to M(foundation.testbed.preflight). If there is any reason not to run, the
     run ends here with the verdict C(unknown), all reasons, and a report.
-  - Otherwise it chooses the start instant, a whole second that leaves enough time for staging, and returns
-    each host's part of the plan.
+  - Otherwise it chooses the start instant, a whole second that leaves enough time for staging.
   - Records in C(run.json) the start instant, the clock offset of every host and the versions of the systems.
 version_added: 0.1.0
-extends_documentation_fragment: foundation.testbed.run_module
-options:
-  folder:
-    description: Folder of the run, as M(foundation.testbed.compile) returned it.
-    type: path
-    required: true
-  plan:
-    description: The plan, as M(foundation.testbed.compile) returned it.
-    type: dict
-    required: true
-  systems:
-    description: Names of the systems that each node runs, as M(foundation.testbed.compile) returned them.
-    type: dict
-    required: true
-  answers:
-    description: Answer of each host to M(foundation.testbed.preflight), by host.
-    type: dict
-    required: true
-  states:
-    description: >-
-      Answer of each host to M(foundation.testbed.ask_state), by host; required if the plan has a steady
-      state. The run is refused if the steady state does not hold.
-    type: dict
-    default: {}
-seealso:
-  - module: foundation.testbed.preflight
-  - module: foundation.testbed.stage
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
-- name: Judge the answers and choose the start instant
+- name: Choose the start instant, or refuse the run
   foundation.testbed.admit:
-    folder: "{{ testbed_run.folder }}"
-    plan: "{{ testbed_run.plan }}"
-    systems: "{{ testbed_run.systems }}"
-    answers: >-
-      {{ (groups['nodes'] + groups['observers'])
-      | foundation.testbed.answers(hostvars, 'testbed_preflight') }}
-  register: testbed_admission
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""
-programs:
-  description: Each host's part of the plan, by host.
-  returned: success
-  type: dict
 start_wall_ns:
   description: The start instant, in nanoseconds since the epoch.
   returned: success

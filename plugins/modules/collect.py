@@ -11,39 +11,14 @@ description:
   - Packs the run's folder, the journal of the system's units since the run was staged, and the log files that
     the system declares, and copies them to the run's folder on the controller.
   - The records stay on the node; of the collected runs, it keeps the last five.
-extends_documentation_fragment: foundation.testbed.node_module
-options:
-  run:
-    description: Name of the run.
-    type: str
-    required: true
-  dest:
-    description: Folder on the controller; the records go into a subfolder named after the host.
-    type: path
-    required: true
-  units:
-    description: Systemd units whose journal is collected.
-    type: list
-    elements: str
-    default: []
-  log_paths:
-    description: Further log files or folders.
-    type: list
-    elements: str
-    default: []
-  since_wall_ns:
-    description: Start of the journal to collect, in nanoseconds since the epoch.
-    type: int
-    default: 0
+version_added: 0.1.0
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
-- name: Collect the records
+- name: Collect records and logs
   foundation.testbed.collect:
-    testbed_id: local
-    run: 20261123T231500Z-etcd_majority_partition
-    dest: runs/20261123T231500Z-etcd_majority_partition/nodes
-    units: [etcd.service]
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""

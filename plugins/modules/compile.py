@@ -72,32 +72,6 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-plan:
-  description: The plan, as it is written to C(plan.json).
-  returned: success
-  type: dict
-systems:
-  description: Names of the systems that each node runs, by node.
-  returned: success
-  type: dict
-  sample: {n1: [etcd], n2: [etcd]}
-faults:
-  description: Faults that each host must support, by host; checked before the run.
-  returned: success
-  type: dict
-queries:
-  description: The scenario's PromQL expressions, checked by the observer that runs Prometheus.
-  returned: success
-  type: dict
-agent_sha256:
-  description: Checksum of the agent that this controller would install.
-  returned: success
-  type: str
-run:
-  description: Name of the run.
-  returned: success, and not in check mode
-  type: str
-  sample: 20261123T231500Z-etcd_majority_partition
 folder:
   description: Folder of the run on the controller.
   returned: success, and not in check mode

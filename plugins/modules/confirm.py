@@ -11,32 +11,21 @@ description:
   - Checks the result of M(foundation.testbed.stage) on every host, and lists the hosts that are not armed.
   - Does not fail. If a host is not armed, the run must be healed and judged instead of watched.
   - The same applies if the user has interrupted the run.
+  - If all are armed, starts the program that applies the plan's power and disk faults.
   - Records the answer in C(run.json).
 version_added: 0.1.0
-extends_documentation_fragment: foundation.testbed.run_module
-options:
-  folder:
-    description: Folder of the run, as M(foundation.testbed.compile) returned it.
-    type: path
-    required: true
-  answers:
-    description: Answer of each host to M(foundation.testbed.stage), by host.
-    type: dict
-    required: true
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
-- name: Confirm that every node waits for the start instant
+- name: Confirm that every host is armed
   foundation.testbed.confirm:
-    folder: "{{ testbed_run.folder }}"
-    answers: >-
-      {{ (groups['nodes'] + groups['observers']) | foundation.testbed.answers(hostvars, 'testbed_stage') }}
-  register: testbed_confirmation
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""
 aborted:
-  description: One sentence for each host that is not armed, or for the user's interrupt; empty when all are.
+  description: One sentence for each host that is not armed; empty when all are.
   returned: success
   type: list
   elements: str

@@ -10,50 +10,15 @@ short_description: Check whether a node is ready for a run
 description:
   - Checks whether the node is enrolled, supports the faults, has no leftovers, and whether its own system is
     healthy.
-  - Nothing is changed.
-extends_documentation_fragment: foundation.testbed.node_module
-options:
-  agent_sha256:
-    description: Checksum of the agent that the controller would install; a different one on the node is a
-      blocker.
-    type: str
-    required: true
-  systems:
-    description: Systems under test on this node.
-    type: list
-    elements: str
-    default: []
-  faults:
-    description: This node's faults in the plan, each with C(id), C(type) and C(node), the node's part of the
-      fault.
-    type: list
-    elements: dict
-    default: []
-  prometheus:
-    description: URL of Prometheus on this host, if it runs one.
-    type: str
-    default: ""
-  queries:
-    description: The scenario's PromQL expressions by key; Prometheus checks them before the run.
-    type: dict
-    default: {}
-  role_variables:
-    description: Variables that the scenario sets for the system's role; different values on the node are a
-      blocker.
-    type: dict
-    default: {}
+  - Changes nothing, and does not fail. M(foundation.testbed.admit) judges the answers of all hosts.
+version_added: 0.1.0
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
-- name: Check every node
+- name: Check every host
   foundation.testbed.preflight:
-    testbed_id: local
-    agent_sha256: "{{ agent_sha256 }}"
-    systems: [etcd]
-    faults:
-      - id: slow
-        type: link
-        node: {delay: 0.05, affected: {n2: 10.77.0.12}, seed: 40630758644503}
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""

@@ -13,19 +13,15 @@ description:
   - From then on the node does not need the controller. However the agent ends, its unit reverts everything it
     applied.
   - A node takes part in only one run at a time, and in none while it is locked.
-extends_documentation_fragment: foundation.testbed.node_module
-options:
-  program:
-    description: The node's part of the plan, with C(run), C(start_wall_ns), C(faults) and C(load).
-    type: dict
-    required: true
+  - Does not fail. M(foundation.testbed.confirm) judges the answers of all hosts.
+version_added: 0.1.0
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
-- name: Arm the nodes
+- name: Arm every host
   foundation.testbed.stage:
-    testbed_id: local
-    program: "{{ programs[inventory_hostname] }}"
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""

@@ -11,35 +11,13 @@ description:
   - Judges the answers of all hosts to M(foundation.testbed.ask_state), and records the result in C(run.json).
   - Does not fail. If the steady state is not back and there is time left, C(again) is true.
 version_added: 0.4.0
-extends_documentation_fragment: foundation.testbed.run_module
-options:
-  folder:
-    description: Folder of the run, as M(foundation.testbed.compile) returned it.
-    type: path
-    required: true
-  nodes:
-    description: Names of the nodes that run the system.
-    type: list
-    elements: str
-    required: true
-  start_wall_ns:
-    description: The start instant in nanoseconds since the epoch, as M(foundation.testbed.admit) returned it.
-    type: int
-    required: true
-  answers:
-    description: Answer of each host to M(foundation.testbed.ask_state), by host.
-    type: dict
-    required: true
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
 - name: Judge whether the steady state is back
   foundation.testbed.steady_state:
-    folder: "{{ testbed_run.folder }}"
-    nodes: "{{ groups['etcd'] }}"
-    start_wall_ns: "{{ testbed_admission.start_wall_ns }}"
-    answers: "{{ groups['nodes'] | foundation.testbed.answers(hostvars, 'testbed_state') }}"
-  run_once: true
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""

@@ -14,30 +14,16 @@ description:
     it is one line every few seconds.
   - Ends early if the user interrupts, or if one of the plan's C(abort_conditions) was met for its full time;
     the nodes must then be healed. The reason is in C(run.json), as C(stopped).
-  - Run it on all hosts; only the first observer prints. A lost connection does not stop the run, which does
+  - Only the first host of the play prints. A lost connection does not stop the run, which does
     not need one.
 version_added: 0.1.0
-extends_documentation_fragment: foundation.testbed.run_module
-options:
-  folder:
-    description: Folder of the run, as M(foundation.testbed.compile) returned it.
-    type: path
-    required: true
-  start_wall_ns:
-    description: The start instant in nanoseconds since the epoch, as M(foundation.testbed.admit) returned it.
-    type: int
-    required: true
-  interval_s:
-    description: Seconds between two lines if there is no terminal.
-    type: float
-    default: 2
+extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
 EXAMPLES = r"""
 - name: Show progress until the plan has ended
   foundation.testbed.watch:
-    folder: "{{ hostvars['localhost'].testbed_run.folder }}"
-    start_wall_ns: "{{ hostvars['localhost'].testbed_admission.start_wall_ns }}"
+    folder: "{{ testbed_folder }}"
 """
 
 RETURN = r"""

@@ -9,6 +9,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
     all_systems,
     read_system,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import plan_text
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 
 
 def with_every_system(count: int = 5) -> ClusterView:
@@ -30,3 +33,9 @@ def with_every_system(count: int = 5) -> ClusterView:
         groups={**{name: list(nodes) for name in systems}, "nodes": list(nodes)},
         management=["10.77.0.1"], max_down=(count - 1) // 2,
     )  # fmt: skip
+
+
+def node_programs(compiled, run, start_wall_ns, systems):
+    """Return each host's part of a compiled plan."""
+    plan = Plan.model_validate_json(plan_text(compiled))
+    return {host: program_of(plan, host, run, start_wall_ns, systems.get(host, [])) for host in plan.hosts}

@@ -155,7 +155,6 @@ def _values(url: str, query: str) -> Answer:
 def collect(
     check: bool,
     run: str,
-    dest: str,
     units: list[str],
     log_paths: list[str],
     since_wall_ns: int,

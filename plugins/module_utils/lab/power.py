@@ -48,7 +48,6 @@ from .switch import NoSuchNode, Record, Switch
 from .switches import FILE, staged_switch, write_switches
 
 KINDS: dict[str, type[ProviderFault[Any]]] = {kind.kind: kind for kind in (PowerFault, DiskFault)}
-ACTIONS = ("crash", "reboot", "off", "panic", "slow", "fail")
 # Seconds for a program to start, and to stop when told to.
 START_S, STOP_S = 10.0, 15.0
 # The lock is held until both the keeper and the process that it started are dead.
@@ -134,31 +133,17 @@ def _forget(folder: Path) -> bool:
     return True
 
 
-def await_end(lab: LabPaths, name: str, timeout_s: Optional[float] = None) -> bool:
-    """Wait until a run's program has ended; returns whether it has, with all its faults reverted.
-
-    The default timeout depends on how long such nodes take to boot.
-    """
+def await_end(lab: LabPaths, name: str, timeout_s: float) -> bool:
+    """Wait until a run's program has ended; returns whether it has, with all its faults reverted."""
     folder = power_dir(lab) / name
 
     def ended() -> bool:
         return (folder / "done.json").exists() or not folder.exists()
 
-    timeout_s = _patience(lab, folder) * 2 * BOOT_S if timeout_s is None else timeout_s
     wait_until(lambda: ended() or not works(folder), timeout_s, 0.1)
     if not ended():
         return False
     return _forget(folder)
-
-
-def _patience(lab: LabPaths, folder: Path) -> float:
-    """Return how many times longer than a container the slowest node of a program may take."""
-    patience = [1.0]
-    with contextlib.suppress(OSError, ValueError):
-        for name in json.loads((folder / FILE).read_text(encoding="utf-8")):
-            with contextlib.suppress(LabError):
-                patience.append(staged_switch(lab, folder, name).patience)
-    return max(patience)
 
 
 def stop(lab: LabPaths, name: str = "*") -> list[str]:

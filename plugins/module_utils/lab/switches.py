@@ -8,7 +8,6 @@ import json
 import os
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Optional
 
 from .command import LabError
 from .paths import LabPaths
@@ -51,15 +50,3 @@ def write_switches(folder: Path, settings: Mapping[str, Record]) -> None:
         json.dump(dict(settings), file)
         file.flush()
         os.fsync(file.fileno())
-
-
-def without_password(settings: Record) -> tuple[Record, Optional[str]]:
-    """Take the password out of a switch's settings, so that the rest may be shown. Pure."""
-    power = dict(settings.get("power") or {})
-    password = power.pop("password", None)
-    return ({**settings, "power": power} if "power" in settings else dict(settings)), password
-
-
-def with_password(settings: Record, password: str) -> Record:
-    """Return a switch's settings with the password put back. Pure."""
-    return {**settings, "power": {**settings["power"], "password": password}}

@@ -107,62 +107,6 @@ def _value_text(value: Any) -> str:
     return "[\n" + ",\n".join(f"  {json.dumps(item, sort_keys=True)}" for item in value) + "\n ]"
 
 
-def node_programs(
-    plan: dict[str, Any], run: str, start_wall_ns: int, systems: dict[str, list[str]]
-) -> dict[str, Any]:
-    """Return each host's part of the plan, with the start time of the run."""
-    common = {
-        "run": run,
-        "testbed_id": plan["testbed_id"],
-        "start_wall_ns": start_wall_ns,
-        "duration_s": plan["duration_s"],
-        "sample_every_s": plan.get("sample_every_s", 1.0),  # missing in plans of older versions
-    }
-    programs = {}
-    for host in [*plan["nodes"], *plan["observers"]]:
-        name = host["name"]
-        programs[name] = {
-            **common,
-            "node": name,
-            "systems": _sampled_first(plan["scenario"]["system"], systems.get(name, [])),
-            "faults": faults_of(plan, name),
-            # Each run has its own keys, as the cluster still holds those of earlier runs.
-            "load": [
-                {**part, "namespace": f"{run}/{part['workload']}/"}
-                for part in plan["load"]
-                if part["host"] == name
-            ],
-        }
-    if "monitor" in plan:  # missing in plans of older versions
-        programs[plan["observers"][0]["name"]]["monitor"] = plan["monitor"]
-    return programs
-
-
-def _sampled_first(system: str, systems: list[str]) -> list[str]:
-    """Return a node's systems with the scenario's first, as only the first one is sampled."""
-    return sorted(systems, key=lambda name: name != system)
-
-
-def faults_of(plan: dict[str, Any], name: str) -> list[dict[str, Any]]:
-    """Return one host's faults: their shared keys, and the host's own part as `node`."""
-    own = ("nodes", "power", "targets", "params")
-    return [
-        {**{key: value for key, value in fault.items() if key not in own}, "node": fault["nodes"][name]}
-        for fault in plan["faults"]
-        if name in fault["nodes"]
-    ]
-
-
-def faults_to_check(plan: dict[str, Any], name: str) -> list[dict[str, Any]]:
-    """Return the id, type and own part of a host's faults, to ask before a run whether it supports them."""
-    return [
-        {"id": fault["id"], "type": fault["type"], "node": programs[name]}
-        for fault in plan["faults"]
-        for programs in (fault["nodes"], fault.get("power", {}))
-        if name in programs
-    ]
-
-
 def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     """Yield what the scenario needs but the cluster does not have."""
     if scenario.node_count not in (None, len(cluster.nodes)):

@@ -278,6 +278,11 @@ class Plan(Strict):
         return [host.name for host in (*self.nodes, *self.observers)]
 
     @property
+    def members(self) -> list[str]:
+        """Names of the nodes that run the system."""
+        return [node.name for node in self.nodes if node.name in self.monitor.endpoints]
+
+    @property
     def active_load(self) -> list[PlannedLoad]:
         """The generators that send anything."""
         return [part for part in self.load if part.peak]

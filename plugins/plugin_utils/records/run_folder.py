@@ -91,6 +91,11 @@ def update(folder: Path, **fields: Any) -> dict[str, Any]:
     return record
 
 
+def ends_early(record: dict[str, Any]) -> bool:
+    """Whether `run.json` says that the run could not start, or was stopped."""
+    return bool(record.get("aborted") or record.get("stopped"))
+
+
 def mark_step(folder: Path, name: str | None) -> None:
     """Record in `run.json` that the last step ends now, and that a new one starts unless `name` is None."""
     record = read(folder)

@@ -8,7 +8,7 @@ import json
 from importlib import import_module
 from typing import Any
 
-import yaml
+from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.paths import AGENT
 from ..inputs.printable import printable
@@ -50,4 +50,4 @@ def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, 
 
 
 def _documentation(module: str, part: str) -> dict[str, Any]:
-    return dict(yaml.safe_load(getattr(import_module(f"{MODULES}.{module}"), part)))
+    return dict(yaml_load(getattr(import_module(f"{MODULES}.{module}"), part)))

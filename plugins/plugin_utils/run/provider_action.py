@@ -8,7 +8,6 @@ import time
 from typing import Any
 
 from ...module_utils.lab.command import LabError
-from ...module_utils.lab.power_requests import records_of
 from ...module_utils.lab.switch import Switch
 from ...module_utils.lab.switches import switch_of
 from ...module_utils.run_clock import iso
@@ -16,8 +15,7 @@ from ..cluster.power_switches import switch_settings, unreadable_settings
 from ..inputs.exit_status import ExitStatus
 from .fault_action import FaultAction
 from .node_task import ask_agent
-from .power_client import HEAL_S, PowerClient, power_client
-from .provider_faults import lab_of
+from .power_client import PowerClient, power_client
 
 # Seconds for the program to start before it checks the node, and for its first evidence (times the patience).
 AHEAD_S, EVIDENCE_S = 2.0, 45.0
@@ -47,24 +45,12 @@ class ProviderAction(FaultAction):
             if self._task.check_mode:
                 return {"changed": True}
             fault = {**common, "node": node, "start_s": 0.0, "end_s": for_s, **program}
-            job = self._start(client, f"{prefix}-{time.time_ns() // 10**6}", fault, switch)
+            run, ahead_s = f"{prefix}-{time.time_ns() // 10**6}", AHEAD_S + switch.check_ahead_s
+            job = client.start(run, [fault], {node: switch.settings}, ahead_s=ahead_s)
             outcome = self._outcome(client, job, min(for_s, 1.0), switch)
         except LabError as error:
             return {"failed": True, "msg": str(error)}
         return {"run": job["run"], "until": until(job), **outcome}
-
-    @staticmethod
-    def _start(client: PowerClient, run: str, fault: Answer, switch: Switch) -> Answer:
-        """Start a fault's program; returns its job, whose start time is by the clock of its own machine."""
-        job = {
-            "run": run,
-            "testbed_id": client.lab.testbed_id,
-            "state_dir": str(client.lab.state_dir),
-            "ahead_s": AHEAD_S + switch.check_ahead_s,
-            "records": str(records_of(client.lab, run)),
-            "faults": [fault],
-        }
-        return dict(client.ask("start", job=job, switches={switch.name: switch.settings})["job"])
 
     @staticmethod
     def _outcome(client: PowerClient, job: Answer, for_s: float, switch: Switch) -> Answer:
@@ -97,16 +83,13 @@ class ProviderAction(FaultAction):
             job = client.ask("ad_hoc", prefix=prefix)["job"]
             if job is None:
                 return {"changed": False}
-            done = client.ask("heal", HEAL_S, run=job["run"], check=bool(self._task.check_mode))
+            return {**client.heal(job["run"], self._task.check_mode), "changed": True}
         except LabError as error:
             return {"failed": True, "msg": str(error)}
-        return {"changed": True, **{key: done[key] for key in ("stopped", "restored")}}
 
     @staticmethod
     def _where(common: Answer, task_vars: Any) -> tuple[PowerClient, str, str]:
-        node, hostvars = task_vars["inventory_hostname"], task_vars["hostvars"]
-        hypervisor = hostvars[node].get("testbed_hypervisor_host")
-        client = power_client(lab_of(common["testbed_id"], task_vars), hostvars, hypervisor)
+        node, client = task_vars["inventory_hostname"], power_client(common["testbed_id"], task_vars)
         return client, node, f"adhoc-{common['id']}-{node}"
 
 

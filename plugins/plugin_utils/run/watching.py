@@ -63,12 +63,6 @@ def give_up_s(plan: Plan) -> float:
     return plan.duration_s + final_read_s + PATIENCE_S
 
 
-def watched(plan: Plan, reachable: Sequence[str]) -> list[str]:
-    """Return the hosts to wait for: observers, then nodes with a load generator."""
-    hosts = [*(observer.name for observer in plan.observers), *(part.host for part in plan.load)]
-    return [host for host in dict.fromkeys(hosts) if host in reachable]
-
-
 class Progress:
     """The newest progress of each watched host, which its worker shares in the run's folder."""
 

@@ -75,7 +75,6 @@ def test_options_of_a_module_are_handed_on(marker, capsys):
         ("container_lab", {"state": "absent"}),
         ("vm_lab", {"state": "absent"}),
         ("lab_keys", {"state": "absent", "on": "192.0.2.1"}),
-        ("power_program", {"state": "absent"}),
         ("enrolment", {}),
         ("baremetal_host", {}),
     ],

@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.foundation.testbed.plugins.action.power_program import switches_of
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switches import SWITCHES, switch_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import (
@@ -66,11 +65,6 @@ def test_a_host_is_reached_as_ansible_reaches_it():
 
 def test_an_authority_is_a_file_beside_the_inventory():
     assert switch_settings(HOST)["power"]["ca"] == "/inventories/lab/ca.pem"
-
-
-def test_a_password_is_handed_over_by_itself():
-    (handed,) = switches_of([{"node": "n1"}, {"node": "gone"}], {"n1": HOST})
-    assert handed["password"] == "secret" and "secret" not in str(handed["settings"])
 
 
 @given(st.sampled_from(sorted(SWITCHES)), st.booleans())

@@ -20,8 +20,6 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.switches im
     FILE,
     staged_switch,
     switch_of,
-    with_password,
-    without_password,
     write_switches,
 )
 from hypothesis import given
@@ -262,15 +260,6 @@ def test_what_is_known_of_switches_is_for_its_owner_alone(tmp_path):
     assert staged_switch(LAB, tmp_path, "n1").controller.environment["IPMI_PASSWORD"] == "secret"
     with pytest.raises(LabError, match="has no switch for n2"):
         staged_switch(LAB, tmp_path, "n2")
-
-
-@given(st.dictionaries(st.sampled_from(["switch", "user", "address"]), st.text()), st.text(min_size=1))
-def test_a_password_goes_its_own_way_and_comes_back(power, password):
-    answer = {"provider": "baremetal", "power": {**power, "password": password}, "host": HOST}
-    rest, taken = without_password(answer)
-    assert "password" not in rest["power"] and taken == password
-    assert with_password(rest, taken) == answer
-    assert without_password({"provider": "container"}) == ({"provider": "container"}, None)
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,6 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.doc_fragments.fault_module import ModuleDocFragment
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import (
-    ClusterView,
     fault_class,
     fault_kinds,
 )
@@ -20,7 +19,6 @@ from ansible_collections.foundation.testbed.plugins.module_utils.faults._switche
 from ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue import GENERATED, PROVIDERS, ROOT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import (
     allowed_keys,
-    own_program,
 )
 
 PLUGINS = "ansible_collections.foundation.testbed.plugins"
@@ -94,15 +92,6 @@ def test_examples_name_inventories_that_exist():
     for name, code in modules().items():
         for inventory in re.findall(r"-i (inventories/\S+)", code.EXAMPLES):
             assert (ROOT / inventory).is_dir(), name
-
-
-def test_the_example_of_a_preflight_is_a_program_that_its_kind_makes():
-    (task,) = yaml.safe_load(module("preflight").EXAMPLES)
-    (asked,) = task["foundation.testbed.preflight"]["faults"]
-    nodes = {f"n{i}": f"10.77.0.1{i}" for i in (1, 2)}
-    answer = {"peers": "n2", "delay": "50ms", "for": "5s"}
-    _, program = own_program(asked["type"], answer, "n1", ["n1"], ClusterView("t", nodes, {}, {}, {}))
-    assert asked["node"] == program
 
 
 @pytest.mark.parametrize("kind", fault_kinds())

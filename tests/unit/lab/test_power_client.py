@@ -14,6 +14,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.command imp
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.power_requests import records_of
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import power_dir
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import power_client
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.power_client import (
     PowerClient,
     offset_ms,
@@ -71,27 +72,24 @@ def test_ledgers_come_home(client, tmp_path):
     ledger = records_of(client.lab, "r") / "power-n1" / "ledger.jsonl"
     ledger.parent.mkdir(parents=True)
     ledger.write_text("ä\n", encoding="utf-8")
-    power_program.bring_home(client, {"run": "r", "records": str(tmp_path / "home")})
+    client.fetch_ledgers("r", tmp_path / "home")
     assert (tmp_path / "home/power-n1/ledger.jsonl").read_text(encoding="utf-8") == "ä\n"
 
 
 @pytest.mark.parametrize("name", ["..", "../../x", "/etc", "power-../x", "logs"])
 def test_a_hypervisor_does_not_choose_where_ledgers_go(tmp_path, name):
     with pytest.raises(LabError, match="it names a ledger"):
-        power_program.bring_home(
-            SimpleNamespace(ask=lambda *_what, **_details: {"ledgers": {name: ""}}),
-            {"run": "r", "records": str(tmp_path / "home")},
-        )
+        Answers({"ledgers": {name: ""}}).fetch_ledgers("r", tmp_path / "home")
     assert not list(tmp_path.iterdir())
 
 
-class Answers:
+class Answers(PowerClient):
     """A fake client that gives these answers in turn, and then repeats the last one."""
 
     def __init__(self, *answers):
         self.answers = list(answers)
 
-    def ask(self, _what, _wait_s, **_details):
+    def ask(self, _what, _wait_s=0, **_details):
         answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         if isinstance(answer, str):
             raise LabError(answer)
@@ -107,9 +105,9 @@ class Answers:
     ],
 )
 def test_a_line_that_breaks_is_tried_again(monkeypatch, answers, ended, why):
-    monkeypatch.setattr(power_program, "RETRY_S", 0.01)
-    result, answer = power_program.await_end(Answers(*answers), "r", 0.3)
-    assert result is ended and why in str(answer)
+    monkeypatch.setattr(power_client, "RETRY_S", 0.01)
+    problem = Answers(*answers).await_end("r", 0.3 if len(answers) == 1 else 60)
+    assert (problem is None) is ended and why in str(problem)
 
 
 @given(st.integers(0, 10**12), st.integers(0, 10**10), st.integers(-(10**12), 10**12), st.floats(0, 1))
@@ -126,3 +124,15 @@ def test_a_clock_that_is_too_far_away_keeps_a_plan_from_starting(tmp_path):
     assert client.clock_problem({"clock_offset_ms": 200.0}) is None
     assert "of the hypervisor 192.0.2.10 is -300 ms from" in client.clock_problem({"clock_offset_ms": -300.0})
     assert client.clock_problem(client.ask("living")) is None
+
+
+@pytest.mark.parametrize(
+    "given",
+    [{"testbed_id": name} for name in ("", "../..", "/", "mine\n")] + [{"testbed_id": "t", "run": "../*"}],
+)
+def test_nothing_is_healed_outside_a_labs_own_folder(tmp_path, monkeypatch, given):
+    monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_: {})
+    monkeypatch.setattr(PowerClient, "ask", lambda *_what, **_details: pytest.fail("it was asked"))
+    action = power_program.ActionModule(SimpleNamespace(args=given, check_mode=True), *[None] * 5)
+    result = action.run(task_vars={"groups": {}, "testbed_state_dir": str(tmp_path)})
+    assert result["failed"] and "; allowed: " in result["msg"]

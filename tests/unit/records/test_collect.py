@@ -9,7 +9,6 @@ import tarfile
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.action import collect as action_plugin
 from ansible_collections.foundation.testbed.plugins.action.collect import ActionModule, file_size_limit
 
 RUN = "20260101T000000Z-etcd"
@@ -41,30 +40,36 @@ class Node:
             file.write(self.archive)
 
 
-def collect(node, home, monkeypatch, run=RUN, **answer):
+@pytest.fixture
+def folder(tmp_path):
+    return tmp_path / RUN
+
+
+def collect(node, folder, monkeypatch, /, **answer):
     """Run the action with this answer from the node's agent."""
-    task = SimpleNamespace(args={"run": run, "dest": str(home / "nodes")}, check_mode=False, async_val=0)
+    task = SimpleNamespace(args={"folder": str(folder)}, check_mode=False, async_val=0)
     action = ActionModule(task, node, None, None, None, None)
+    action.start_wall_ns, action.variables = 0, {"testbed_units": [], "testbed_log_paths": []}
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
-    monkeypatch.setattr(action_plugin, "run_on_node", lambda action: {"changed": True, **answer})
+    monkeypatch.setattr(action, "ask", lambda *_module, **_arguments: {"changed": True, **answer})
     monkeypatch.setattr(action, "_low_level_execute_command", node.commands.append)
     return action.run(task_vars={"inventory_hostname": "n1"})
 
 
 @pytest.mark.parametrize("path", ["/etc/shadow", "/x\n!touch /tmp/owned\n", "$(reboot)", None, ["x"]])
-def test_the_node_does_not_choose_what_is_fetched(tmp_path, monkeypatch, path):
+def test_the_node_does_not_choose_what_is_fetched(folder, monkeypatch, path):
     node = Node(packed(ledger="{}\n"))
-    result = collect(node, tmp_path, monkeypatch, archive=path, folder=path, dest=path)
-    assert node.fetched == [ARCHIVE] and result["folder"] == str(tmp_path / "nodes/n1")
+    result = collect(node, folder, monkeypatch, archive=path, folder=path, dest=path)
+    assert node.fetched == [ARCHIVE] and result["folder"] == str(folder / "nodes/n1")
     assert node.commands == [f"rm {ARCHIVE}; touch /var/lib/foundation-testbed/runs/{RUN}/collected"]
-    assert (tmp_path / "nodes/n1/ledger.jsonl").read_text() == "{}\n"
+    assert (folder / "nodes/n1/ledger.jsonl").read_text() == "{}\n"
 
 
-def test_a_run_with_a_name_of_another_form_is_refused(tmp_path, monkeypatch):
+def test_a_run_with_a_name_of_another_form_is_refused(folder, monkeypatch):
     node = Node(packed(ledger="{}\n"))
-    for run in ("../x", "x;reboot", "x\ny", ""):
+    for run in ("..", "x;reboot", "x\ny"):
         with pytest.raises(ValueError, match="allowed: the name of a run"):
-            collect(node, tmp_path, monkeypatch, run=run)
+            collect(node, folder.with_name(run), monkeypatch)
     assert not node.fetched and not node.commands
 
 
@@ -73,14 +78,14 @@ def test_a_run_with_a_name_of_another_form_is_refused(tmp_path, monkeypatch):
     [b"", b"garbage", packed(ledger="{}\n" * 99)[:-30], packed()],
     ids=["nothing", "garbage", "cut short", "no records"],
 )
-def test_records_that_are_not_whole_do_not_count_as_collected(tmp_path, monkeypatch, archive):
-    (tmp_path / "nodes/n1").mkdir(parents=True)
-    (tmp_path / "nodes/n1/watched.json").write_text("{}")
+def test_records_that_are_not_whole_do_not_count_as_collected(folder, monkeypatch, archive):
+    (folder / "nodes/n1").mkdir(parents=True)
+    (folder / "nodes/n1/watched.json").write_text("{}")
     node = Node(archive)
-    result = collect(node, tmp_path, monkeypatch)
+    result = collect(node, folder, monkeypatch)
     assert result["failed"] and f"run playbooks/report.yml with -e run={RUN}" in result["msg"]
     assert not node.commands, "the archive stays on the node"
-    assert [path.name for path in tmp_path.rglob("*")] == ["nodes", "n1", "watched.json"]
+    assert [path.name for path in folder.rglob("*")] == ["nodes", "n1", "watched.json"]
 
 
 def test_an_endless_file_is_not_fetched(tmp_path):

@@ -12,14 +12,17 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.tests.support.small_run import plan
 
 ROOT = Path(__file__).resolve().parents[3]
 # The callback `live` derives such a limit from the machine's memory, which would take too long to fill.
 ENOUGH_BYTES = 500_000_000
+OF_A_RUN, OF_A_NODE = {"folder": "{{ home }}/r"}, {"testbed_id": "t"}
 MODULES = {
-    "preflight": {"agent_sha256": "0"}, "stage": {"program": {"run": "r"}}, "ask_state": {}, "fault_info": {},
-    "partition": {"peers": "template", "for": "9s"}, "lock": {}, "heal": {},
-}  # fmt: skip
+    **dict.fromkeys(("preflight", "stage", "ask_state", "collect"), OF_A_RUN),
+    **dict.fromkeys(("fault_info", "lock", "heal"), OF_A_NODE),
+    "partition": {**OF_A_NODE, "peers": "template", "for": "9s"},
+}
 PLAYBOOK = [{
     "hosts": "nodes",
     "gather_facts": False,
@@ -29,16 +32,12 @@ PLAYBOOK = [{
             for module, arguments in MODULES.items()
             for task in (
                 {
-                    f"foundation.testbed.{module}": {"testbed_id": "t", **arguments},
+                    f"foundation.testbed.{module}": arguments,
                     "register": "answer", "ignore_errors": True,
                 },
                 {"ansible.builtin.debug": {"var": "answer"}},
             )
         ),
-        {
-            "foundation.testbed.collect": {"testbed_id": "t", "run": "r", "dest": "{{ home }}/nodes"},
-            "ignore_errors": True,
-        },
         {"ansible.builtin.debug": {
             "msg": "{{ inventory_hostname }} has {{ testbed_address }}, one of {{ groups['nodes'] | length }}"
         }},
@@ -74,8 +73,12 @@ def output(tmp_path):
         shell.chmod(0o755)
         hosts[name] = {
             "ansible_connection": "local", "ansible_shell_executable": str(shell),
-            "testbed_address": "10.0.0.1", "home": str(tmp_path),
+            "testbed_address": "10.0.0.1", "home": str(tmp_path), "testbed_id": "t", "testbed_provider": "vm",
+            "testbed_applications": [], "testbed_units": [], "testbed_log_paths": [],
         }  # fmt: skip
+    (tmp_path / "r").mkdir()
+    (tmp_path / "r/plan.json").write_text(plan().model_dump_json(by_alias=True))
+    (tmp_path / "r/run.json").write_text(json.dumps({"start_wall_ns": 0, "agent_sha256": "0"}))
     (tmp_path / "hosts.yml").write_text(json.dumps({"nodes": {"hosts": hosts}}))
     (tmp_path / "playbook.yml").write_text(json.dumps(PLAYBOOK))
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", tmp_path / "hosts.yml"]
@@ -96,6 +99,7 @@ def test_hostile_nodes_leave_the_controller_as_it_is(output, tmp_path):
     names = list(answers(tmp_path))
     for name in names:
         assert f"{name} has 10.0.0.1, one of {len(names)}" in output, output
+    assert "lookup(" in (tmp_path / "r/answers/template").read_text()
     assert not (tmp_path / "owned").exists()
     assert not [character for character in output if character < " " and character not in "\n\t"]
     assert "\x9b" not in output

@@ -16,12 +16,12 @@ from ansible_collections.foundation.testbed.plugins.module_utils.faults._grudges
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.seeds import sub_seed
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import (
     compile_plan,
-    node_programs,
     plan_text,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedLoad
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import timeout_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
+from ansible_collections.foundation.testbed.tests.support.clusters import node_programs
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -7,10 +7,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan import faults as fault_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import (
-    faults_to_check,
-    node_programs,
-)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import faults_to_check
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.tests.support.clusters import node_programs
 from condition_support import CLUSTER, NODES, faults, plan, slow
 from hypothesis import given
 from hypothesis import strategies as st
@@ -56,7 +55,10 @@ def test_a_fault_may_begin_and_end_on_states_within_bounds():
 
 def test_a_node_is_asked_of_what_is_done_to_it_from_beside_it_too():
     compiled = plan({"type": "power", "at": "5s", "for": "5s", "nodes": ["n2"]}, slow(nodes=["n2"]))
-    assert [asked["id"] for asked in faults_to_check(compiled, "n2")] == ["power-1", "link-2"]
+    assert [asked["id"] for asked in faults_to_check(Plan.model_validate(compiled), "n2")] == [
+        "power-1",
+        "link-2",
+    ]
     assert [fault["id"] for fault in node_programs(compiled, "r", 0, {})["n2"]["faults"]] == ["link-2"]
 
 

@@ -17,13 +17,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import (
     compile_plan,
-    node_programs,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run import admission
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     SCENARIOS_DIR,
     Scenario,
 )
+from ansible_collections.foundation.testbed.tests.support.clusters import node_programs
 from hypothesis import given
 from hypothesis import strategies as st
 

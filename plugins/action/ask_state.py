@@ -1,0 +1,14 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.ask_state`."""
+
+from __future__ import annotations
+
+from ..plugin_utils.run.step import Question
+
+
+class ActionModule(Question):
+    """Read a host's values of the steady state after a run."""
+
+    def answer(self):
+        return self.ask_state(wait_s=2.0)

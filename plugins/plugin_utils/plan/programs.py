@@ -1,0 +1,63 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Split a plan into the part that each host carries out (`program.json` in docs/records.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from pydantic import BaseModel
+
+from ..records.plan import Plan, Program
+
+
+def program_of(plan: Plan, host: str, run: str, start_wall_ns: int, systems: Sequence[str]) -> Program:
+    """Return the part of a host that runs `systems`."""
+    program: Program = {
+        "run": run,
+        "testbed_id": plan.testbed_id,
+        "start_wall_ns": start_wall_ns,
+        "duration_s": plan.duration_s,
+        "sample_every_s": plan.sample_every_s,
+        "node": host,
+        "systems": sorted(systems, key=lambda name: name != plan.scenario.system),  # the first is sampled
+        "faults": [
+            {**as_written(fault, "nodes", "power", "targets", "params"), "node": fault.nodes[host]}
+            for fault in plan.faults
+            if host in fault.nodes
+        ],
+        # Each run has its own keys, as the cluster still holds those of earlier runs.
+        "load": [
+            {**as_written(part), "namespace": f"{run}/{part.workload}/"}
+            for part in plan.load
+            if part.host == host
+        ],
+    }
+    if host == plan.observers[0].name:
+        program["monitor"] = as_written(plan.monitor)
+    return program
+
+
+def provider_faults(plan: Plan) -> list[Program]:
+    """Return the faults that the provider applies from outside, one for each fault and node."""
+    return [
+        {**fault.model_dump(include={"id", "type", "start_s", "end_s"}), "node": node, **program}
+        for fault in plan.faults
+        for node, program in fault.power.items()
+    ]
+
+
+def faults_to_check(plan: Plan, host: str) -> list[Program]:
+    """Return the id, type and own part of a host's faults, to ask before a run whether it supports them."""
+    return [
+        {"id": fault.id, "type": fault.type, "node": programs[host]}
+        for fault in plan.faults
+        for programs in (fault.nodes, fault.power)
+        if host in programs
+    ]
+
+
+def as_written(part: BaseModel, *without: str) -> dict[str, Any]:
+    """Return a part of the plan as it is in `plan.json`."""
+    return part.model_dump(by_alias=True, exclude_unset=True, exclude=set(without))

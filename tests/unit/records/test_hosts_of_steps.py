@@ -1,0 +1,48 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each play of a run goes only to the hosts that have something to do."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run.hosts import hosts_to
+from ansible_collections.foundation.testbed.tests.support.small_run import plan
+
+ALL = ["n1", "n2", "o1"]
+
+
+@pytest.fixture
+def folder(tmp_path):
+    planned = plan(nodes=[{"name": "n1"}, {"name": "n2"}], observers=[{"name": "o1"}], load=[])
+    (tmp_path / "plan.json").write_text(planned.model_dump_json(by_alias=True))
+    return tmp_path
+
+
+@pytest.mark.parametrize(
+    ("record", "step", "hosts"),
+    [
+        ({}, "prepare", ALL),
+        ({}, "configure", []),
+        ({"aborted": []}, "watch", ["o1"]),
+        ({"aborted": []}, "heal", []),
+        ({"aborted": ["n1 was not armed"]}, "watch", []),
+        ({"aborted": ["n1 was not armed"]}, "heal", ALL),
+        ({"stopped": {"by": "user"}}, "heal", ALL),
+        ({}, "collect", []),
+        ({"start_wall_ns": 1, "declined": ["n1"]}, "collect", ["n2", "o1"]),
+    ],
+)
+def test_the_record_of_a_run_decides_who_takes_a_step(folder, record, step, hosts):
+    (folder / "run.json").write_text(json.dumps(record))
+    assert hosts_to(folder, step) == hosts
+
+
+def test_records_are_collected_only_once(folder):
+    (folder / "run.json").write_text('{"start_wall_ns": 1}')
+    (folder / "ledger.jsonl").touch()
+    assert hosts_to(folder, "collect") == []
+    (folder / "nodes/n2").mkdir(parents=True)
+    (folder / "nodes/n2/collected").touch()
+    assert hosts_to(folder, "collect") == ["n1", "o1"]
