@@ -15,7 +15,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.clients im
 from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule import Choice
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import NoAnswer
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import NoAnswer
 
 etcd = load_client(Path(__file__).parents[2] / "roles/etcd/files/client.py")
 NODES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3"}

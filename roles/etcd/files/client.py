@@ -19,19 +19,19 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible_collections.foundation.testbed.roles.etcd.files.client_errors import CERTAIN, error_of_message
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import (
+from ansible_collections.foundation.testbed.roles.etcd.files.client_objects import OBJECTS
+from ansible_collections.foundation.testbed.roles.etcd.files.client_records import RECORDS
+from ansible_collections.foundation.testbed.roles.etcd.files.client_steps import RANGE, Steps, encode
+from ansible_collections.foundation.testbed.roles.etcd.files.client_transactions import TRANSACTIONS
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     Completion,
     NoAnswer,
     StickyClient,
     place_of,
 )
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import (
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     event_loop_policy as event_loop_policy,
 )
-from ansible_collections.foundation.testbed.roles.etcd.files.client_objects import OBJECTS
-from ansible_collections.foundation.testbed.roles.etcd.files.client_records import RECORDS
-from ansible_collections.foundation.testbed.roles.etcd.files.client_steps import RANGE, Steps, encode
-from ansible_collections.foundation.testbed.roles.etcd.files.client_transactions import TRANSACTIONS
 
 CLIENT_PORT = 2379
 OPERATIONS = {**OBJECTS, **RECORDS, **TRANSACTIONS}

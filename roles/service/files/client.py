@@ -11,14 +11,16 @@ import http.client
 import json
 from typing import Any, NamedTuple
 
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import (
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     NEVER_SENT,
     NoAnswer,
     StickyClient,
     place_of,
 )
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import Completion as Completion
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import (
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
+    Completion as Completion,
+)
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     event_loop_policy as event_loop_policy,
 )
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import load_client
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import NoAnswer
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import NoAnswer
 
 FOLDER = Path(__file__).parents[3] / "roles/etcd"
 etcd = load_client(FOLDER / "files/client.py")

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import load_client
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import read_history
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import NoAnswer
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import NoAnswer
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 
 etcd = load_client(Path(__file__).parents[3] / "roles/etcd/files/client.py")

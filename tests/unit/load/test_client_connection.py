@@ -11,8 +11,8 @@ import json
 
 import pytest
 import uvloop
-from ansible_collections.foundation.testbed.roles.etcd.files import client_http
-from ansible_collections.foundation.testbed.roles.etcd.files.client_http import (
+from ansible_collections.foundation.testbed.roles.observer.files import client_connection
+from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     NEVER_SENT,
     NoAnswer,
     StickyClient,
@@ -233,7 +233,7 @@ def test_a_request_that_is_cancelled_takes_its_connection_with_it(run):
 
 def test_a_connection_that_nobody_needs_is_closed(run, monkeypatch):
     """Otherwise a connection whose end was lost in a partition would take the next request and lose it."""
-    monkeypatch.setattr(client_http, "IDLE_S", 0.05)
+    monkeypatch.setattr(client_connection, "IDLE_S", 0.05)
 
     async def main():
         async with served(OK, OK) as (server, client):
@@ -247,7 +247,7 @@ def test_a_connection_that_nobody_needs_is_closed(run, monkeypatch):
 
 
 def test_a_connection_on_which_somebody_waits_is_not_closed(run, monkeypatch):
-    monkeypatch.setattr(client_http, "IDLE_S", 0.02)
+    monkeypatch.setattr(client_connection, "IDLE_S", 0.02)
 
     async def main():
         async with served(OK, LATE) as (server, client):
