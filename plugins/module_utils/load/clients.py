@@ -4,7 +4,7 @@
 
 An adapter is a Python file with a class `Client(endpoints, timeout_s, options)`. `invoke(f, key, value)`, a
 coroutine or a plain method, returns an object with `type` (ok, fail or info), `value`, `error` and `node`;
-`node` on the client names the endpoint it would ask next; `close()` lets go of everything. An adapter may
+`node` on the client names the endpoint it would ask next; `close()` closes its connections. An adapter may
 have `event_loop_policy()`, whose event loop its coroutines then run in.
 """
 
@@ -26,7 +26,7 @@ from .schedule import Op
 
 
 class Outcome(NamedTuple):
-    """What became of one operation."""
+    """The outcome of one operation."""
 
     type: str
     value: Any
@@ -106,7 +106,7 @@ def _settle(future: asyncio.Future[Any], result: Any, error: Optional[Exception]
 
 
 class Slot:
-    """One connection-like place of a client group, and the logical process that lives in it now."""
+    """One client of a group, and the logical process that uses it now."""
 
     def __init__(self, group: Group, client: Any, process: int, spare: bool) -> None:
         self.group, self.client, self.process, self.spare = group, client, process, spare
@@ -117,7 +117,7 @@ class Group:
 
     Slots take turns, so the clients of an unpinned group spread over its endpoints: slot k begins at
     endpoint k. There are as many slots as endpoints; spare ones serve only while all of these are busy, so
-    that a stall does not leave hundreds of clients behind which each meet the next fault anew. Once a group
+    that a stall does not leave hundreds of clients behind that all run into the next fault. Once a group
     has `connections` slots, its further operations wait, and other groups do not notice.
     """
 
@@ -153,7 +153,7 @@ class Group:
         return self._spares.pop() if self._spares else self._add(spare=True)
 
     def give(self, slot: Slot, retired: bool) -> None:
-        """Take a slot back; after an indeterminate operation a new process lives in it."""
+        """Take a slot back; after an indeterminate operation it gets a new process."""
         if retired:
             slot.process = self._numbers.new()
         (self._spares if slot.spare else self.free).append(slot)

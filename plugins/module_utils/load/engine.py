@@ -18,7 +18,7 @@ from .recorder import Recorder, Tally
 from .schedule import NS, Op, Operations
 
 GRACE_S = 1.0
-"""How long after its own time-out a client may still answer before its operation is given up."""
+"""How long after its own timeout a client may still answer before its operation is given up."""
 MAX_TRACEBACK = 4000
 """Characters kept of a client's exception."""
 TYPES = frozenset({"ok", "fail", "info"})
@@ -34,7 +34,7 @@ class Flight:
 
     @property
     def head(self) -> tuple[int, int, str, str]:
-        """Return the operation as the recorder wants it."""
+        """The fields that all history lines of the operation share."""
         return self.op.number, self.op.intended_ns, self.op.client, self.op.key
 
 
@@ -96,7 +96,7 @@ class Engine:
         self._tick()
 
     def _tick(self) -> None:
-        """Let everything that is due wait for a connection, and send what has one."""
+        """Queue the operations that are due, and send those that get a connection."""
         now_ns, arrivals = self.now_ns(), self._arrivals
         while arrivals.due_ns is not None and arrivals.due_ns <= now_ns:
             op = self._operations.draw(*arrivals.take())
@@ -135,7 +135,6 @@ class Engine:
         self.workload.keys[key] = None
         op = op._replace(key=key)
         flight = self.begin(op, self.groups[op.client].take(), f, value, "main")
-        self.tally.sent += 1
         self.tally.ask(getattr(flight.slot.client, "node", None))
         return flight
 
@@ -148,7 +147,7 @@ class Engine:
         return flight
 
     async def execute(self, flight: Flight) -> Outcome:
-        """Ask the system and record its answer; cancelled by others than `expire`, leave it open."""
+        """Send an operation and record its answer. If cancelled, it stays open, unless it has expired."""
         try:
             done = await flight.slot.client.invoke(flight.f, self.namespace + flight.op.key, flight.value)
             outcome = Outcome(done.type, done.value, done.error, done.node)
@@ -199,10 +198,10 @@ class Engine:
         self._tick()
 
     def expire(self) -> None:
-        """Give up the operations whose client has overrun its own time-out; call it about once a second."""
+        """Give up the operations whose client has overrun its own timeout; call it about once a second."""
         limit_ns = self.now_ns() - self.timeout_ns - int(GRACE_S * NS)
         for flight in [f for f in self.flights.values() if f.sent_ns < limit_ns and f.task is not None]:
-            if flight.expired:  # it did not even heed the cancellation
+            if flight.expired:  # the client ignored the cancellation
                 self._complete(flight, self._unanswered(flight, "timeout"))
             flight.expired = True
             flight.task.cancel()  # type: ignore[union-attr]

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The last read of everything that a run wrote, retried in the open until it is answered."""
+"""Read everything that a run wrote. Each read is repeated until it is answered."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def failover_spec(clients: list[dict[str, Any]]) -> dict[str, Any]:
 class FinalRead:
     """Reads every key; each attempt is an operation of its own in the history, with phase `final`.
 
-    A workload may name the client group that is to read, and ask again until it has what it wants.
+    A workload may name the client group that reads, and repeat a read until it is complete.
     """
 
     def __init__(self, engine: Engine, first_number: int) -> None:

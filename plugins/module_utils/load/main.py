@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run one generator's load program from the start instant to the summary, needing nobody."""
+"""Run one generator's load program from the start instant to the summary."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import sys
 import time
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Optional, Union
+from typing import Any, Union
 
 from ..linux.files import write_json
 from ..workload import Workload, workload_class
@@ -29,19 +29,17 @@ Adapter = Union[str, Path, ModuleType]
 FINISHED, STOPPED = 0, 1
 
 
-def run_load(
-    program: dict[str, Any], start_wall_ns: int, out_dir: str, adapter: Optional[Adapter] = None
-) -> int:
+def run_load(program: dict[str, Any], start_wall_ns: int, out_dir: str, adapter: Adapter) -> int:
     """Run a load program; return 0 when it came to its end, 1 when SIGTERM or SIGINT ended it.
 
-    `adapter` is the system's client module or its path; without it the program's own `adapter` path serves.
+    `adapter` is the system's client module or its path.
     """
     Path(out_dir).mkdir(parents=True, exist_ok=True)
     workload = workload_class(program["workload"], program["system"])(*numbering(program))
     workload.start(program["keys"])
     recorder = Recorder(out_dir, program["generator"], start_wall_ns, sorted(workload.refusals))
     try:
-        _take_all_open_files()
+        allow_all_open_files()
         run = _Run(program, workload, start_wall_ns, Path(out_dir), recorder, adapter)
         if hasattr(run.module, "event_loop_policy"):
             asyncio.set_event_loop_policy(run.module.event_loop_policy())
@@ -50,8 +48,8 @@ def run_load(
         recorder.close()
 
 
-def _take_all_open_files() -> None:
-    """Lift the soft limit of connections: one that it forbids would look like a node out of reach."""
+def allow_all_open_files() -> None:
+    """Raise the soft limit on open files: a connection beyond it would look like an unreachable node."""
     _soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
 
@@ -66,10 +64,10 @@ class _Run:
         start_wall_ns: int,
         out: Path,
         recorder: Recorder,
-        adapter: Optional[Adapter],
+        adapter: Adapter,
     ) -> None:
         self.program, self.out, self.recorder = program, out, recorder
-        self.module = load_client(adapter if adapter is not None else program["adapter"])
+        self.module = load_client(adapter)
         self.workload = workload
         self.start_mono_ns = wall_to_mono_ns(start_wall_ns)
         self.phase, self.final = "waiting", dict(NOTHING)
@@ -81,7 +79,7 @@ class _Run:
         work = asyncio.ensure_future(self._work())
         _on_signals(work.cancel)
         ticker = asyncio.ensure_future(self._tick_each_second())
-        gc.freeze()  # what lives as long as the run is never scanned in mid-run
+        gc.freeze()  # long-lived objects are not scanned during the run
         finished = await self._ended(work)
         ticker.cancel()
         self.recorder.flush()
@@ -96,7 +94,7 @@ class _Run:
             self.recorder.written,
         )
         write_json(self.out / f"load.{generator}.json", report)
-        self._progress(0)
+        self._progress()
         await self.engine.close()
         return FINISHED if finished else STOPPED
 
@@ -116,33 +114,17 @@ class _Run:
             return False
 
     async def _tick_each_second(self) -> None:
-        answered = 0
         while True:
             if self.phase == "waiting" and self.engine.now_ns() >= 0:
                 self.phase = "main"
             if self.phase == "main":
                 self.engine.tally.end_second(round(self.engine.now_ns() / NS) - 1)
-            self._progress(self.engine.tally.answered - answered)
-            answered = self.engine.tally.answered
+            self._progress()
             self.engine.expire()
             await asyncio.sleep(1.0 - time.monotonic_ns() % NS / NS)
 
-    def _progress(self, ops_per_s: int) -> None:
-        tally = self.engine.tally
-        progress = {
-            "t_s": round(self.engine.now_ns() / NS, 3),
-            "duration_s": self.program["duration_s"],
-            "sent": tally.sent,
-            "answered": tally.answered,
-            "ok": tally.ok,
-            "fail": tally.fail,
-            "indeterminate": tally.info,
-            "dropped": tally.dropped,
-            "ops_per_s": ops_per_s,
-            "in_flight": len(self.engine.flights),
-            "phase": self.phase,
-            "nodes": tally.nodes,
-        }
+    def _progress(self) -> None:
+        progress = self.engine.tally.progress(self.engine.now_ns() / NS, self.phase)
         write_json(self.out / f"progress.{self.program['generator']}.json", progress)
 
 

@@ -3,7 +3,7 @@
 """Alarms at absolute monotonic instants on an asyncio loop.
 
 The loop's own timers are rounded up to a millisecond; a timerfd is about ten times finer. Where the kernel or
-the C library has none, the loop's timers serve.
+the C library has none, the loop's timers are used.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class TimerfdAlarm:
             raise OSError(ctypes.get_errno(), "timerfd_settime")
 
     def _ring(self) -> None:
-        with contextlib.suppress(BlockingIOError):  # set anew since it rang
+        with contextlib.suppress(BlockingIOError):  # it was set again after it rang
             os.read(self._fd, 8)
         self._callback()
 
@@ -59,7 +59,7 @@ class TimerfdAlarm:
 
 
 class LoopAlarm:
-    """The same by the loop's own timers; coarser."""
+    """An alarm that uses the loop's own, coarser timers."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop, callback: Callable[[], None]) -> None:
         self._loop, self._callback = loop, callback

@@ -1,10 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a generator leaves behind: its history, its progress once a second, its summary.
+"""The records of a generator: its history, its progress once a second, and its summary.
 
-Lines gather in memory for one turn of the event loop and then go to the kernel in one unbuffered `write`.
-Invocations are written before any of their operations is sent, completions in the turn in which they came:
-a SIGKILL can lose the completions of one turn, which makes them indeterminate, but no invocation.
+Lines are collected for one turn of the event loop, then go to the kernel in one `write`. Invocations are
+written before their operations are sent. So SIGKILL can lose the completions of one turn, which makes them
+indeterminate, but never an invocation.
 """
 
 from __future__ import annotations
@@ -12,20 +12,22 @@ from __future__ import annotations
 import json
 import os
 import zlib
-from array import array
+from bisect import bisect_left
+from collections import Counter
 from collections.abc import Sequence
 from functools import lru_cache
+from itertools import accumulate
 from pathlib import Path
 from typing import Any, Optional
 
 FIELDS = ["type", "generator", "op", "process", "client", "f", "key", "value", "intended_ns", "time_ns"]
 FIELDS += ["node", "error", "phase"]
 _encode = json.JSONEncoder(separators=(",", ":")).encode
-_text = lru_cache(maxsize=10_000)(json.dumps)  # names of nodes, clients and keys come again and again
+_text = lru_cache(maxsize=10_000)(json.dumps)  # names of nodes, clients and keys repeat
 
 
 def _plain(value: Any) -> str:
-    """Encode a value as JSON; numbers and short texts, which are the rule, in a fifth of the time."""
+    """Encode a value as JSON; numbers and short texts, the usual case, take a fifth of the time."""
     if value is None:
         return "null"
     if type(value) is int:
@@ -89,26 +91,53 @@ class Tally:
     """Counts of the main phase, and the first exception that a client raised."""
 
     def __init__(self) -> None:
-        self.sent = self.ok = self.fail = self.info = self.dropped = self.answered = 0
-        self.lateness_ns = array("q")
+        self.sent = self.ok = self.fail = self.info = self.dropped = self.answered = self._reported = 0
+        self.lateness_ns: list[int] = []
+        """How late each operation of the current second was."""
+        self._lateness_us: Counter[int] = Counter()
         self.latest_ms: list[tuple[int, float]] = []
         """How late the generator was at most, in each second of the run."""
         self.nodes: dict[str, dict[str, int]] = {}
-        self.traceback, self._noted = "", 0
+        self.traceback = ""
 
     def end_second(self, second: int) -> None:
         """Note how late the generator was in a second; call it at its end."""
-        noted = self._noted
-        self._noted = len(self.lateness_ns)
-        self.latest_ms.append((second, round(max(self.lateness_ns[noted:], default=0) / 1e6, 1)))
+        self.latest_ms.append((second, round(max(self.lateness_ns, default=0) / 1e6, 1)))
+        self._count_lateness()
+
+    def _count_lateness(self) -> None:
+        """Move the lateness into a histogram with three digits, so that memory does not grow."""
+        for late_us, count in Counter([late_ns // 1000 for late_ns in self.lateness_ns]).items():
+            self._lateness_us[round(late_us, 3 - len(str(late_us)))] += count
+        self.lateness_ns.clear()
+
+    def lateness_ms(self) -> dict[str, float]:
+        """Return p50, p99 and the maximum; zeros if nothing was sent."""
+        self._count_lateness()
+        values_us = sorted(self._lateness_us) or [0]
+        totals = list(accumulate(self._lateness_us[value] for value in values_us))
+        shares = {"p50": 0.5, "p99": 0.99, "max": 1.0}
+        return {
+            name: values_us[bisect_left(totals, share * totals[-1])] / 1e3 for name, share in shares.items()
+        }
+
+    def progress(self, t_s: float, phase: str) -> dict[str, Any]:
+        """Return the content of `progress.<generator>.json`; call it once a second."""
+        new, self._reported = self.answered - self._reported, self.answered
+        return {
+            "t_s": round(t_s, 3), "phase": phase, "sent": self.sent, "answered": self.answered, "ok": self.ok,
+            "fail": self.fail, "indeterminate": self.info, "dropped": self.dropped, "ops_per_s": new,
+            "in_flight": self.indeterminate - self.info, "nodes": self.nodes,
+        }  # fmt: skip
 
     def ask(self, node: Optional[str]) -> None:
-        """Count an operation that goes to a node."""
+        """Count an operation that is sent to a node."""
+        self.sent += 1
         if node is not None:
             self.nodes.setdefault(node, {"asked": 0, "answered": 0})["asked"] += 1
 
     def complete(self, kind: str, answered: bool, node: Optional[str]) -> None:
-        """Count a completion, of the node that was asked."""
+        """Count a completion."""
         self.ok += kind == "ok"
         self.fail += kind == "fail"
         self.info += kind == "info"
@@ -120,14 +149,6 @@ class Tally:
     def indeterminate(self) -> int:
         """Operations sent whose effect is unknown, open ones included."""
         return self.sent - self.ok - self.fail
-
-
-def lateness_ms(lateness_ns: array[int]) -> dict[str, float]:
-    """Return p50, p99 and the maximum in ms; zeros when nothing was sent."""
-    ordered = sorted(lateness_ns) or [0]
-    last = len(ordered) - 1
-    places = {"p50": round(last * 0.5), "p99": round(last * 0.99), "max": last}
-    return {name: round(ordered[place] / 1e6, 3) for name, place in places.items()}
 
 
 def summary(
@@ -148,7 +169,7 @@ def summary(
         "ok": tally.ok,
         "fail": tally.fail,
         "indeterminate": tally.indeterminate,
-        "lateness_ms": lateness_ms(tally.lateness_ns),
+        "lateness_ms": tally.lateness_ms(),
         "latest_ms": tally.latest_ms,
         "cpu_s": round(cpu_s, 3),
         "final_read": final,
