@@ -15,6 +15,7 @@ action_groups:
     - fault_info
     - heal
     - healthy
+    - install_locust
     - lab_keys
     - link
     - lock

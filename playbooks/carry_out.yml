@@ -9,6 +9,15 @@
     - name: Deploy it with the scenario's options
       ansible.builtin.import_tasks: tasks/configure_system.yml
 
+- name: Prepare for a locustfile
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('equip') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Install Locust
+      foundation.testbed.install_locust: {testbed_id: "{{ testbed_id }}"}
+      timeout: 1200
+
 - name: Check every node
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('prepare') }}"
   gather_facts: false

@@ -9,7 +9,7 @@ import time
 
 from ..plugin_utils.cluster.monitoring import queries_of
 from ..plugin_utils.inputs.printable import printable
-from ..plugin_utils.plan.programs import faults_to_check
+from ..plugin_utils.plan.programs import as_written, faults_to_check
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.clock_reading import compare_clock
 from ..plugin_utils.run.step import Question
@@ -20,6 +20,9 @@ class ActionModule(Question):
 
     def answer(self):
         plan, asked_wall_ns = self.plan, time.time_ns()
+        locustfiles = (
+            as_written(part.locustfile) for part in plan.load if part.host == self.host and part.locustfile
+        )
         answer = self.ask(
             "preflight",
             agent_sha256=run_folder.read(self.folder)["agent_sha256"],
@@ -28,6 +31,7 @@ class ActionModule(Question):
             prometheus=plan.monitor.prometheus,
             queries=queries_of(plan) if self.host == plan.observers[0].name else {},
             role_variables=plan.role_variables if self.host in plan.members else {},
+            locustfile=next(locustfiles, None),
         )
         if answer.get("failed"):
             return answer

@@ -12,6 +12,7 @@ ENROLMENT = Path("/etc/foundation-testbed/enrolment.json")
 # A folder rather than a zip file, so that the compiled code is kept.
 AGENT = Path("/usr/local/lib/foundation-testbed/agent")
 CHECKSUM = AGENT / "checksum"
+LOCUST = AGENT.with_name("locust")
 STATE = Path("/var/lib/foundation-testbed")
 RUNS = STATE / "runs"
 UNDO = STATE / "undo"

@@ -37,6 +37,11 @@ queries:
     Prometheus.
   returned: success
   type: dict
+mistakes:
+  description: Mistakes in the load that only this host can find, such as a locustfile that does not import.
+  returned: success
+  type: list
+  elements: str
 unhealthy:
   description: Systems of this node that are not healthy, each with its reason.
   returned: success

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import json
+import os
 import sys
 from pathlib import Path
 from typing import Any, Callable
 
+from ..load import locust
 from ..load.main import run_load
 from ..monitor.main import run_monitor
 from . import heal, recover, runner, system, tasks
@@ -20,6 +22,9 @@ def load(folder: str, generator: str) -> int:
     """Run one load generator of the run staged in `folder`."""
     program = json.loads((Path(folder) / "program.json").read_text(encoding="utf-8"))
     wanted = next(part for part in program["load"] if part["generator"] == generator)
+    if "locustfile" in wanted:
+        command = [*locust.command(), folder, generator]
+        os.execvp(command[0], command)
     return run_load(wanted, program["start_wall_ns"], folder, adapter=system.client_module(wanted["system"]))
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional
 
 from ..linux.tools import add_system_tools
+from ..load import locust
 from ..monitor import prometheus as metrics
 from ..paths import CHECKSUM, ROLE_VARIABLES, run_dir
 from ..run_clock import iso
@@ -40,11 +41,13 @@ def preflight(
     prometheus: str,
     queries: dict[str, str],
     role_variables: dict[str, Any],
+    locustfile: Optional[dict[str, Any]] = None,
 ) -> Answer:
     """Check whether this node is ready for a run."""
     answer = checks.preflight(systems, faults)
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
+    answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
     if CHECKSUM.read_text(encoding="utf-8") != agent_sha256:
         answer["blockers"].append("its agent differs from this controller's: run playbooks/provision.yml")
     present = role_variables_here()

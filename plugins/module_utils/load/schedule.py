@@ -50,6 +50,14 @@ def intended_times(program: dict[str, Any]) -> Iterator[int]:
         before = until
 
 
+def level_at(levels: Levels, now_s: float) -> float:
+    """Return the level at a time; after the end, the last one."""
+    for (at_s, level), (to_s, after) in _segments(levels):
+        if now_s < to_s:
+            return level + (after - level) * (now_s - at_s) / (to_s - at_s)
+    return levels[-1][1]
+
+
 def next_active_s(levels: Levels, user: int, now_s: float) -> Optional[float]:
     """Return when a user of a closed loop is active again, at the earliest `now_s`; users count from 0."""
     for (at_s, level), (to_s, after) in _segments(levels):

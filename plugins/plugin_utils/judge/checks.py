@@ -26,8 +26,10 @@ def checkers_of(workload: type[Workload]) -> Mapping[str, Checker]:
 
 
 def workloads_of(plan: Plan) -> list[tuple[str, str]]:
-    """Return the workloads that sent operations, each with its system."""
-    return list(dict.fromkeys((part.workload, part.system) for part in plan.active_load))
+    """Return the workloads that sent operations, each with its system. A locustfile has no checks."""
+    return list(
+        dict.fromkeys((part.workload, part.system) for part in plan.active_load if not part.locustfile)
+    )
 
 
 def history_of(workload: str, plan: Plan, records: RunRecords) -> tuple[list[Operation], int]:

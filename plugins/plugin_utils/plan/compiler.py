@@ -113,6 +113,9 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         yield f"node_count: given {scenario.node_count}; allowed: {len(cluster.nodes)}, as the cluster has"
     if scenario.system not in cluster.workloads:
         yield f"system: {not_allowed(scenario.system, cluster.workloads)}"
+    elif scenario.locustfile:
+        if "client" not in cluster.ports[scenario.system]:
+            yield f"workload.engine: Locust needs `ports.client` in the system.yml of {scenario.system}"
     else:
         for each in scenario.workload.workloads:
             if each.type not in cluster.workloads[scenario.system]:

@@ -71,6 +71,11 @@ def compile_load(
                     "clients": [{**group, "connections": next(connections)} for group in groups],
                 }
             )
+    if scenario.locustfile:
+        locustfile = {**scenario.locustfile, "port": cluster.ports[scenario.system]["client"]}
+        return [
+            {**part, "workload": workload.engine, "mix": {}, "locustfile": locustfile} for part in generators
+        ]
     return generators
 
 

@@ -135,7 +135,9 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             yield from _state(f"faults[{i}].{key}", getattr(fault, key), cluster)
     for i, part in enumerate(plan.load):
         yield from _unknown(f"load[{i}].host", [part.host], hosts)
-        if part.system != system or part.workload not in cluster.workloads.get(system, ()):
+        if part.system != system or not (
+            part.locustfile or part.workload in cluster.workloads.get(system, ())
+        ):
             yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"
         for j, client in enumerate(part.clients):
             yield from _unknown(f"load[{i}].clients[{j}].endpoints", client.endpoints, cluster.nodes)

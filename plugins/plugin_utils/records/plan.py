@@ -146,6 +146,14 @@ Point = Annotated[list[Annotated[float, Field(ge=0)]], Field(min_length=2, max_l
 """Seconds and level."""
 
 
+class PlannedLocustfile(Strict):
+    """A locustfile: its module's name, the text of its files by path, and the system's port."""
+
+    module: str
+    files: dict[Annotated[str, Field(pattern=r"^([\w-]+/)*[\w-]+\.py$")], str]
+    port: int
+
+
 class PlannedLoad(Strict):
     """What one generator does."""
 
@@ -168,6 +176,7 @@ class PlannedLoad(Strict):
     mix: Mix
     final_read_timeout_s: Seconds
     clients: Annotated[list[PlannedClient], Field(min_length=1)]
+    locustfile: PlannedLocustfile | None = None
 
     @property
     def peak(self) -> float:

@@ -71,11 +71,9 @@ def _hosts(hosts: Iterable[PlannedHost]) -> str:
 
 def _load(part: PlannedLoad, hosts: Sequence[str]) -> str:
     mix = ", ".join(f"{name} {share / sum(part.mix.values()):.0%}" for name, share in part.mix.items())
+    what = f"{part.locustfile.module}.py" if part.locustfile else f"{mix}; {part.keys} keys at once"
     clients = "; ".join(map(_client, part.clients))
-    return (
-        f"{load_words(part)} from {', '.join(hosts)}; {mix}; {part.keys} keys at once; "
-        f"{timeout_words(part)}; clients {clients}"
-    )
+    return f"{load_words(part)} from {', '.join(hosts)}; {what}; {timeout_words(part)}; clients {clients}"
 
 
 def _client(client: PlannedClient) -> str:

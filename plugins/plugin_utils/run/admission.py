@@ -50,6 +50,8 @@ def admit(answers: Mapping[str, Mapping[str, Any]]) -> Admission:
                 admission.refuse(f"{host} cannot apply {reason}", ExitStatus.BAD_INPUT)
             for key, problem in (answer.get("queries") or {}).items():
                 admission.refuse(f"{key}: Prometheus on {host} reports: {problem}", ExitStatus.BAD_INPUT)
+            for reason in answer.get("mistakes", []):
+                admission.refuse(reason, ExitStatus.BAD_INPUT)
             for reason in answer["unhealthy"]:
                 admission.refuse(
                     f"{host} was not healthy before the run: {reason}", ExitStatus.CLUSTER_NOT_HEALTHY
@@ -99,7 +101,8 @@ def start_instant(now_ns: int, preflight_s: float) -> int:
 
 def _usable(answer: Mapping[str, Any]) -> bool:
     """Whether an answer has the expected fields; a hostile node may send anything."""
-    return all(isinstance(answer.get(key), list) for key in ("blockers", "incapable", "unhealthy")) and all(
+    lists = [*(answer.get(key) for key in ("blockers", "incapable", "unhealthy")), answer.get("mistakes", [])]
+    return all(isinstance(each, list) for each in lists) and all(
         isinstance(answer.get(key) or {}, Mapping) for key in ("queries", "versions")
     )
 

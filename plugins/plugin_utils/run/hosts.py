@@ -24,6 +24,7 @@ def hosts_to(folder: Path, step: str) -> list[str]:
     return {
         "control": ["localhost"],
         "configure": plan.members if plan.role_variables else [],
+        "equip": [part.host for part in plan.load if part.locustfile],
         "prepare": plan.hosts,
         "watch": [] if ends_early else list(dict.fromkeys(with_progress)),
         "switch": ["localhost"] if any(fault.power for fault in plan.faults) else [],

@@ -15,6 +15,7 @@ from ..inputs.fields import Duration, Instant, Scalar, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
 from .conditions import Broken, Condition
+from .locustfile import read_locustfile
 from .promises import AbortCondition, Criteria, SteadyState, criteria_problems
 from .schedule import schedule_problems
 from .specification import translated
@@ -59,6 +60,12 @@ class Scenario(Strict):
     success_criteria: Criteria = Field(default={})
 
     _source: Source | None = PrivateAttr(default=None)
+    _locustfile: dict[str, Any] = PrivateAttr(default={})
+
+    @property
+    def locustfile(self) -> dict[str, Any]:
+        """The content of its locustfile; empty without one."""
+        return self._locustfile
 
     @model_validator(mode="before")
     @classmethod
@@ -125,4 +132,9 @@ def load_scenario(path: Path, overrides: Mapping[str, Any] | None = None) -> Sce
         data = {**data, **(overrides or {})}
     scenario = parse_model(Scenario, data, source)
     scenario._source = source
+    if scenario.workload.engine == "locust":
+        try:
+            scenario._locustfile = read_locustfile(path.parent / scenario.workload.locustfile)
+        except (OSError, ValueError) as error:
+            raise source.refused([f"workload.locustfile: {error}"]) from None
     return scenario

@@ -93,6 +93,7 @@ class LimitSearch(Strict):
     criterion: Literal["p95_response_time", "average_response_time", "error_rate", "system_availability"]
 
 
+WITH_LOCUST = ("locustfile", "users", "stages", "generators", "operation_timeout", "minimum_operations")
 STEPS, GROWTH = 20, 1.2
 """Number of steps of a search for the limit, and the factor from one rate to the next."""
 
@@ -100,6 +101,8 @@ STEPS, GROWTH = 20, 1.2
 class Workload(Strict):
     """The load: an open loop with a rate, or a closed loop of users who wait for each answer."""
 
+    engine: Literal["testbed", "locust"] = "testbed"
+    locustfile: str = "locustfile.py"
     type: WorkloadName = "register"
     mix: Mix = Field(default={})
     types: list[WeightedWorkload] = Field(default=[])
@@ -159,6 +162,18 @@ class Workload(Strict):
                 raise ValueError(f"stages[{i}]: given users; allowed: rate, as the load has one")
         if self.think_time and not self.closed:
             raise ValueError("think_time: given with a rate; allowed: with users alone")
+        return self
+
+    @model_validator(mode="after")
+    def _fits_engine(self) -> Workload:
+        if self.engine == "locust":
+            for key in sorted(self.model_fields_set - {"engine", *WITH_LOCUST}):
+                raise ValueError(f"{key}: given with the engine locust; allowed: {', '.join(WITH_LOCUST)}")
+            if not self.closed:
+                raise ValueError("stages: given a rate; allowed: users, as Locust runs a closed loop")
+            self.clients = [ClientGroup(to="any")]
+        elif "locustfile" in self.model_fields_set:
+            raise ValueError("locustfile: given without its engine; allowed: with `engine: locust`")
         return self
 
     @model_validator(mode="after")

@@ -1,0 +1,45 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.install_locust`."""
+
+from __future__ import annotations
+
+from ansible.plugins.action import ActionBase
+
+from ..module_utils.paths import LOCUST
+from ..module_utils.values import not_allowed
+from ..plugin_utils.inputs.printable import printable
+from ..plugin_utils.run.locust_libraries import locust_archive
+from ..plugin_utils.run.node_task import ask_agent
+
+ASK = "/usr/bin/python3 -c 'import os, sys; print(\"%d.%d\" % sys.version_info[:2], os.uname().machine)'"
+# A host's answer only chooses among these; it never becomes part of a command or a path.
+PLATFORMS = [f"3.{minor} {machine}" for minor in range(11, 15) for machine in ("x86_64", "aarch64")]
+
+
+class ActionModule(ActionBase):
+    """Install Locust on a host that does not have this version."""
+
+    def run(self, tmp=None, task_vars=None):
+        result = super().run(tmp, task_vars)
+        _validation, options = self.validate_argument_spec({"testbed_id": {"type": "str", "required": True}})
+        enrolled = ask_agent(self, "fault_info", options)
+        try:
+            return {**result, **(enrolled if enrolled.get("failed") else {"changed": self._install()})}
+        except OSError as error:
+            return {**result, "failed": True, "msg": f"Locust cannot be installed: {printable(error, 500)}"}
+
+    def _install(self) -> bool:
+        platform = self._low_level_execute_command(ASK)["stdout"].strip()
+        if platform not in PLATFORMS:
+            raise OSError(f"Python and processor: {not_allowed(platform, PLATFORMS)}")
+        archive = locust_archive(*platform.split())
+        missing = self._low_level_execute_command(f"test -e {LOCUST / archive.stem}")["rc"] != 0
+        if missing and not self._task.check_mode:
+            unpack = (
+                f"rm -rf {LOCUST} && mkdir {LOCUST} && tar -xoC {LOCUST} && touch {LOCUST / archive.stem}"
+            )
+            done = self._low_level_execute_command(unpack, in_data=archive.read_bytes())
+            if done["rc"] != 0:
+                raise OSError(done["stderr"].strip())
+        return missing
