@@ -13,6 +13,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
     foundation,
     lab,
     link,
+    load,
     report,
     scale,
 )
@@ -26,6 +27,7 @@ PARTS = {
     "faults": faults.main,
     "foundation": foundation.main,
     "link": link.main,
+    "load": load.main,
     "report": report.main,
     "scale": scale.main,
 }

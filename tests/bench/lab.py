@@ -96,7 +96,7 @@ def runs(times: int = 5) -> None:
     must(lab, "destroy")
     say("skew of the cut, first to last of five nodes", skews, "ms", "<= 3")
     say("skew of the heal, first to last of five nodes", heal_skews, "ms", "<= 3")
-    say("wall time of a run beyond its declared duration", overheads, "s", "<= 20")
+    say("wall time of a run beyond its declared duration", overheads, "s", "<= 8")
 
 
 def cycles(times: int = 20) -> None:
