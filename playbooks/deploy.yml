@@ -10,7 +10,7 @@
 
     - name: Deploy each of the node's systems
       ansible.builtin.include_role:
-        name: "foundation.testbed.{{ system }}"
+        name: "{{ testbed_roles[system] }}"
       loop: "{{ testbed_applications }}"
       loop_control:
         loop_var: system

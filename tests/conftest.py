@@ -6,9 +6,22 @@ from __future__ import annotations
 
 import os
 
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils import workload
 from hypothesis import HealthCheck, settings
 
 FIXTURES = [HealthCheck.function_scoped_fixture, HealthCheck.too_slow]
 settings.register_profile("quick", max_examples=60, deadline=None, suppress_health_check=FIXTURES)
 settings.register_profile("thorough", max_examples=3000, deadline=None, suppress_health_check=FIXTURES)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "quick"))
+
+
+@pytest.fixture
+def project(tmp_path, monkeypatch):
+    """The current folder, an empty project with `roles/`. Its systems are forgotten after the test."""
+    (tmp_path / "roles").mkdir()
+    monkeypatch.chdir(tmp_path)
+    yield tmp_path
+    for system in list(workload.ADDED_ROLES):
+        workload.add_role(system, workload.ROLES / system)
+    workload.ADDED_ROLES.clear()

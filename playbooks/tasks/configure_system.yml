@@ -7,4 +7,4 @@
 
 - name: Deploy the system again
   ansible.builtin.include_role:
-    name: "foundation.testbed.{{ testbed_plan.scenario.system }}"
+    name: "{{ testbed_roles[testbed_plan.scenario.system] }}"

@@ -3,7 +3,7 @@
   block:
     - name: Deploy the system again
       ansible.builtin.include_role:
-        name: "foundation.testbed.{{ testbed_plan.scenario.system }}"
+        name: "{{ testbed_roles[testbed_plan.scenario.system] }}"
 
     - name: Remove the scenario's options
       ansible.builtin.import_tasks: forget_options.yml

@@ -25,7 +25,6 @@ from ..plugin_utils.plan.importing import Importing
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.run_records import write_json, write_text
 from ..plugin_utils.run import outcome, suite
-from ..plugin_utils.scenario.scenario import SCENARIOS_DIR
 
 
 class ActionModule(ActionBase):
@@ -36,7 +35,7 @@ class ActionModule(ActionBase):
         _validation, options = self.validate_argument_spec(
             {
                 "scenarios": {"type": "str", "required": True},
-                "scenarios_dir": {"type": "path", "default": str(SCENARIOS_DIR)},
+                "scenarios_dir": {"type": "path"},
                 "runs_dir": {"type": "path", "required": True},
                 "playbook": {"type": "path", "required": True},
                 "allow_unmapped": {"type": "bool", "default": False},
@@ -44,7 +43,7 @@ class ActionModule(ActionBase):
             }
         )
         try:
-            folder = Path(options["scenarios_dir"])
+            folder = options["scenarios_dir"] and Path(options["scenarios_dir"])
             how = Importing(options["allow_unmapped"], options["experiment_nodes"])
             chosen = suite.choose(options["scenarios"], cluster_view(task_vars), folder, how)
         except InputError as error:

@@ -12,7 +12,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..plugin_utils.cluster.systems import all_systems
+from ..plugin_utils.cluster.systems import all_systems, roles_path
 from ..plugin_utils.inputs.exit_status import ExitStatus
 
 TIMEOUT_S = 600
@@ -71,7 +71,13 @@ def checks_environment(sources: list[str]) -> dict[str, str]:
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     inventory = ",".join(source for source in sources if "," not in source)
     shared = os.pathsep.join(filter(None, [str(ROLES / "service/tests"), os.environ.get("PYTHONPATH")]))
-    return {**os.environ, "PATH": path, "ANSIBLE_INVENTORY": inventory, "PYTHONPATH": shared}
+    return {
+        **os.environ,
+        "PATH": path,
+        "ANSIBLE_INVENTORY": inventory,
+        "PYTHONPATH": shared,
+        "ANSIBLE_ROLES_PATH": os.pathsep.join(map(str, roles_path())),
+    }
 
 
 def verify_command(folders: list[Path], junit: Path) -> list[str]:

@@ -103,7 +103,8 @@ options:
         override them.
     type: dict
   applications:
-    description: Systems that every node runs by default; each is a role with a C(system.yml).
+    description: Systems that every node runs by default; each is a role with a C(system.yml), in C(roles/),
+      on the roles path, or in a collection, such as C(acme.db.kv).
     type: list
     elements: str
     default: []
@@ -167,9 +168,10 @@ from ansible.utils.display import Display
 from ..plugin_utils.cluster.description import parse_cluster
 from ..plugin_utils.cluster.hosts import expand, lab_vars, nested_groups, provider_lab_vars, provider_vars
 from ..plugin_utils.cluster.monitoring import monitoring_vars
-from ..plugin_utils.cluster.systems import all_systems, read_system
+from ..plugin_utils.cluster.systems import all_systems, read_system, role_name
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
 
@@ -196,6 +198,7 @@ class InventoryModule(BaseInventoryPlugin):
             raise SystemExit(ExitStatus.BAD_INPUT) from None
         folder = Path(path).resolve().parent
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
+        lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
         for group in ("nodes", "observers", f"provider_{cluster.provider}"):

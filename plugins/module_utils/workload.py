@@ -8,14 +8,19 @@ See docs/workloads.md. Workloads also run on the observers, so import what only 
 
 from __future__ import annotations
 
+import functools
 import importlib
+import sys
 from collections.abc import Callable, Mapping
 from pathlib import Path
+from types import ModuleType
 from typing import Any, ClassVar, Optional
 
 COLLECTION = str(__package__).rsplit(".", 2)[0]
 GENERAL = Path(__file__).with_name("workloads")
 ROLES = Path(__file__).parents[2] / "roles"
+ADDED_ROLES: dict[str, Path] = {}
+"""Roles of other projects that this process uses, by the name of their system."""
 
 
 class Refusal(str):
@@ -117,7 +122,32 @@ def workload_class(name: str, system: str) -> type[Workload]:
     raise LookupError(f"there is no workload {name!r} for {system}")
 
 
+def add_role(system: str, folder: Path) -> None:
+    """Make a role of another project importable like one of this collection, as it is on the nodes."""
+    if folder.resolve() == ADDED_ROLES.get(system, ROLES / system).resolve():
+        return
+    package = ModuleType(f"{COLLECTION}.roles.{system}")
+    package.__path__ = [str(folder)]
+    for name in [name for name in sys.modules if name.startswith(f"{package.__name__}.")]:
+        del sys.modules[name]
+    sys.modules[package.__name__], ADDED_ROLES[system] = package, folder
+
+
+def role_folders() -> dict[str, Path]:
+    """Return the roles of this collection and the added ones, by name."""
+    return {**{folder.name: folder for folder in sorted(ROLES.iterdir())}, **ADDED_ROLES}
+
+
 def all_workloads() -> dict[str, type[Workload]]:
     """Return the general workloads and those of all systems by name."""
-    paths = [*GENERAL.glob("[a-z]*.py"), *ROLES.glob("*/workloads/[a-z]*.py")]
-    return {path.stem: workload_class(path.stem, path.parts[-3]) for path in sorted(paths)}
+    return _workloads(*ADDED_ROLES.values())
+
+
+@functools.cache
+def _workloads(*_added: Path) -> dict[str, type[Workload]]:
+    folders = {"_": GENERAL, **{system: role / "workloads" for system, role in role_folders().items()}}
+    return {
+        path.stem: workload_class(path.stem, system)
+        for system, folder in folders.items()
+        for path in sorted(folder.glob("[a-z]*.py"))
+    }

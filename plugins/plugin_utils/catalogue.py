@@ -18,7 +18,7 @@ from ..module_utils.workload import Workload, all_workloads
 from .cluster.systems import all_systems, read_system
 from .contracts.schema import contract_schema
 from .fault_modules import fault_module, runtime
-from .judge.criteria import CRITERIA
+from .judge.criteria import all_criteria
 from .pipeline.file import pipeline_schema
 from .scenario.schema import scenario_schema
 
@@ -91,7 +91,7 @@ def criteria() -> str:
     rows = ["| name | unit | passes when | definition |", "|---|---|---|---|"]
     rows += [
         f"| `{item.name}` | {item.unit} | measured {item.comparison} threshold | {item.definition} |"
-        for item in CRITERIA.values()
+        for item in all_criteria().values()
     ]
     return "\n".join(rows)
 

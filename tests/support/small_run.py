@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import CRITERIA
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import all_criteria
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge as judge_run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedCriterion
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
@@ -45,7 +45,7 @@ def plan(**parts: Any) -> Plan:
 def criterion(name: str, threshold: float = 0.0, comparison: str | None = None) -> PlannedCriterion:
     """Return a planned criterion, by default with its usual comparison."""
     return PlannedCriterion(
-        name=name, threshold=threshold, comparison=comparison or CRITERIA[name].comparison
+        name=name, threshold=threshold, comparison=comparison or all_criteria()[name].comparison
     )
 
 

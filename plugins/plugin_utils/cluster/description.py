@@ -12,7 +12,7 @@ import netaddr
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field, model_validator
 
 from ...module_utils.values import not_allowed, parse_node_name, parse_size, parse_testbed_id, quoted
-from ..inputs.fields import Duration
+from ..inputs.fields import Duration, short_name
 from ..inputs.validation import Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
@@ -37,11 +37,13 @@ def _subnet(value: object) -> netaddr.IPNetwork:
 
 
 def _system_name(value: object) -> object:
-    if not isinstance(value, str) or not re.fullmatch(r"[a-z][a-z0-9_]{0,30}", value):
+    if not isinstance(value, str) or not re.fullmatch(r"(\w+\.\w+\.)?[a-z][a-z0-9_]{0,30}", value):
         raise ValueError(
             f"given {quoted(value)}; allowed: the name of a system's role: at most 31 lower-case letters, "
             "digits and underscores, starting with a letter"
         )
+    if short_name(value) in (*RESERVED_NAMES, "observer"):
+        raise ValueError(f"given {quoted(value)}; allowed: a name that the testbed does not use itself")
     return value
 
 
@@ -156,7 +158,7 @@ class Cluster(_Strict):
                 f"nodes: given the name {clash[0]!r}; allowed: a name that no observer has "
                 f"({', '.join(self.observer_names)})"
             )
-        groups = {*RESERVED_NAMES, *self.system_names()} & set(names)
+        groups = {*RESERVED_NAMES, *map(short_name, self.system_names())} & set(names)
         if groups:
             raise ValueError(
                 f"nodes: given the name {min(groups)!r}; allowed: a name other than localhost and the "
@@ -215,6 +217,9 @@ def parse_cluster(data: object, source: str | Source, applications: set[str]) ->
     for i, node in enumerate(cluster.nodes):
         problems += _unknown_applications(f"nodes[{i}].applications", node.applications or [], applications)
         problems += _foreign_overrides(f"nodes[{i}].config_overrides", node, cluster)
+    names = [short_name(name) for name in cluster.system_names()]
+    for name in sorted({name for name in names if names.count(name) > 1}):
+        problems.append(f"applications: given several systems named {name!r}; allowed: one")
     if problems:
         where = source if isinstance(source, Source) else Source(source)
         raise where.refused(problems)
@@ -233,7 +238,7 @@ def _unknown_applications(key: str, given: list[str], applications: set[str]) ->
 
 def _foreign_overrides(key: str, node: NodeSpec, cluster: Cluster) -> list[str]:
     applications = cluster.applications if node.applications is None else node.applications
-    prefixes = tuple(f"{name}_" for name in applications)
+    prefixes = tuple(f"{short_name(name)}_" for name in applications)
     return [
         f"{key}: given {name!r}; allowed: variables of the node's applications, named "
         f"{', '.join(prefix + '*' for prefix in prefixes) or '(it has none)'}"

@@ -7,6 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from ..inputs.fields import short_name
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .description import Cluster, ResourceLimits
@@ -56,8 +57,8 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             state_dir,
             node.name,
             addresses[node.name],
-            ["nodes", *applications],
-            applications,
+            ["nodes", *map(short_name, applications)],
+            list(map(short_name, applications)),
             limits,
             [systems[name] for name in applications],
             {
@@ -105,7 +106,7 @@ def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
         "testbed_min_operation_timeout_s": cluster.min_operation_timeout,
         "testbed_scrape_interval_s": cluster.scrape_interval,
         **_subnet_vars(cluster),
-        "testbed_systems": cluster.system_names(),
+        "testbed_systems": list(map(short_name, cluster.system_names())),
     }
 
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
+from ..inputs.fields import short_name
 from ..records.plan import Plan
 from .systems import System
 
@@ -139,7 +140,7 @@ def monitoring_vars(systems: Mapping[str, System]) -> Entry:
 
 def _targets(systems: Mapping[str, System]) -> Sequence[Entry]:
     return [
-        {"system": name, "port": system.metrics.port, "path": system.metrics.path}
+        {"system": short_name(name), "port": system.metrics.port, "path": system.metrics.path}
         for name, system in systems.items()
         if system.metrics
     ]

@@ -4,17 +4,21 @@
 
 from __future__ import annotations
 
+import os
 import re
+import sys
 from pathlib import Path
 from typing import Annotated
 
+from ansible import constants as C
+from ansible import context
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
 
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import workload_class
-from ..inputs.fields import WorkloadName
+from ...module_utils.workload import ADDED_ROLES, add_role, all_workloads, workload_class
+from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
-from ..inputs.validation import parse_model
+from ..inputs.validation import InputError, parse_model
 from .system_options import Option
 
 ROLES_DIR = Path(__file__).resolve().parents[3] / "roles"
@@ -92,14 +96,57 @@ class System(BaseModel):
         return self
 
 
-def all_systems(roles_dir: Path = ROLES_DIR) -> dict[str, Path]:
-    """Return the folder of every system's role, by the system's name."""
-    return {path.parent.name: path.parent for path in sorted(roles_dir.glob("*/system.yml"))}
+def roles_path() -> list[Path]:
+    """Return where roles are searched: beside the playbook, in this folder, on Ansible's roles path."""
+    arguments = context.CLIARGS.get("args") or ()
+    playbooks = [] if isinstance(arguments, str) else filter(Path.is_file, map(Path, arguments))
+    folders = [
+        *(path.with_name("roles") for path in playbooks),
+        Path("roles"),
+        *map(Path, C.DEFAULT_ROLES_PATH),
+    ]
+    return [folder.resolve() for folder in folders]
 
 
-def read_system(name: str, roles_dir: Path = ROLES_DIR) -> System:
-    """Return a system's description; raises InputError when it is wrong, KeyError when there is none."""
-    data, source = read_source(all_systems(roles_dir)[name] / "system.yml")
+def all_systems() -> dict[str, Path]:
+    """Return the role of every system by name; those of other collections have names such as `acme.db.kv`."""
+    systems = {}
+    for root in map(Path, reversed([*C.COLLECTIONS_PATHS, *sys.path])):
+        collections = root if root.name == "ansible_collections" else root / "ansible_collections"
+        for path in _files(collections, "*/*/roles/*/system.yml"):
+            if path.parts[-5:-3] != ("foundation", "testbed"):
+                systems[".".join([*path.parts[-5:-3], path.parent.name])] = path.parent
+    for folder in (ROLES_DIR, *reversed(roles_path())):
+        systems |= {path.parent.name: path.parent for path in _files(folder, "*/system.yml")}
+    return systems | ADDED_ROLES
+
+
+def _files(folder: Path, pattern: str) -> list[Path]:
+    return sorted(folder.glob(pattern)) if os.access(folder, os.R_OK) else []
+
+
+def role_name(name: str) -> str:
+    """Return the name under which Ansible finds a system's role from any playbook."""
+    folder = all_systems()[name]
+    if folder.resolve().parent == ROLES_DIR:
+        return f"foundation.testbed.{name}"
+    return name if "." in name else str(folder)
+
+
+def read_system(name: str) -> System:
+    """Return a system's description and load its workloads; raises InputError."""
+    folder = all_systems().get(name)
+    if folder is None:
+        raise InputError([f"system: {not_allowed(name, all_systems())}"])
+    name = short_name(name)
+    add_role(name, folder)
+    try:
+        all_workloads()
+    except Exception as error:  # the user's code
+        raise InputError(
+            [f"{folder / 'workloads'}: cannot be imported: {type(error).__name__}: {error}"]
+        ) from None
+    data, source = read_source(folder / "system.yml")
     system = parse_model(System, data, source)
     for workload in system.workloads:
         try:

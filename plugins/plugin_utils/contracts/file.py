@@ -14,7 +14,7 @@ from pydantic import AfterValidator, Field, model_validator
 from ...module_utils.contracts.matching import KEYWORDS, TYPES, is_a
 from ...module_utils.contracts.substitution import variables
 from ...module_utils.values import not_allowed, quoted
-from ..cluster.systems import ROLES_DIR
+from ...module_utils.workload import role_folders
 from ..inputs.fields import Duration, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import Mistakes, parse_model
@@ -277,9 +277,11 @@ def _missing(key: str, template: Any, bound: set[str]) -> Iterator[str]:
         yield f"{key}: variable {name} has no value here; {not_allowed(name, bound)}"
 
 
-def contract_files(systems: list[str], roles_dir: Path = ROLES_DIR) -> list[Path]:
+def contract_files(systems: list[str]) -> list[Path]:
     """Return the contract files of some systems, in order."""
-    return [path for system in systems for path in sorted((roles_dir / system / "contracts").glob("*.yml"))]
+    return [
+        path for system in systems for path in sorted((role_folders()[system] / "contracts").glob("*.yml"))
+    ]
 
 
 def load_contract(path: Path) -> Contract:

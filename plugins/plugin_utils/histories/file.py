@@ -13,8 +13,7 @@ from pathlib import Path
 
 from ...module_utils.values import not_allowed
 from ...module_utils.words import listed
-from ...module_utils.workload import Workload
-from ..inputs.fields import WORKLOADS
+from ...module_utils.workload import Workload, all_workloads
 from ..inputs.validation import InputError
 from ..records.history import HistoryError, Operation, read_history
 from ..records.plan import Plan
@@ -26,7 +25,7 @@ from .key_value import KeyValue
 MAX_BYTES = 1 << 30
 HEAD = 1 << 16
 """The part of a file that shows its format."""
-MODELS: Mapping[str, type[Workload]] = {**WORKLOADS, "key_value": KeyValue}
+MODELS: Mapping[str, type[Workload]] = {**all_workloads(), "key_value": KeyValue}
 """The workloads, and what only histories of other tools need."""
 
 

@@ -97,13 +97,17 @@ Scalar = Annotated[
     WithJsonSchema({"type": ["string", "number", "boolean"]}),
 ]
 Query = Annotated[str | None, PlainValidator(query), WithJsonSchema({"type": "string", "minLength": 1})]
-WORKLOADS = all_workloads()
+
+
+def short_name(system: str) -> str:
+    """Return a system's name without that of its collection."""
+    return system.rpartition(".")[2]
 
 
 def _workload(name: str) -> str:
-    if name not in WORKLOADS:
-        raise ValueError(not_allowed(name, WORKLOADS))
+    if name not in all_workloads():
+        raise ValueError(not_allowed(name, all_workloads()))
     return name
 
 
-WorkloadName = Annotated[str, AfterValidator(_workload), WithJsonSchema({"enum": sorted(WORKLOADS)})]
+WorkloadName = Annotated[str, AfterValidator(_workload), WithJsonSchema({"enum": sorted(all_workloads())})]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Success criteria: what is measured, how it is compared with the plan's threshold, and the verdict.
 
-Without data a measurement is None and its criterion ``unknown``: missing data never passes. ``CRITERIA`` is
+Without data a measurement is None and its criterion ``unknown``: missing data never passes. ``GENERAL`` is
 the table of all names, definitions, units and comparisons.
 """
 
@@ -37,7 +37,7 @@ class Criterion:
     """Whether the run fails if it misses the criterion; otherwise it is unknown."""
 
 
-CRITERIA: dict[str, Criterion] = {
+GENERAL: dict[str, Criterion] = {
     criterion.name: criterion
     for criterion in (
         Criterion(
@@ -113,13 +113,17 @@ CRITERIA: dict[str, Criterion] = {
             "least. Below the threshold, a pass becomes unknown.",
             "ratio", ">=", measures.detection_power, decisive=False,
         ),
-        *(
-            Criterion(name, counts, "keys", "<=", measures.checked(name), final=True)
-            for workload in all_workloads().values()
-            for name, counts in workload.criteria.items()
-        ),
     )
 }  # fmt: skip
+
+
+def all_criteria() -> dict[str, Criterion]:
+    """Return the general criteria and those of all workloads, by name."""
+    return GENERAL | {
+        name: Criterion(name, counts, "keys", "<=", measures.checked(name), final=True)
+        for workload in all_workloads().values()
+        for name, counts in workload.criteria.items()
+    }
 
 
 def evaluate(wanted: PlannedCriterion, evidence: Evidence) -> JudgedCriterion:
@@ -127,9 +131,9 @@ def evaluate(wanted: PlannedCriterion, evidence: Evidence) -> JudgedCriterion:
     name = wanted.name
     if wanted.query is not None:
         return _judged(wanted, wanted.unit, _promql(wanted, evidence))
-    criterion = CRITERIA.get(name)
+    criterion = all_criteria().get(name)
     if criterion is None:  # the plan was compiled by another version
-        allowed = ", ".join(sorted(CRITERIA))
+        allowed = ", ".join(sorted(all_criteria()))
         return _judged(wanted, "", Measurement(None, f"Unknown criterion {name!r}; allowed: {allowed}."))
     measured = criterion.measure(evidence)
     if evidence.incomplete and criterion.final and measured.value is not None:

@@ -15,7 +15,7 @@ from ...module_utils.fault import ClusterView, fault_kinds
 from ...module_utils.values import not_allowed, quoted
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
-from ..judge.criteria import CRITERIA
+from ..judge.criteria import all_criteria
 from ..records.plan import Plan, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
 from .compiler import wrong_client_options
@@ -76,8 +76,8 @@ def _contradictions(plan: Plan) -> Iterator[str]:
             given = f"{len(fault.power)} programs for {fault.type}"
             yield f"faults[{i}].power: given {given}; allowed: as compiled"
     for i, criterion in enumerate(plan.criteria):
-        if criterion.query is None and criterion.name not in CRITERIA:
-            yield f"criteria[{i}].name: {not_allowed(criterion.name, CRITERIA)}"
+        if criterion.query is None and criterion.name not in all_criteria():
+            yield f"criteria[{i}].name: {not_allowed(criterion.name, all_criteria())}"
         elif criterion.query is None:
             try:
                 threshold(criterion.name, criterion.threshold)

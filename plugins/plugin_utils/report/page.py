@@ -12,7 +12,7 @@ from jinja2 import ChainableUndefined, Environment, FileSystemLoader
 from markupsafe import Markup
 from pydantic_core import to_json
 
-from ..judge.criteria import CRITERIA
+from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
 from ..records.plan import Plan
 from ..records.results import NodeEvidence, Results
@@ -102,7 +102,7 @@ def _planned(timeline: charts.Timeline) -> dict[str, Any]:
     plan, metrics = timeline.plan, timeline.records.metrics
     return {
         "definitions": {
-            **{name: criterion.definition.replace("`", "") for name, criterion in CRITERIA.items()},
+            **{name: criterion.definition.replace("`", "") for name, criterion in all_criteria().items()},
             **{criterion.name: criterion.query for criterion in plan.criteria if criterion.query},
         },
         "planned": {fault.id: fault_text(fault) for fault in plan.faults},

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path, PurePosixPath
 
+from ...module_utils.workload import role_folders
 from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -25,20 +26,26 @@ sys.exit(main(sys.argv[1:]))
 """
 
 
-def agent_files(root: Path = ROOT) -> dict[str, bytes]:
-    """Return the archive's files by path; every folder is a package."""
-    own = (path for what in ("files/client*.py", "workloads/*.py") for path in root.glob(f"roles/*/{what}"))
-    return _files(root, [*_sources(root, PACKAGES), *own], "agent.cli")
+def agent_files() -> dict[str, bytes]:
+    """Return the archive's files by path."""
+    files = _sources(PACKAGES)
+    for name, role in role_folders().items():
+        for path in (*role.glob("files/client*.py"), *role.glob("workloads/*.py")):
+            files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
+    return _program(files, "agent.cli")
 
 
-def _sources(root: Path, packages: Iterable[str]) -> list[Path]:
-    module_utils = root / "plugins" / "module_utils"
+def _sources(packages: Iterable[str]) -> dict[str, bytes]:
+    module_utils = ROOT / "plugins" / "module_utils"
     inside = (path for package in packages for path in (module_utils / package).rglob("*.py"))
-    return [*module_utils.glob("*.py"), *inside]
+    return {
+        path.relative_to(ROOT).as_posix(): path.read_bytes() for path in (*module_utils.glob("*.py"), *inside)
+    }
 
 
-def _files(root: Path, sources: Iterable[Path], main: str) -> dict[str, bytes]:
-    files = {str(NAMESPACE / path.relative_to(root).as_posix()): path.read_bytes() for path in sources}
+def _program(sources: dict[str, bytes], main: str) -> dict[str, bytes]:
+    """Return files of the collection as a program, in which every folder is a package."""
+    files = {str(NAMESPACE / name): content for name, content in sources.items()}
     folders = {parent for name in files for parent in PurePosixPath(name).parents if parent.name}
     return {
         "__main__.py": _MAIN.format(module=main).encode(),
@@ -47,11 +54,11 @@ def _files(root: Path, sources: Iterable[Path], main: str) -> dict[str, bytes]:
     }
 
 
-def agent_archive(root: Path = ROOT) -> bytes:
+def agent_archive() -> bytes:
     """Return the archive's bytes."""
-    return packed(agent_files(root))
+    return packed(agent_files())
 
 
-def power_archive(root: Path = ROOT) -> bytes:
+def power_archive() -> bytes:
     """Return the bytes of the power program's archive."""
-    return packed(_files(root, _sources(root, POWER_PACKAGES), "lab.power_requests"))
+    return packed(_program(_sources(POWER_PACKAGES), "lab.power_requests"))

@@ -14,7 +14,7 @@ from ...module_utils.fault import ClusterView
 from ..cluster.systems import all_systems
 from ..inputs.validation import InputError
 from ..plan.importing import Importing, compiled
-from ..scenario.scenario import ALL, SCENARIOS_DIR, Scenario, find_scenario, load_scenario
+from ..scenario.scenario import ALL, Scenario, find_scenario, load_scenario, own_scenarios
 from .outcome import Run, report_path, worst
 
 # Seconds that a run may take to prepare, collect and judge, in addition to its scenario; then it has hung.
@@ -35,7 +35,7 @@ class Choice:
 
 
 def choose(
-    scenarios: str, cluster: ClusterView, folder: Path = SCENARIOS_DIR, how: Importing | None = None
+    scenarios: str, cluster: ClusterView, folder: Path | None = None, how: Importing | None = None
 ) -> Choice:
     """Return the scenarios of `all` or a comma-separated list, each checked against the cluster.
 
@@ -43,7 +43,8 @@ def choose(
     Raises InputError with the errors of all files together.
     """
     everything = scenarios.strip() == ALL
-    paths = _all(folder) if everything else _named(scenarios, folder)
+    home = folder or own_scenarios()
+    paths = _all(home) if everything else _named(scenarios, folder)
     chosen = Choice([], {})
     problems: list[str] = []
     for path in paths:
@@ -58,9 +59,7 @@ def choose(
         chosen.paths.append(path)
     if not chosen.paths:
         systems = ", ".join(sorted(cluster.workloads))
-        problems += [
-            f"scenario: no scenario in {folder.name} is for {len(cluster.nodes)} nodes and {systems}"
-        ]
+        problems += [f"scenario: no scenario in {home.name} is for {len(cluster.nodes)} nodes and {systems}"]
     if problems:
         raise InputError(problems)
     return chosen
@@ -82,7 +81,7 @@ def _all(folder: Path) -> list[Path]:
     return paths
 
 
-def _named(scenarios: str, folder: Path) -> list[Path]:
+def _named(scenarios: str, folder: Path | None) -> list[Path]:
     paths: list[Path] = []
     problems: list[str] = []
     for name in scenarios.split(","):

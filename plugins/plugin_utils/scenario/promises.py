@@ -12,7 +12,7 @@ from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, mod
 from ...module_utils.values import DURATION_PATTERN, not_allowed, parse_duration, quoted
 from ..inputs.fields import Duration, Figure, Query, Strict, figure, given_keys, one_of
 from ..inputs.validation import Mistakes, problems_of
-from ..judge.criteria import CRITERIA
+from ..judge.criteria import all_criteria
 from .conditions import Answer
 
 BOUNDS: Mapping[str, str] = {"at_most": "<=", "at_least": ">=", "below": "<", "above": ">"}
@@ -70,7 +70,7 @@ CRITERIA_SCHEMA = {
             "description": f"{criterion.definition} ({criterion.unit}, {criterion.comparison})",
             **_threshold_schema(criterion.unit),
         }
-        for name, criterion in CRITERIA.items()
+        for name, criterion in all_criteria().items()
     },
     "additionalProperties": {
         "type": "object",
@@ -92,20 +92,21 @@ def criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> I
     """Yield unknown criteria, and thresholds that do not fit their criterion."""
     for name, given in criteria.items():
         key = f"success_criteria.{name}"
-        if name in CRITERIA:
+        if name in all_criteria():
             try:
                 threshold(name, given)
             except ValueError as error:
                 yield f"{key}: {error}"
         elif not isinstance(given, QueryCriterion):
-            yield f"{key}: {not_allowed(name, CRITERIA)}; or any name, with a mapping of promql and a bound"
+            allowed = not_allowed(name, all_criteria())
+            yield f"{key}: {allowed}; or any name, with a mapping of promql and a bound"
         elif not name.isprintable() or not 0 < len(name) <= 60:
             yield f"success_criteria: given {quoted(name)}; allowed: names of 1 to 60 printable characters"
 
 
 def threshold(name: str, given: float | str | QueryCriterion) -> float:
     """Return a threshold in the criterion's unit; a string is a duration. Raises ValueError."""
-    unit = CRITERIA[name].unit
+    unit = all_criteria()[name].unit
     if isinstance(given, QueryCriterion):
         raise ValueError(f"given promql; allowed: a number ({unit}), as the testbed measures it itself")
     if not isinstance(given, str):
@@ -129,7 +130,7 @@ def planned_criterion(name: str, given: float | str | QueryCriterion) -> dict[st
         bound = one_of(given, tuple(BOUNDS))
         limit = {"threshold": float(getattr(given, bound)), "comparison": BOUNDS[bound]}
         return {"name": name, **limit, "query": given.promql, "unit": given.unit}
-    return {"name": name, "threshold": threshold(name, given), "comparison": CRITERIA[name].comparison}
+    return {"name": name, "threshold": threshold(name, given), "comparison": all_criteria()[name].comparison}
 
 
 class SteadyState(Strict):

@@ -8,10 +8,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import Field, PrivateAttr, model_validator
+from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from ...module_utils.values import not_allowed, parse_duration
-from ..inputs.fields import Duration, Instant, Scalar, Strict
+from ..inputs.fields import Duration, Instant, Scalar, Strict, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
 from .conditions import Broken, Condition
@@ -33,7 +33,7 @@ class Scenario(Strict):
 
     name: Annotated[str, Field(min_length=1, max_length=100, description="Title in the report.")]
     description: Annotated[str, Field(description="Shown in the report.")] = ""
-    system: Annotated[str, Field(description="The system under test.")]
+    system: Annotated[str, AfterValidator(short_name), Field(description="The system under test.")]
     options: Annotated[dict[str, Scalar], Field(description="Options that the system declares.")] = Field(
         default={}
     )
@@ -113,12 +113,18 @@ def _translated(entry: Any, duration_s: float) -> Any:
         return Broken(tuple(reasons_of(error)))
 
 
-def find_scenario(name: str, folder: Path = SCENARIOS_DIR) -> Path:
+def own_scenarios() -> Path:
+    """Return `scenarios/` of the current folder, or else that of this collection."""
+    return Path("scenarios").resolve() if Path("scenarios").is_dir() else SCENARIOS_DIR
+
+
+def find_scenario(name: str, folder: Path | None = None) -> Path:
     """Return the file of a scenario given by name or by path; raises InputError with the available names."""
     path = Path(name)
     if path.suffix in (".yml", ".yaml", ".json") and path.is_file():
         return path.resolve()
-    files = {file.stem: file for file in sorted(folder.glob("*.yml")) if file.stem != ALL}
+    folders = [folder] if folder else [SCENARIOS_DIR, own_scenarios()]
+    files = {file.stem: file for each in folders for file in sorted(each.glob("*.yml")) if file.stem != ALL}
     if name not in files:
         allowed = f"{not_allowed(name, files)}; or the path of a .yml, plan.json or experiment's file"
         raise InputError([f"scenario: {allowed}"])

@@ -12,7 +12,8 @@ from typing import Annotated, Any, Literal
 from pydantic import BeforeValidator, Field, WithJsonSchema, model_validator
 
 from ...module_utils.values import not_allowed, quoted
-from ..inputs.fields import WORKLOADS, Duration, Instant, Strict, WorkloadName, one_of
+from ...module_utils.workload import all_workloads
+from ..inputs.fields import Duration, Instant, Strict, WorkloadName, one_of
 from ..inputs.validation import Mistakes, as_duration, word
 
 
@@ -35,7 +36,7 @@ MIX_SCHEMA = {
             "additionalProperties": False,
             "properties": {f: {"type": "number", "minimum": 0} for f in workload.mix},
         }
-        for workload in WORKLOADS.values()
+        for workload in all_workloads().values()
     ],
 }
 Mix = Annotated[dict[str, Annotated[float, Field(ge=0)]], WithJsonSchema(MIX_SCHEMA)]
@@ -84,7 +85,7 @@ class WeightedWorkload(Strict):
     @property
     def shares(self) -> Mapping[str, float]:
         """The weight of each operation: from the scenario, or else the workload's defaults."""
-        return self.mix or WORKLOADS[self.type].mix
+        return self.mix or all_workloads()[self.type].mix
 
 
 class LimitSearch(Strict):
@@ -178,11 +179,11 @@ class Workload(Strict):
 
     @model_validator(mode="after")
     def _mixed(self) -> Workload:
-        problems = list(_wrong_mix("mix", self.mix, WORKLOADS[self.type].mix))
+        problems = list(_wrong_mix("mix", self.mix, all_workloads()[self.type].mix))
         for i, each in enumerate(self.types):
-            problems += _wrong_mix(f"types[{i}].mix", each.mix, WORKLOADS[each.type].mix)
+            problems += _wrong_mix(f"types[{i}].mix", each.mix, all_workloads()[each.type].mix)
         for i, group in enumerate(self.clients):
-            problems += _wrong_mix(f"clients[{i}].mix", group.mix, WORKLOADS[self.type].mix)
+            problems += _wrong_mix(f"clients[{i}].mix", group.mix, all_workloads()[self.type].mix)
         names = [each.type for each in self.types]
         problems += [
             f"types: given {name!r} {names.count(name)} times; allowed: each workload once"

@@ -27,7 +27,7 @@ START_S = 10.0
 
 
 @pytest.fixture
-def project(tmp_path):
+def project(project, tmp_path):
     """A folder with every file shown on the page."""
     for name, text in FILE.findall(PAGE.read_text(encoding="utf-8")):
         path = tmp_path / name
@@ -76,12 +76,12 @@ def outcome(completion):
 
 
 def test_its_description_is_valid(roles):
-    system = read_system("kv", roles)
+    system = read_system("kv")
     assert (system.units, system.workloads) == (["kv.service"], ["register"])
 
 
 def test_its_tasks_install_the_files_and_units_that_it_describes(roles, adapter):
-    system = read_system("kv", roles)
+    system = read_system("kv")
     tasks = yaml.safe_load((roles / "kv/tasks/main.yml").read_text(encoding="utf-8"))
     copies = [task[COPY] for task in tasks if COPY in task]
     assert [copy["dest"] for copy in copies] == system.config_paths

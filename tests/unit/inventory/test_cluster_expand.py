@@ -135,20 +135,20 @@ def test_all_hosts_get_what_the_clients_need():
     )
 
 
-def test_a_role_with_a_system_file_is_a_system(tmp_path):
-    (tmp_path / "kv").mkdir()
-    (tmp_path / "kv/system.yml").write_text("title: KV\nunits: [kv.service]\nworkloads: [register]\n")
-    (tmp_path / "node").mkdir()
-    assert list(all_systems(tmp_path)) == ["kv"]
-    assert read_system("kv", tmp_path).title == "KV"
+def test_a_role_with_a_system_file_is_a_system(project):
+    (project / "roles/kv").mkdir()
+    (project / "roles/kv/system.yml").write_text("title: KV\nunits: [kv.service]\nworkloads: [register]\n")
+    (project / "roles/node").mkdir()
+    assert "kv" in all_systems() and "node" not in all_systems()
+    assert read_system("kv").title == "KV"
 
 
-def test_a_wrong_system_file_is_named(tmp_path):
-    (tmp_path / "kv").mkdir()
-    path = tmp_path / "kv/system.yml"
+def test_a_wrong_system_file_is_named(project):
+    (project / "roles/kv").mkdir()
+    path = project / "roles/kv/system.yml"
     path.write_text("title: KV\nunits: kv.service\nports: {client: 0}\nlog_errors: ['(']\n")
     try:
-        read_system("kv", tmp_path)
+        read_system("kv")
     except InputError as error:
         assert sorted(error.problems) == [
             f"{path}:1: workloads: is required but missing",
@@ -168,13 +168,13 @@ def test_a_wrong_system_file_is_named(tmp_path):
         ("auctions", "workloads: given 'auctions', a workload of another system; allowed: general ones"),
     ],
 )
-def test_a_workload_that_a_system_cannot_run_is_refused_in_its_own_file(tmp_path, workload, words):
-    (tmp_path / "kv").mkdir()
-    (tmp_path / "kv/system.yml").write_text(f"title: KV\nunits: [kv.service]\nworkloads: [{workload}]\n")
+def test_a_workload_that_a_system_cannot_run_is_refused_in_its_own_file(project, workload, words):
+    (project / "roles/kv").mkdir()
+    (project / "roles/kv/system.yml").write_text(f"title: KV\nunits: [kv.service]\nworkloads: [{workload}]\n")
     with pytest.raises(InputError) as caught:
-        read_system("kv", tmp_path)
+        read_system("kv")
     (problem,) = caught.value.problems
-    assert problem.startswith(f"{tmp_path}/kv/system.yml:3: {words}")
+    assert problem.startswith(f"{project}/roles/kv/system.yml:3: {words}")
 
 
 def test_every_system_of_the_collection_is_described_right():

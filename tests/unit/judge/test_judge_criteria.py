@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import (
-    CRITERIA,
+    all_criteria,
     evaluate,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.measures import Evidence
@@ -38,7 +38,7 @@ def evidence(operations, plan=FAILOVER, faults=(), checks=()):
 
 
 def measure(name, record):
-    return CRITERIA[name].measure(record).value
+    return all_criteria()[name].measure(record).value
 
 
 def test_availability_counts_failover_clients_that_were_answered_in_time():
@@ -128,7 +128,9 @@ def test_recovery_of_several_faults_is_the_longest():
     ],
 )
 def test_recovery_without_an_end_is_unknown(faults, words):
-    record = CRITERIA["recovery_time"].measure(evidence([op(float(at)) for at in range(20)], faults=faults))
+    record = all_criteria()["recovery_time"].measure(
+        evidence([op(float(at)) for at in range(20)], faults=faults)
+    )
     assert record.value is None
     assert words in record.reason
 
@@ -182,7 +184,7 @@ def test_throughput_is_answers_over_the_declared_duration():
     assert measure("throughput", evidence(operations)) == pytest.approx(30 / 20)
 
 
-@pytest.mark.parametrize("name", CRITERIA)
+@pytest.mark.parametrize("name", all_criteria())
 def test_without_data_every_criterion_is_unknown(name):
     judged = evaluate(criterion(name), evidence([]))
     assert (judged.verdict, judged.actual) == ("unknown", None)

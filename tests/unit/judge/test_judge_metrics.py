@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import CRITERIA, evaluate
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import all_criteria, evaluate
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.measured import (
     switched_off,
     worst_value,
@@ -108,8 +108,8 @@ def test_gc_pressure_is_the_worst_members_share_of_pauses():
     # n1 pauses for 20 ms in each second, a share of 0.02; n2 once pauses for 50 ms.
     n2 = [(at, 0.05 if at == 3 else 0.001) for at in EVERY_SECOND]
     record = evidence(series("gc_pressure", line("n1", flat(0.02)), line("n2", n2)))
-    assert CRITERIA["gc_pressure"].measure(record).value == 0.05
-    assert "No series gc_pressure" in CRITERIA["gc_pressure"].measure(evidence()).reason
+    assert all_criteria()["gc_pressure"].measure(record).value == 0.05
+    assert "No series gc_pressure" in all_criteria()["gc_pressure"].measure(evidence()).reason
 
 
 def lag(comparison, threshold):
@@ -174,9 +174,9 @@ def test_a_checker_is_a_criterion_of_the_keys_that_it_does_not_accept(checks, ve
 INCOMPLETE = "the load ended before the declared duration."
 
 
-@pytest.mark.parametrize("name", CRITERIA)
+@pytest.mark.parametrize("name", all_criteria())
 def test_no_criterion_passes_on_a_record_that_was_cut_short(name):
-    wanted = criterion(name, -1.0 if CRITERIA[name].comparison == ">=" else 10**9)
+    wanted = criterion(name, -1.0 if all_criteria()[name].comparison == ">=" else 10**9)
     checks = [check("pass", REGISTER, keys=8)]
     lines = [line("n1", flat(0.1)), line("n2", flat(0.1))]
     record = evidence(

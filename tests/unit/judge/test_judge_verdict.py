@@ -332,7 +332,7 @@ def test_junit_has_a_case_for_each_criterion_check_and_fault(run):
 
 
 def test_all_criteria_have_a_definition_and_a_unit():
-    assert all(item.definition.endswith(".") and item.unit for item in criteria.CRITERIA.values())
+    assert all(item.definition.endswith(".") and item.unit for item in criteria.all_criteria().values())
 
 
 def test_records_of_an_unforeseen_shape_are_unknown(run):
