@@ -30,7 +30,7 @@ class ClusterView:
 
     - `management`: addresses from which the controller reaches the nodes; no fault may cut them off.
     - `units`, `states`, `data_paths`, `series`, `options`, `client_options` (allowed values of each),
-      `ports` and `log_errors`: by system, from its description.
+      `operations` (of a ready-made client), `ports` and `log_errors`: by system, from its description.
     - `provider` and `switches` (names of power switches): by node.
     - `groups`: the inventory's groups, with their nodes.
     - `topology`: kind, hub and links; no links means a full mesh without latency.
@@ -51,6 +51,7 @@ class ClusterView:
     options: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     client_options: Mapping[str, Mapping[str, Sequence[Any]]] = field(default_factory=dict)
     log_errors: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    operations: Mapping[str, Collection[str]] = field(default_factory=dict)
     ports: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
     provider: Mapping[str, str] = field(default_factory=dict)
     switches: Mapping[str, str] = field(default_factory=dict)

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
@@ -16,6 +16,7 @@ from ..run_clock import RunClock
 
 EVERY_S = 0.25
 TIMEOUT_S = 1.0
+KINDS = ("read", "write")
 
 
 class Probe(NamedTuple):
@@ -26,9 +27,9 @@ class Probe(NamedTuple):
     kind: str
 
 
-def schedule(nodes: list[str], every_s: float = EVERY_S) -> Iterator[Probe]:
+def schedule(nodes: list[str], every_s: float = EVERY_S, kinds: Sequence[str] = KINDS) -> Iterator[Probe]:
     """Yield the probes of all nodes forever, spread evenly over each round of `every_s`."""
-    turns = [(node, kind) for kind in ("read", "write") for node in nodes]
+    turns = [(node, kind) for kind in kinds for node in nodes]
     turn = 0
     while turns:
         for place, (node, kind) in enumerate(turns):
@@ -54,14 +55,14 @@ class Prober:
             for node, address in endpoints.items()
         }
         self._namespace, self._clock, self._lines = namespace, clock, Lines(out / "probes.jsonl")
-        self._every_s = every_s
+        self._every_s, self._kinds = every_s, getattr(module, "PROBES", KINDS)
         self._open: set[asyncio.Future[None]] = set()
         self._written = 0
 
     async def run(self) -> None:
         """Probe until cancelled, then wait for open probes to end or time out."""
         try:
-            for probe in schedule(list(self._groups), self._every_s):
+            for probe in schedule(list(self._groups), self._every_s, self._kinds):
                 await self._clock.until(probe.t_s)
                 task = asyncio.ensure_future(self._send(probe))
                 self._open.add(task)

@@ -36,8 +36,9 @@ def _subnet(value: object) -> netaddr.IPNetwork:
     return network
 
 
-def _system_name(value: object) -> object:
-    if not isinstance(value, str) or not re.fullmatch(r"(\w+\.\w+\.)?[a-z][a-z0-9_]{0,30}", value):
+def parse_system_name(value: object, *, collection: str = r"(\w+\.\w+\.)?") -> str:
+    """Return the name of a system, which may start with that of a `collection`; raises ValueError."""
+    if not isinstance(value, str) or not re.fullmatch(collection + r"[a-z][a-z0-9_]{0,30}", value):
         raise ValueError(
             f"given {quoted(value)}; allowed: the name of a system's role: at most 31 lower-case letters, "
             "digits and underscores, starting with a letter"
@@ -68,7 +69,7 @@ def _tolerance(value: object) -> object:
 
 
 HostName = Annotated[str, BeforeValidator(parse_node_name)]
-SystemName = Annotated[str, BeforeValidator(_system_name)]
+SystemName = Annotated[str, BeforeValidator(parse_system_name)]
 TestbedId = Annotated[str, BeforeValidator(parse_testbed_id)]
 Memory = Annotated[int, BeforeValidator(_memory)]
 Disk = Annotated[int, BeforeValidator(_disk)]

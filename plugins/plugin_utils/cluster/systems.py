@@ -15,10 +15,11 @@ from ansible import context
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
 
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import ADDED_ROLES, add_role, all_workloads, workload_class
+from ...module_utils.workload import ADDED_ROLES, COLLECTION, add_role, all_workloads, workload_class
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, parse_model
+from .clients import AnyClient
 from .system_options import Option
 
 ROLES_DIR = Path(__file__).resolve().parents[3] / "roles"
@@ -72,6 +73,7 @@ class System(BaseModel):
 
     title: str
     packages: list[str] = []
+    client: AnyClient = None
     client_packages: list[str] = []
     units: list[str]
     log_paths: list[str] = []
@@ -94,6 +96,42 @@ class System(BaseModel):
                     f"options.{name}.at_least.option: {not_allowed(option.at_least.option, self.options)}"
                 )
         return self
+
+    @model_validator(mode="after")
+    def _equipped(self) -> System:
+        if self.client:
+            if "client" not in self.ports:
+                raise ValueError("ports.client: is required but missing; the client connects to it")
+            for state in sorted(set(self.states) - set(self.client.operations)):
+                raise ValueError(
+                    f"states: {not_allowed(state, self.client.operations)}, the client's operations"
+                )
+            with_value = {"version", *self.states}.union(
+                *(all_workloads()[name].returns_value for name in self.workloads)
+            )
+            for f, operation in self.client.operations.items():
+                if f in with_value and (key := operation.missing_for_a_value):
+                    raise ValueError(
+                        f"client.operations.{f}.{key}: is required but missing; it returns a value"
+                    )
+            self.client_packages = [*self.client_packages, *self.client.packages]
+        return self
+
+
+def client_source(name: str) -> str:
+    """Return the `client.py` of a system whose client is described as data; empty for any other."""
+    system = read_system(name)
+    if not system.client:
+        return ""
+    workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
+    description = {
+        **system.client.model_dump(),
+        "port": system.ports["client"],
+        "states": system.states,
+        "read_only": sorted({"read"}.union(*(workload.read_only for workload in workloads))),
+    }
+    module = f"{COLLECTION}.roles.observer.files.client_{system.client.type}"
+    return f"from {module} import Client as Base\nglobals().update(Base.adapter({description!r}))\n"
 
 
 def roles_path() -> list[Path]:
@@ -148,6 +186,9 @@ def read_system(name: str) -> System:
         ) from None
     data, source = read_source(folder / "system.yml")
     system = parse_model(System, data, source)
+    if bool(system.client) == (folder / "files/client.py").exists():
+        given = "both this key and" if system.client else "neither this key nor"
+        raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
     for workload in system.workloads:
         try:
             workload_class(workload, name)

@@ -46,6 +46,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
             system: {name: option.values for name, option in description.client_options.items()}
             for system, description in descriptions.items()
         },
+        operations={system: each.client.operations for system, each in descriptions.items() if each.client},
         ports={system: description.ports for system, description in descriptions.items()},
         log_errors={system: description.log_errors for system, description in descriptions.items()},
         provider={name: str(hostvars[name]["testbed_provider"]) for name in nodes},

@@ -145,7 +145,8 @@ def _siblings(model: type[BaseModel], loc: tuple[int | str, ...]) -> list[str]:
         if current is None or isinstance(part, int):
             continue
         by_name = {field.alias or name: field for name, field in current.model_fields.items()}
-        current = _inner_model(by_name[part].annotation) if part in by_name else None
+        if part in by_name:  # otherwise it is a key of a mapping
+            current = _inner_model(by_name[part].annotation)
     if current is None:
         return []
     return [field.alias or name for name, field in current.model_fields.items()]

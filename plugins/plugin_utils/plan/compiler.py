@@ -120,6 +120,10 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         for each in scenario.workload.workloads:
             if each.type not in cluster.workloads[scenario.system]:
                 yield f"workload.type: {not_allowed(each.type, cluster.workloads[scenario.system])}"
+            elif operations := cluster.operations.get(scenario.system):
+                mixes = [group.mix or each.shares for group in scenario.workload.clients]
+                for f in sorted({f for mix in mixes for f in mix if mix[f]} - set(operations)):
+                    yield f"workload.mix: {not_allowed(f, operations)}, the operations in system.yml"
     if "log_errors" in scenario.success_criteria and not cluster.log_errors.get(scenario.system):
         yield f"success_criteria.log_errors: {scenario.system} has no log_errors in its system.yml"
     for name, wrong in wrong_options(scenario.options, cluster.options.get(scenario.system, {})):

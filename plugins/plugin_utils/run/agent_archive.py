@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path, PurePosixPath
 
 from ...module_utils.workload import role_folders
+from ..cluster.systems import client_source
 from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -32,6 +33,8 @@ def agent_files() -> dict[str, bytes]:
     for name, role in role_folders().items():
         for path in (*role.glob("files/client*.py"), *role.glob("workloads/*.py")):
             files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
+        if (role / "system.yml").exists() and not (role / "files/client.py").exists():
+            files[f"roles/{name}/files/client.py"] = client_source(name).encode()
     return _program(files, "agent.cli")
 
 

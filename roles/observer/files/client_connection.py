@@ -55,7 +55,7 @@ class NoAnswer(Exception):
         self.word = word
 
 
-class _Connection(asyncio.Protocol):
+class Connection(asyncio.Protocol):
     """One connection to a server."""
 
     def __init__(self, parser_of: Any) -> None:
@@ -146,14 +146,17 @@ class _Connection(asyncio.Protocol):
 class StickyClient:
     """HTTP client for several nodes: it stays with one node until `leave` is called."""
 
+    connection = Connection
+
     def __init__(self, endpoints: Mapping[str, str], port: int, timeout_s: float) -> None:
         """Create a client; `endpoints` has the address of each node, optionally with its own port."""
         from httptools import HttpResponseParser  # type: ignore[import-not-found, unused-ignore]
 
         self._nodes, self._timeout_s = list(endpoints), timeout_s
         self._places = {node: place_of(address, port) for node, address in endpoints.items()}
-        self._new_connection = functools.partial(_Connection, HttpResponseParser)
-        self._idle: dict[str, list[_Connection]] = {node: [] for node in endpoints}
+        self.hosts = {node: "{}:{}".format(*place) for node, place in self._places.items()}
+        self._new_connection = functools.partial(self.connection, HttpResponseParser)
+        self._idle: dict[str, list[Connection]] = {node: [] for node in endpoints}
 
     @property
     def node(self) -> str:
@@ -173,9 +176,12 @@ class StickyClient:
 
         The timeout ends at the loop time `until_s`, if that is given.
         """
+        return await self.send(node, request_of(self.hosts[node], method, path, body, query), until_s)
+
+    async def send(self, node: str, request: bytes, until_s: Optional[float] = None) -> tuple[int, str]:
+        """Send the bytes of a request; otherwise like `exchange`."""
         if until_s is None:
             until_s = asyncio.get_running_loop().time() + self._timeout_s
-        request = request_of("{}:{}".format(*self._places[node]), method, path, body, query)
         idle = self._idle[node]
         while idle and not idle[-1].usable:
             idle.pop()
@@ -190,7 +196,7 @@ class StickyClient:
         except UnicodeDecodeError:
             raise NoAnswer("bad-answer") from None
 
-    async def _connected(self, host: str, port: int) -> _Connection:
+    async def _connected(self, host: str, port: int) -> Connection:
         connecting = asyncio.get_running_loop().create_connection(self._new_connection, host, port)
         try:
             connection = (await asyncio.wait_for(connecting, self._timeout_s * CONNECT_SHARE))[1]
@@ -225,7 +231,12 @@ def request_of(
 ) -> bytes:
     """Return the bytes of an HTTP request."""
     target = _quoted(path) if query is None else f"{_quoted(path)}?{urllib.parse.urlencode(query)}"
-    head = f"{method} {target} HTTP/1.1\r\nHost: {host}\r\n"
+    return message_of(method, target, f"Host: {host}\r\n", body)
+
+
+def message_of(method: str, target: str, headers: str, body: Any) -> bytes:
+    """Return the bytes of a request whose target is already quoted."""
+    head = f"{method} {target} HTTP/1.1\r\n{headers}"
     if body is None:
         return f"{head}\r\n".encode() if method == "GET" else f"{head}Content-Length: 0\r\n\r\n".encode()
     data = json.dumps(body)  # ASCII, so it has as many bytes as characters

@@ -136,7 +136,8 @@ def test_all_hosts_get_what_the_clients_need():
 
 
 def test_a_role_with_a_system_file_is_a_system(project):
-    (project / "roles/kv").mkdir()
+    (project / "roles/kv/files").mkdir(parents=True)
+    (project / "roles/kv/files/client.py").touch()
     (project / "roles/kv/system.yml").write_text("title: KV\nunits: [kv.service]\nworkloads: [register]\n")
     (project / "roles/node").mkdir()
     assert "kv" in all_systems() and "node" not in all_systems()
@@ -144,7 +145,8 @@ def test_a_role_with_a_system_file_is_a_system(project):
 
 
 def test_a_wrong_system_file_is_named(project):
-    (project / "roles/kv").mkdir()
+    (project / "roles/kv/files").mkdir(parents=True)
+    (project / "roles/kv/files/client.py").touch()
     path = project / "roles/kv/system.yml"
     path.write_text("title: KV\nunits: kv.service\nports: {client: 0}\nlog_errors: ['(']\n")
     try:
@@ -169,7 +171,8 @@ def test_a_wrong_system_file_is_named(project):
     ],
 )
 def test_a_workload_that_a_system_cannot_run_is_refused_in_its_own_file(project, workload, words):
-    (project / "roles/kv").mkdir()
+    (project / "roles/kv/files").mkdir(parents=True)
+    (project / "roles/kv/files/client.py").touch()
     (project / "roles/kv/system.yml").write_text(f"title: KV\nunits: [kv.service]\nworkloads: [{workload}]\n")
     with pytest.raises(InputError) as caught:
         read_system("kv")

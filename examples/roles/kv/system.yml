@@ -1,0 +1,17 @@
+---
+# What the testbed needs to know about kv. All keys: docs/adding-a-system.md and docs/clients.md.
+title: kv
+packages: [] # FILL IN: Debian packages of your system; the nodes have no network to fetch them later
+units: [kv.service] # FILL IN: the systemd units that faults kill or pause, and whose logs are collected
+ports: {client: 7000}
+data_paths: [/var/lib/kv]
+config_paths: [/opt/kv.py, /etc/systemd/system/kv.service]
+log_errors: [panic, fatal, corrupt] # FILL IN: regular expressions for log lines that fail a run
+workloads: [register] # FILL IN: what your system promises; docs/workloads.md lists the operations of each
+client:
+  type: http # or sql, redis, amqp
+  failures: [] # FILL IN: statuses after which a request certainly had no effect
+  operations: # FILL IN: one request for each operation; $1 and $2 are the parts of $value
+    read: {method: GET, path: /keys/$key, value: .value, missing: [404]}
+    write: {method: PUT, path: /keys/$key, body: {value: $value}}
+    cas: {method: PUT, path: /keys/$key, body: {expected: $1, value: $2}, refusals: {409: mismatch}}

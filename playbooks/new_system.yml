@@ -1,0 +1,10 @@
+---
+# Write a small working system into the current folder: -e system=kv. Ansible warns about -e name=kv, which works too.
+- name: Write a new system
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  tasks:
+    - name: Write its role, its inventory and a scenario
+      foundation.testbed.new_system:
+        name: "{{ system | default(name) | default('') }}"

@@ -1,0 +1,40 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.new_system`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.project.new_system import new_files
+
+NEXT = """
+It works as it is; search for FILL IN to make it yours. Next, as root:
+  testbed up -i inventories/{0}
+  testbed run -i inventories/{0} {0}_killed
+  testbed down -i inventories/{0}"""
+
+
+class ActionModule(ActionBase):
+    """Write an example system into the current folder."""
+
+    def run(self, tmp=None, task_vars=None):
+        result = super().run(tmp, task_vars)
+        _validation, options = self.validate_argument_spec({"name": {"type": "str", "required": True}})
+        try:
+            files = new_files(options["name"], Path.cwd())
+        except InputError as error:
+            return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        if not self._task.check_mode:
+            for name, text in files.items():
+                Path(name).parent.mkdir(parents=True, exist_ok=True)
+                Path(name).write_text(text, encoding="utf-8")
+                Display().display(f"wrote {name}")
+            Display().display(NEXT.format(options["name"]))
+        diff = [{"before": "", "after": text, "after_header": name} for name, text in files.items()]
+        return {**result, "changed": True, **({"diff": diff} if self._task.diff else {})}

@@ -1,0 +1,26 @@
+#!/usr/bin/python
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: new_system
+short_description: Write a small working system into your project
+description:
+  - Writes a role, an inventory and a scenario into the current folder of the controller, and an
+    C(ansible.cfg) if there is none. It never replaces a file.
+version_added: 0.4.0
+author: Foundation Testbed contributors (@foundation)
+options:
+  name:
+    description: Name of the system.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Start with an example
+  foundation.testbed.new_system:
+    name: kv
+"""

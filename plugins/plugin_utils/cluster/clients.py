@@ -1,0 +1,161 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Ready-made clients, whose operations are data in `system.yml` (docs/clients.md)."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Annotated, Any, ClassVar, Literal
+
+from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, ValidationError, model_validator
+
+from ...module_utils.values import not_allowed
+from ..inputs.fields import Strict, one_of
+from ..inputs.validation import Mistakes, problems_of
+
+PLACEHOLDERS = ("$key", "$value", "$1", "$2", "$3", "$$")
+Status = Annotated[int, Field(ge=200, le=599)]
+Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isinstance(given, str) else given)]
+
+
+class Operation(Strict):
+    """What operations of all clients have in common."""
+
+    default: JsonValue = None
+
+    @property
+    def missing_for_a_value(self) -> str:
+        """The key without which the operation cannot return a value; empty if it can."""
+        return ""
+
+    @model_validator(mode="after")
+    def _placeholders(self) -> Operation:
+        for name in re.findall(r"\$(?:\$|\w+)", self.model_dump_json()):
+            if name not in PLACEHOLDERS:
+                raise ValueError(not_allowed(name, PLACEHOLDERS))
+        return self
+
+
+class Request(Operation):
+    """One HTTP request, and what its answers mean."""
+
+    method: Literal["GET", "PUT", "POST", "PATCH", "DELETE"] = "GET"
+    path: Annotated[str, Field(pattern=r"^/[!-~]*$")]
+    body: JsonValue = None
+    value: Annotated[str, Field(pattern=r"^\.")] | None = None
+    missing: list[Status] = Field(default=[])
+    refusals: dict[Status, str] = Field(default={})
+
+    @property
+    def missing_for_a_value(self) -> str:
+        """The place of the value in the answer."""
+        return "" if self.value else "value"
+
+
+class Transaction(Operation):
+    """Statements that are committed together, or one such operation for each step of the value."""
+
+    sql: Statements | None = None
+    steps: dict[str, Transaction] | None = None
+    each: bool = False
+    returns: Literal["value", "list", "mapping"] | None = None
+    no_rows: str | None = None
+
+    @property
+    def missing_for_a_value(self) -> str:
+        """The form of the result."""
+        return "" if self.returns or self.steps else "returns"
+
+    @model_validator(mode="after")
+    def _one_form(self) -> Transaction:
+        one_of(self, ("sql", "steps"))
+        return self
+
+
+class Command(Operation):
+    """One Redis command."""
+
+    command: Annotated[list[str | int], Field(min_length=1)]
+    refusals: dict[int | str | None, str] = Field(default={})
+
+
+class Message(Operation):
+    """Publish a message to a queue, or get one."""
+
+    action: Literal["publish", "get", "declare"]
+    queue: str = "$key"
+
+
+class Client(Strict):
+    """What all ready-made clients have in common."""
+
+    type: str
+    operations: Mapping[str, Operation]
+    packages: ClassVar[list[str]]
+
+    @model_validator(mode="after")
+    def _has_a_health_check(self) -> Client:
+        if not {"read", "health"} & set(self.operations):
+            raise ValueError(
+                "operations: given neither read nor health; allowed: at least one, to check nodes"
+            )
+        return self
+
+
+class Http(Client):
+    """A client for JSON over HTTP."""
+
+    headers: dict[str, str] = Field(default={})
+    failures: list[Status] = Field(default=[])
+    operations: dict[str, Request]
+    packages: ClassVar = ["python3-httptools", "python3-uvloop"]
+
+
+class Sql(Client):
+    """A client for PostgreSQL and MySQL."""
+
+    server: Literal["postgresql", "mysql"]
+    user: str
+    password: str = ""
+    database: str
+    isolation: Literal["serializable", "repeatable read", "read committed", "read uncommitted"] = (
+        "serializable"
+    )
+    operations: dict[str, Transaction]
+    packages: ClassVar = ["python3-psycopg2", "python3-pymysql"]
+
+
+class Redis(Client):
+    """A client for Redis and servers with its protocol."""
+
+    password: str = ""
+    operations: dict[str, Command]
+    packages: ClassVar = ["python3-hiredis"]
+
+
+class Amqp(Client):
+    """A client for AMQP 0-9-1."""
+
+    user: str
+    password: str
+    virtual_host: str = "/"
+    queue_arguments: dict[str, JsonValue] = Field(default={})
+    operations: dict[str, Message]
+    packages: ClassVar = ["python3-pika"]
+
+
+TYPES: dict[str, type[Client]] = {"http": Http, "sql": Sql, "redis": Redis, "amqp": Amqp}
+
+
+def _client(given: Any) -> Client:
+    name = given.get("type") if isinstance(given, dict) else None
+    if name not in list(TYPES):
+        raise ValueError(f"type: {not_allowed(name, TYPES)}")
+    try:
+        return TYPES[name].model_validate(given)
+    except ValidationError as error:
+        raise Mistakes(problems_of(TYPES[name], error)) from None
+
+
+AnyClient = Annotated[Client | None, PlainValidator(_client)]

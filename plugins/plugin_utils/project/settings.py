@@ -1,0 +1,30 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The settings of Ansible that the testbed relies on: section, key, environment variable and value."""
+
+from __future__ import annotations
+
+from itertools import groupby
+
+SETTINGS = (
+    ("defaults", "forks", "ANSIBLE_FORKS", "50"),
+    ("defaults", "inject_facts_as_vars", "ANSIBLE_INJECT_FACT_VARS", "false"),
+    (
+        "defaults",
+        "callbacks_enabled",
+        "ANSIBLE_CALLBACKS_ENABLED",
+        "foundation.testbed.verdict, foundation.testbed.live",
+    ),
+    ("defaults", "interpreter_python", "ANSIBLE_PYTHON_INTERPRETER", "auto_silent"),
+    ("connection", "pipelining", "ANSIBLE_PIPELINING", "true"),
+    ("inventory", "any_unparsed_is_failed", "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED", "true"),
+)
+ENVIRONMENT = {variable: value for _section, _key, variable, value in SETTINGS}
+
+
+def ansible_cfg() -> str:
+    """Return the settings as an `ansible.cfg`."""
+    return "\n".join(
+        f"[{section}]\n" + "".join(f"{key} = {value}\n" for _section, key, _variable, value in rows)
+        for section, rows in groupby(SETTINGS, key=lambda row: row[0])
+    )

@@ -1,0 +1,191 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Try a system's client against one server, without a lab."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import socket
+import tempfile
+import time
+from collections import Counter
+from collections.abc import AsyncIterator, Iterator
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+from ...module_utils.agent.system import client_module
+from ...module_utils.load.clients import Outcome, make_client
+from ...module_utils.load.engine import GRACE_S
+from ...module_utils.load.main import run_load
+from ...module_utils.workload import workload_class
+from ..cluster.systems import client_source, read_system
+from ..inputs.fields import short_name
+from ..inputs.printable import printable
+from ..inputs.validation import InputError
+from ..judge.checks import checkers_of
+from ..records.history import read_with_parts
+
+Finding = tuple[str, str]
+"""What was tried, and what is wrong; nothing if it is right."""
+# Title, operation, key, value; and the right outcome with its value or error.
+SCRIPT: list[tuple[str, str, str, Any, str, Any]] = [
+    ("read a missing key", "read", "a", None, "ok", None),
+    ("write", "write", "a", 1, "ok", None),
+    ("read what was written", "read", "a", None, "ok", 1),
+    ("compare-and-set that matches", "cas", "a", [1, 2], "ok", None),
+    ("compare-and-set that does not match", "cas", "a", [1, 3], "fail", "mismatch"),
+    ("write a key with a slash", "write", "b/c", 4, "ok", None),
+    ("read a key with a slash", "read", "b/c", None, "ok", 4),
+    ("read another key with a slash", "read", "b/d", None, "ok", None),
+]
+
+
+class Relay:
+    """Passes connections on to a server. Once `muted`, requests still arrive, but their answers are lost."""
+
+    def __init__(self, host: str, port: int) -> None:
+        self.place, self.muted, self.connections_while_muted = (host, port), False, 0
+
+    async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        """Serve one connection."""
+        self.connections_while_muted += self.muted
+        with contextlib.closing(writer), contextlib.suppress(OSError, asyncio.CancelledError):
+            answers, requests = await asyncio.open_connection(*self.place)
+            with contextlib.closing(requests):
+                await asyncio.gather(self._copy(reader, requests, False), self._copy(answers, writer, True))
+
+    async def _copy(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, lossy: bool) -> None:
+        while data := await reader.read(65536):
+            if not (lossy and self.muted):
+                writer.write(data)
+        if not (lossy and self.muted):
+            writer.close()
+
+
+class Trial:
+    """The client of a system and a server for it; raises InputError if either is missing."""
+
+    def __init__(self, name: str, address: str, timeout_s: float) -> None:
+        self.system, self.name, self.timeout_s = read_system(name), short_name(name), timeout_s
+        self.prefix, (self.host, _, port) = f"trial-{time.time_ns()}-", address.partition(":")
+        try:
+            self.port = int(port or self.system.ports["client"])
+            socket.create_connection((self.host, self.port), timeout_s).close()
+        except (OSError, ValueError, KeyError, OverflowError) as error:
+            raise InputError(
+                [f"server: given {address!r} ({error}); allowed: HOST:PORT of a running server"]
+            ) from None
+        self.address = f"{self.host}:{self.port}"
+        try:
+            self.module = ModuleType("client") if self.system.client else client_module(self.name)
+            exec(client_source(name), vars(self.module))
+        except Exception as error:  # the user's code
+            raise InputError(
+                [f"the client of {name} does not import: {type(error).__name__}: {error}"]
+            ) from None
+
+    def findings(self) -> Iterator[Finding]:
+        """Try everything."""
+        yield from asyncio.run(self._one_at_a_time())
+        for workload in self.system.workloads:
+            yield f"{workload}, two clients at once", self._two_at_once(workload)
+
+    def _mix(self, workload: str) -> dict[str, float]:
+        mix, client = workload_class(workload, self.name).mix, self.system.client
+        return {f: share for f, share in mix.items() if not client or f in client.operations}
+
+    async def _one_at_a_time(self) -> list[Finding]:
+        operations = {f for workload in self.system.workloads for f in self._mix(workload)}
+        script = [step for step in SCRIPT if {step[1], "write"} <= operations]
+        async with self._client(self.address) as client:
+            findings = [(title, await self._step(client, *step)) for title, *step in script]
+        f = "write" if script else "read"
+        return [
+            *findings,
+            ("a dead server", await self._dead_server(f)),
+            ("no server", await self._no_server(f)),
+        ]
+
+    @contextlib.asynccontextmanager
+    async def _client(self, address: str) -> AsyncIterator[Any]:
+        client = make_client(self.module, {"server": address}, self.timeout_s, {})
+        yield client
+        await client.close()
+
+    async def _invoke(self, client: Any, f: str, key: str, value: Any) -> Outcome:
+        """Return the outcome of an operation; its type is `broken` if the client returns none."""
+        call = asyncio.ensure_future(client.invoke(f, self.prefix + key, value))
+        await asyncio.wait([call], timeout=self.timeout_s * (1 + GRACE_S))
+        if call.cancel():
+            return Outcome("broken", None, f"it ignores its timeout of {self.timeout_s:g} s", None)
+        try:
+            return Outcome(*(getattr(call.result(), field) for field in Outcome._fields))
+        except Exception as error:
+            return Outcome("broken", None, f"it raises {type(error).__name__}: {error}", None)
+
+    async def _step(self, client: Any, f: str, key: str, value: Any, outcome: str, detail: Any) -> str:
+        done = await self._invoke(client, f, key, value)
+        if done.type != outcome or (outcome == "fail" and done.error != detail):
+            return f"{_words(done)}; expected {outcome}" + (f" ({detail})" if outcome == "fail" else "")
+        return (
+            f"it returns {done.value!r}; expected {detail!r}" if f == "read" and done.value != detail else ""
+        )
+
+    async def _dead_server(self, f: str) -> str:
+        relay = Relay(self.host, self.port)
+        with contextlib.closing(await asyncio.start_server(relay.serve, "127.0.0.1")) as listener:
+            async with self._client(f"127.0.0.1:{listener.sockets[0].getsockname()[1]}") as client:
+                await self._invoke(client, "read", "e", None)
+                relay.muted = True
+                done = await self._invoke(client, f, "e", 5)
+        async with self._client(self.address) as client:
+            happened = (await self._invoke(client, "read", "e", None)).value == 5
+        if done.type == "fail" and happened:
+            return f"{_words(done)}, but the write happened; without an answer, return info"
+        if relay.connections_while_muted > 1:
+            return "it connects again and retries, so a write can happen twice"
+        return "" if done.type in ("fail", "info") else f"{_words(done)}, although no answer arrived"
+
+    async def _no_server(self, f: str) -> str:
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            async with self._client(f"127.0.0.1:{closed.getsockname()[1]}") as client:
+                done = await self._invoke(client, f, "f", 6)
+        return "" if done.type == "fail" else f"{_words(done)}; expected fail, as nothing was sent"
+
+    def _two_at_once(self, workload: str) -> str:
+        """Run the workload for a moment with the real generator, and check its history."""
+        if not self._mix(workload):
+            return "system.yml describes none of its operations"
+        with tempfile.TemporaryDirectory() as folder:
+            run_load(self._program(workload), time.time_ns(), folder, self.module)
+            operations, _parts = read_with_parts(Path(folder, "history.trial.jsonl"))
+        errors = Counter(
+            f"{one.f} fails with {one.error}"
+            for one in operations
+            if not one.answered and one.error != "conflict"
+        )
+        for error, _count in errors.most_common(1):
+            return printable(error)
+        for checker in checkers_of(workload_class(workload, self.name)).values():
+            check = checker(operations, 0, False)
+            if check.verdict != "pass":
+                reason = check.anomalies[0].message if check.anomalies else check.reason
+                return printable(f"the client or the server is wrong: {reason}")
+        return ""
+
+    def _program(self, workload: str) -> dict[str, Any]:
+        return {
+            "generator": "trial", "system": self.name, "workload": workload, "seed": 1, "index": 0,
+            "generators": 1, "closed": True, "levels": [[0, 2], [0.4, 2]], "think_time_s": 0.002, "keys": 2,
+            "operations_per_key": 200, "mix": self._mix(workload), "namespace": f"{self.prefix}{workload}/",
+            "operation_timeout_s": 3 * self.timeout_s, "final_read_timeout_s": 3 * self.timeout_s,
+            "clients": [{"name": "any", "pinned": False, "weight": 1, "endpoints": {"server": self.address}}],
+        }  # fmt: skip
+
+
+def _words(done: Outcome) -> str:
+    error = f" ({done.error})" if done.error else ""
+    return printable(done.error if done.type == "broken" else f"it returns {done.type}{error}")

@@ -1,0 +1,52 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The ready-made client for AMQP 0-9-1: durable queues, persistent messages, publisher confirms."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pika
+
+from .client_described import Blocking, Data, Failed, arguments_of, as_text, filled, reason_of
+
+PERSISTENT = pika.BasicProperties(delivery_mode=2)
+
+
+class Session:
+    """One connection with one channel."""
+
+    usable = False  # after an error, the server has closed the channel
+
+    def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
+        login = pika.PlainCredentials(description["user"], description["password"])
+        timeouts = dict.fromkeys(("socket_timeout", "stack_timeout", "blocked_connection_timeout"), timeout_s)
+        self._connection = pika.BlockingConnection(
+            pika.ConnectionParameters(host, port, description["virtual_host"], login, heartbeat=0, **timeouts)
+        )
+        self._channel = self._connection.channel()
+        self._channel.confirm_delivery()
+        self._arguments, self._declared = description["queue_arguments"], set[str]()
+
+    def perform(self, operation: Data, key: str, value: Any) -> Any:
+        """Publish or get one message. A message is removed as it is delivered, in one step."""
+        queue = filled(operation["queue"], arguments_of(key, value))
+        if queue not in self._declared or operation["action"] == "declare":
+            try:
+                self._channel.queue_declare(queue, durable=True, arguments=self._arguments)
+            except pika.exceptions.AMQPError as error:
+                raise Failed(reason_of(error)) from None
+            self._declared.add(queue)
+        if operation["action"] == "publish":
+            self._channel.basic_publish("", queue, as_text(value), PERSISTENT, mandatory=True)
+        return self._channel.basic_get(queue, auto_ack=True)[2] if operation["action"] == "get" else None
+
+    def close(self) -> None:
+        """Close the connection."""
+        self._connection.close()
+
+
+class Client(Blocking):
+    """A client for AMQP."""
+
+    session = Session

@@ -1,0 +1,216 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What all ready-made clients have in common: placeholders, failover, timeouts, and which errors are certain.
+
+Nothing is retried. An error leaves the outcome of a write unknown unless it is `Failed` or `Refused`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import re
+import time
+from decimal import Decimal
+from typing import Any, Callable, ClassVar
+
+from ....plugins.module_utils.load.clients import ThreadClient
+from .client_connection import Completion, event_loop_policy, place_of
+
+PLACEHOLDER = re.compile(r"\$(\$|key|value|[1-3])")
+STATUS_TIMEOUT_S = 1.0
+Data = dict[str, Any]
+
+
+class Failed(Exception):
+    """The operation certainly had no effect."""
+
+
+class Refused(Failed):
+    """A healthy server said no, for example because a comparison did not match."""
+
+
+def arguments_of(key: str, value: Any) -> Data:
+    """Return the value of each placeholder."""
+    items = enumerate(value, 1) if isinstance(value, (list, tuple)) else ()
+    return {"$": "$", "key": key, "value": value, **{str(place): item for place, item in items}}
+
+
+def as_text(value: Any) -> str:
+    """Return a text as it is, and anything else as JSON."""
+    return value if isinstance(value, str) else json.dumps(value)
+
+
+def filled(template: Any, arguments: Data, quote: Callable[[str], str] = str) -> Any:
+    """Replace the placeholders in a template; one that stands alone keeps its type."""
+    if isinstance(template, dict):
+        return {filled(name, arguments): filled(item, arguments) for name, item in template.items()}
+    if isinstance(template, list):
+        return [filled(item, arguments) for item in template]
+    if not isinstance(template, str):
+        return template
+    if PLACEHOLDER.fullmatch(template):
+        return arguments[template[1:]]
+    return PLACEHOLDER.sub(lambda match: quote(as_text(arguments[match[1]])), template)
+
+
+def decoded(answer: Any) -> Any:
+    """Return an answer in the types of a history; many servers return integers as text."""
+    if isinstance(answer, (list, tuple)):
+        return [decoded(item) for item in answer]
+    if isinstance(answer, dict):
+        return {str(name): decoded(item) for name, item in answer.items()}
+    if isinstance(answer, (bytes, Decimal)):
+        answer = answer.decode() if isinstance(answer, bytes) else str(answer)
+    if isinstance(answer, str) and re.fullmatch(r"0|-?[1-9][0-9]{0,30}", answer):
+        return int(answer)
+    return answer if answer is None or isinstance(answer, (int, float)) else str(answer)
+
+
+def reason_of(error: BaseException) -> str:
+    """Return an error in a few words."""
+    if isinstance(error, (asyncio.TimeoutError, TimeoutError)):
+        return "timeout"
+    return " ".join(str(error).split())[:200] or type(error).__name__
+
+
+class Described:
+    """A client whose operations are data. It stays with one node until an operation fails there."""
+
+    description: ClassVar[Data]
+
+    def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
+        self.endpoints, self.nodes, self.timeout_s = endpoints, list(endpoints), timeout_s
+
+    @property
+    def node(self) -> str:
+        """The node that gets the next operation."""
+        return self.nodes[0]
+
+    async def perform(self, operation: Data, key: str, value: Any) -> Any:
+        """Send an operation to `node`, and return its value within the timeout."""
+        raise NotImplementedError
+
+    async def close(self) -> None:
+        """Close all connections."""
+        raise NotImplementedError
+
+    async def invoke(self, f: str, key: str, value: Any) -> Completion:
+        """Send one operation, once."""
+        node, operation = self.node, self.description["operations"].get(f)
+        if operation is None:
+            return Completion("fail", value, f"system.yml has no operation {f}", node)
+        try:
+            answer = decoded(await self.perform(operation, key, value))
+            return Completion("ok", operation["default"] if answer is None else answer, None, node)
+        except Refused as refusal:
+            return Completion("fail", value, str(refusal), node)
+        except Exception as error:
+            self.nodes.append(self.nodes.pop(0))
+            certain = isinstance(error, Failed) or f in self.description["read_only"]
+            return Completion("fail" if certain else "info", value, reason_of(error), node)
+
+    @classmethod
+    async def ask_own_server(cls, *names: str) -> list[Completion]:
+        """Send operations to the server on this node, until one fails."""
+        client, answers = cls({"own": "127.0.0.1"}, STATUS_TIMEOUT_S, {}), []
+        for name in names:
+            answers.append(await client.invoke(name, "testbed-health", None))
+            if answers[-1].error:
+                break
+        await client.close()
+        return answers
+
+    @classmethod
+    def status(cls) -> Data:
+        """Return the health and the states of the server on this node."""
+        states = cls.description["states"]
+        health, *answers = asyncio.run(cls.ask_own_server("health", *states))
+        values = {state: answer.value for state, answer in zip(states, answers)}
+        return {**dict.fromkeys(states), **values, "healthy": health.type == "ok", "error": health.error}
+
+    @classmethod
+    def version(cls) -> str:
+        """Return the answer to the operation `version`."""
+        return str(asyncio.run(cls.ask_own_server("version"))[0].value or "unknown")
+
+    @classmethod
+    def adapter(cls, description: Data) -> Data:
+        """Return the members of a `client.py` for a description."""
+        given = description["operations"]
+        operations = {"read": given.get("health"), "health": given.get("read"), **given}
+        client: Any = type("Client", (cls,), {"description": {**description, "operations": operations}})
+        return {
+            "Client": client,
+            "status": client.status,
+            "version": client.version,
+            "event_loop_policy": event_loop_policy,
+            "PROBES": [kind for kind in ("read", "write") if kind in operations],
+        }
+
+
+class Blocking(Described):
+    """A client for a library that blocks. Each connection has a thread, which is abandoned after a timeout.
+
+    `session(description, host, port, timeout_s)` connects; it has `perform(operation, key, value)`, `usable`
+    and `close()`.
+    """
+
+    session: ClassVar[Any]
+
+    def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
+        super().__init__(endpoints, timeout_s, options)
+        self._links: dict[str, _Link] = {}
+
+    async def perform(self, operation: Data, key: str, value: Any) -> Any:
+        """Connect if necessary, then send the operation."""
+        node, until_s = self.node, time.monotonic() + self.timeout_s
+        link = self._links.pop(node, None) or await self._connected(node)
+        try:
+            return await asyncio.wait_for(
+                link.thread.invoke(operation, key, value), until_s - time.monotonic()
+            )
+        finally:
+            if link.reusable:
+                self._links[node] = link
+            else:
+                await link.thread.close()
+
+    async def _connected(self, node: str) -> _Link:
+        place = place_of(self.endpoints[node], self.description["port"])
+        link = _Link(lambda: self.session(self.description, *place, self.timeout_s))
+        try:
+            await asyncio.wait_for(link.thread.invoke(None, "", None), self.timeout_s)
+        except Exception as error:
+            await link.thread.close()
+            raise Failed(f"not connected: {reason_of(error)}") from None
+        return link
+
+    async def close(self) -> None:
+        """Close all connections."""
+        while self._links:
+            await self._links.popitem()[1].thread.close()
+
+
+class _Link:
+    """A session and its thread; the first call connects."""
+
+    def __init__(self, connect: Callable[[], Any]) -> None:
+        self._connect, self._session, self.reusable = connect, None, False  # type: Any, Any, bool
+        self.thread: Any = ThreadClient(self)
+
+    def invoke(self, operation: Data, key: str, value: Any) -> Any:
+        if self._session is None:
+            self._session = self._connect()
+            return None
+        self.reusable = False
+        try:
+            answer = self._session.perform(operation, key, value)
+        except Failed:
+            self.reusable = self._session.usable
+            raise
+        self.reusable = True
+        return answer
+
+    def close(self) -> None:
+        self._session.close()

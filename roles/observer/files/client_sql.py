@@ -1,0 +1,109 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The ready-made client for PostgreSQL and MySQL. Each operation is one transaction."""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+from .client_described import PLACEHOLDER, Blocking, Data, Failed, Refused, arguments_of, reason_of
+
+# Serialization failure and deadlock in PostgreSQL; changed row and deadlock in MySQL.
+CONFLICTS = ("40001", "40P01", 1020, 1213)
+
+
+def _postgresql(login: Data, timeout_s: float) -> Any:
+    import psycopg2
+
+    connection = psycopg2.connect(**login, connect_timeout=math.ceil(timeout_s))
+    connection.autocommit = True  # transactions are started explicitly
+    return connection
+
+
+def _mysql(login: Data, timeout_s: float) -> Any:
+    import pymysql
+
+    timeouts = dict.fromkeys(("connect_timeout", "read_timeout", "write_timeout"), timeout_s)
+    return pymysql.connect(**login, **timeouts, client_flag=pymysql.constants.CLIENT.FOUND_ROWS)
+
+
+def _is_conflict(error: Exception) -> bool:
+    return getattr(error, "pgcode", next(iter(error.args), None)) in CONFLICTS
+
+
+class Session:
+    """One connection."""
+
+    usable = True
+
+    def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
+        login = {
+            "host": host,
+            "port": port,
+            **{key: description[key] for key in ("user", "password", "database")},
+        }
+        connect, words = (
+            (_mysql, "") if description["server"] == "mysql" else (_postgresql, "CHARACTERISTICS AS")
+        )
+        self._connection = connect(login, timeout_s)
+        self._cursor = self._connection.cursor()
+        self._cursor.execute(f"SET SESSION {words} TRANSACTION ISOLATION LEVEL {description['isolation']}")
+
+    def perform(self, operation: Data, key: str, value: Any) -> Any:
+        """Run a transaction. Only an error of COMMIT can leave its outcome unknown."""
+        committing = False
+        try:
+            self._cursor.execute("BEGIN")
+            answer = self._work(operation, key, value)
+            committing = True
+            self._cursor.execute("COMMIT")
+            return answer
+        except Exception as error:
+            if committing and not _is_conflict(error):
+                raise
+            self._roll_back()
+            if isinstance(error, Refused):
+                raise
+            raise Refused("conflict") if _is_conflict(error) else Failed(reason_of(error)) from None
+
+    def _roll_back(self) -> None:
+        try:
+            self._cursor.execute("ROLLBACK")
+        except Exception:
+            self.usable = False
+
+    def _work(self, operation: Data, key: str, value: Any) -> Any:
+        if operation["steps"]:
+            return [self._step(operation["steps"][step[0]], key, step) for step in value]
+        if operation["each"]:
+            return [self._statements(operation, key, item) for item in value.items()]
+        return self._statements(operation, key, value)
+
+    def _step(self, operation: Data, key: str, step: list[Any]) -> list[Any]:
+        answer = self._statements(operation, key, step)
+        return [*step[:-1], answer] if operation["returns"] else step
+
+    def _statements(self, operation: Data, key: str, value: Any) -> Any:
+        arguments = arguments_of(key, value)
+        for sql in operation["sql"]:
+            bound = PLACEHOLDER.sub(lambda match: "$" if match[1] == "$" else "%s", sql.replace("%", "%%"))
+            values = [arguments[name] for name in PLACEHOLDER.findall(sql) if name != "$"]
+            self._cursor.execute(*((bound, values) if values else (bound % (),)))
+            if operation["no_rows"] and self._cursor.rowcount == 0:
+                raise Refused(operation["no_rows"])
+        rows = self._cursor.fetchall() if operation["returns"] else []
+        if operation["returns"] == "mapping":
+            return dict(rows)
+        column = [row[0] for row in rows]
+        return column if operation["returns"] == "list" else next(iter(column), None)
+
+    def close(self) -> None:
+        """Close the connection."""
+        self._connection.close()
+
+
+class Client(Blocking):
+    """A client for SQL."""
+
+    session = Session
