@@ -31,11 +31,7 @@ class Flight:
         self.op, self.slot, self.f, self.value, self.phase, self.sent_ns = op, slot, f, value, phase, sent_ns
         self.task: Optional[asyncio.Task[Outcome]] = None
         self.expired = False
-
-    @property
-    def head(self) -> tuple[int, int, str, str]:
-        """The fields that all history lines of the operation share."""
-        return self.op.number, self.op.intended_ns, self.op.client, self.op.key
+        self.head = (op.number, op.intended_ns, op.client, op.key)
 
 
 class Engine:
@@ -108,10 +104,10 @@ class Engine:
             self._alarm.set(self._start_mono_ns + arrivals.due_ns)
 
     def _send(self) -> None:
-        ready = []
+        ready, overdue_ns = [], self.now_ns() - self.timeout_ns
         for group in self.groups.values():
             while group.waiting:
-                if self.now_ns() - group.waiting[0].intended_ns > self.timeout_ns:
+                if group.waiting[0].intended_ns < overdue_ns:
                     self._drop(group.waiting.popleft())
                 elif group.full:
                     break
@@ -133,7 +129,8 @@ class Engine:
     def _begin_main(self, op: Op) -> Flight:
         f, key, value = self.workload.choose(op.number, op.f, op.key, op.client)
         self.workload.keys[key] = None
-        op = op._replace(key=key)
+        if key != op.key:
+            op = op._replace(key=key)
         flight = self.begin(op, self.groups[op.client].take(), f, value, "main")
         self.tally.ask(getattr(flight.slot.client, "node", None))
         return flight
@@ -149,8 +146,11 @@ class Engine:
     async def execute(self, flight: Flight) -> Outcome:
         """Send an operation and record its answer. If cancelled, it stays open, unless it has expired."""
         try:
-            done = await flight.slot.client.invoke(flight.f, self.namespace + flight.op.key, flight.value)
-            outcome = Outcome(done.type, done.value, done.error, done.node)
+            outcome: Outcome = await flight.slot.client.invoke(
+                flight.f, self.namespace + flight.op.key, flight.value
+            )
+            if getattr(outcome, "_fields", None) != Outcome._fields:
+                outcome = Outcome(outcome.type, outcome.value, outcome.error, outcome.node)
             if outcome.type not in TYPES:
                 outcome = self._unanswered(flight, f"bad-completion-{outcome.type}")
         except asyncio.CancelledError:

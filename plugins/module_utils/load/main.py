@@ -80,6 +80,7 @@ class _Run:
         _on_signals(work.cancel)
         ticker = asyncio.ensure_future(self._tick_each_second())
         gc.freeze()  # long-lived objects are not scanned during the run
+        gc.set_threshold(20_000)  # nor are the operations in flight, again and again
         finished = await self._ended(work)
         ticker.cancel()
         self.recorder.flush()

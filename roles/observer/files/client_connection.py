@@ -13,6 +13,7 @@ from __future__ import annotations
 import asyncio
 import functools
 import json
+import math
 import urllib.parse
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Optional
@@ -64,7 +65,8 @@ class Connection(asyncio.Protocol):
         self._transport: Any = None
         self._keeps_alive = True
         self._loop = asyncio.get_running_loop()
-        self._used_s, self._ageing = 0.0, None  # type: float, Optional[asyncio.TimerHandle]
+        self._timer: Optional[asyncio.TimerHandle] = None
+        self._until_s = self._timer_s = math.inf
 
     @property
     def usable(self) -> bool:
@@ -75,18 +77,25 @@ class Connection(asyncio.Protocol):
         """Store the transport."""
         self._transport = transport
 
-    def _age(self) -> None:
-        """Close the connection after `IDLE_S` without a request."""
-        left_s = IDLE_S if self._waits() else self._used_s + IDLE_S - self._loop.time()
-        if left_s > 0:
-            self._ageing = self._loop.call_later(left_s, self._age)
+    def _end_at(self, until_s: float) -> None:
+        """Set the deadline of a request, or of an idle connection. A timer for each would be slow."""
+        self._until_s = until_s
+        if until_s < self._timer_s:
+            if self._timer is not None:
+                self._timer.cancel()
+            self._timer, self._timer_s = self._loop.call_at(until_s, self._ring), until_s
+
+    def _ring(self) -> None:
+        postponed, self._timer_s = self._until_s > self._timer_s, math.inf
+        if postponed:
+            self._end_at(self._until_s)
         else:
-            self.close()
+            self._end("timeout")
 
     async def ask(self, request: bytes, until_s: float) -> tuple[int, bytes]:
         """Send a request; return status and body of the answer. Raises NoAnswer, by loop time `until_s`."""
         self._answer, self._body = self._loop.create_future(), []
-        timer = self._loop.call_at(until_s, self._end, "timeout")
+        self._end_at(until_s)
         self._transport.write(request)
         try:
             status, body = await self._answer
@@ -94,11 +103,8 @@ class Connection(asyncio.Protocol):
             self.close()
             raise
         finally:
-            timer.cancel()
             self._answer = None
-        self._used_s = self._loop.time()
-        if self._ageing is None:
-            self._age()
+        self._end_at(self._loop.time() + IDLE_S)
         return status, body
 
     def data_received(self, data: bytes) -> None:
@@ -129,8 +135,8 @@ class Connection(asyncio.Protocol):
 
     def connection_lost(self, _error: Optional[Exception]) -> None:
         """Fail the waiting request."""
-        if self._ageing is not None:
-            self._ageing.cancel()
+        if self._timer is not None:
+            self._timer.cancel()
         self._end("connection-lost")
 
     def _end(self, word: str) -> None:
