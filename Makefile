@@ -12,6 +12,8 @@ BENCH ?=
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
+# Tests start Python thousands of times.
+unexport PYTHONDONTWRITEBYTECODE
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
@@ -36,7 +38,7 @@ destroy: setup-run ## Remove the lab completely, except for cached images
 purge: setup-run ## Remove the lab and the cached images
 	$(PLAYBOOK) playbooks/destroy.yml -e lab_container_purge_images=true -e lab_vm_purge_images=true
 
-test: setup-dev ## Run the tests for a change (about 25 minutes)
+test: setup-dev ## Run the tests for a change (about 20 minutes)
 	python tests/suite.py nodes lint unit molecule browser
 
 test-all: export HYPOTHESIS_PROFILE = thorough
@@ -48,7 +50,7 @@ pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release
 	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE)
 
 unit: setup-dev ## Unit tests: no root, no nodes
-	$(PYTEST) --numprocesses auto --dist worksteal tests/unit
+	$(PYTEST) --timeout=900 --numprocesses auto --dist worksteal tests/unit
 
 browser: setup-dev ## Test the reports in headless Chromium
 	$(PYTEST) tests/browser

@@ -13,6 +13,7 @@ import contextlib
 import hashlib
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -111,7 +112,7 @@ class Suite:
                 sep="\n",
                 flush=True,
             )
-            (LOGS / f"{part}.log").rename(LOGS / f"{part}.first.log")
+            keep_files_of_first_try(part)
             again = self._run_once(part, "--last-failed")
             tests = {test.name: test for test in [*result.tests, *again.tests]}
             result = Result(part, again.passed, result.seconds + again.seconds, list(tests.values()), names)
@@ -143,6 +144,15 @@ class Suite:
             self.running.discard(process)
         tests = read_tests(report.read_text(encoding="utf-8").splitlines()) if report.exists() else []
         return Result(part, status == 0, time.monotonic() - began, tests)
+
+
+def keep_files_of_first_try(part: str) -> None:
+    """Move a part's log and the records of its runs out of the way of a retry."""
+    (LOGS / f"{part}.log").rename(LOGS / f"{part}.first.log")
+    records = LOGS.with_name("tmp") / part
+    if records.exists():
+        shutil.rmtree(records.with_suffix(".first"), ignore_errors=True)
+        records.rename(records.with_suffix(".first"))
 
 
 def put_last(leader: int) -> None:

@@ -34,7 +34,7 @@ scenario:
 verifier:
   name: testinfra
   env:
-    PYTEST_ADDOPTS: -p no:pytest-ansible --import-mode=importlib
+    PYTEST_ADDOPTS: --disable-plugin-autoload -p testinfra.plugin --import-mode=importlib
     # what the checks of the testbed's own services share
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/roles/service/tests
   options:

@@ -81,7 +81,7 @@ def checks_environment(sources: list[str]) -> dict[str, str]:
 
 
 def verify_command(folders: list[Path], junit: Path) -> list[str]:
-    """Return the pytest command; it disables pytest-ansible, which conflicts with testinfra."""
+    """Return the pytest command; other plugins take seconds to load, or conflict with testinfra."""
     return [
         sys.executable,
         "-m",
@@ -92,7 +92,8 @@ def verify_command(folders: list[Path], junit: Path) -> list[str]:
         "-p",
         "no:cacheprovider",
         "-p",
-        "no:pytest-ansible",
+        "testinfra.plugin",
+        "--disable-plugin-autoload",
         "-c",
         "/dev/null",
         "--rootdir",

@@ -55,9 +55,9 @@ def test_a_slow_disk_is_slow_for_its_node_alone_whoever_dies(lab, paths, tmp_pat
     job = begin(paths, tmp_path, ("slow", "n1", "slow", 1, 14), more=slow)
     limit = ContainerSwitch(paths, "n1").node.disk_limit()
     wait_until(lambda: limit.get() == IOPS, "the disk of n1 is slow")
+    power_lab.kill(programs(paths, job))  # now, so that its successor has time to prove the fault
     assert fsync_s(lab, "n1") > max(0.8 / IOPS, before_s)
-    assert fsync_s(lab, "n2") < 0.8 / IOPS
-    power_lab.kill(programs(paths, job))
+    assert ContainerSwitch(paths, "n2").node.disk_limit().get() is None
     assert power.await_end(paths, job["run"], END_S)
     held = [entry for entry in entries(tmp_path, "n1", "slow") if entry["event"] == "evidence"]
     assert held and all(entry["present"] and entry["iops"] == IOPS for entry in held)

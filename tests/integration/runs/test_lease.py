@@ -54,7 +54,7 @@ def test_the_controllers_death_changes_nothing(whole):
     assert_cut(whole, where)
     controller.wait_for(END_S + 1)
     assert_whole(whole, where)
-    assert [whole.tables(node) for node in NODES] == [[], [], []]
+    wait_until(lambda: not any(map(whole.tables, NODES)), "the rules removed", 20)
     controller.wait_for(36)
     outcome = whole.playbook("report", "-e", f"run={controller.folder.name}")
     assert record(controller.folder, "results.json")["verdict"] == "pass", outcome.output[-3000:]
@@ -71,7 +71,7 @@ def test_the_agents_death_heals_its_node(whole):
         whole.on(node, "systemctl kill --signal=SIGKILL 'foundation-testbed-run-*'")
     controller.wait_for(END_S + 1)
     assert_whole(whole, where)
-    assert [whole.tables(node) for node in NODES] == [[], [], []]
+    wait_until(lambda: not any(map(whole.tables, NODES)), "the rules removed", 20)
     outcome = controller.finish()
     assert (outcome.status, record(controller.folder, "results.json")["verdict"]) == (11, "unknown")
 
@@ -112,8 +112,7 @@ def test_a_moved_clock_cannot_prolong_it(whole):
     text = ruleset("foundation_testbed_by_hand", [where["n3"]], (now - 5, now + 3600), 10000)
     whole.on("n1", f"nft -f - <<'E'\n{text}\nE")
     assert not reaches(whole, "n1", where["n3"])
-    time.sleep(10.5)
-    assert reaches(whole, "n1", where["n3"])
+    wait_until(lambda: reaches(whole, "n1", where["n3"]), "the end of the cut")
     whole.playbook("heal")
 
 

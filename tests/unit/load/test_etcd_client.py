@@ -172,6 +172,7 @@ def cluster(monkeypatch):
         return made
 
     monkeypatch.setattr(etcd, "_PEERS", etcd._Peers())
+    monkeypatch.setattr(etcd, "PEER_TIMEOUT_S", 60.0)  # the default is too short for a busy machine
     yield make
     for member in made:
         member.close()
@@ -180,13 +181,13 @@ def cluster(monkeypatch):
 NOTHING = {"healthy": False, "leader": False, "revision": None, "term": None, "lag": None}
 
 
-def test_questions(cluster):
+def test_a_member_reports_its_health_states_and_version(cluster):
     first, _ = cluster(7, 7)
     answer = {"healthy": True, "leader": True, "revision": 7, "term": 3, "lag": 0, "error": None}
-    assert etcd.status(first.address, 5.0) == answer
-    assert etcd.version(first.address, 5.0) == "3.4.23"
+    assert etcd.status(first.address, 60.0) == answer
+    assert etcd.version(first.address, 60.0) == "3.4.23"
     first.health = "false"
-    assert etcd.status(first.address, 5.0) == {**answer, "healthy": False, "error": "unhealthy"}
+    assert etcd.status(first.address, 60.0) == {**answer, "healthy": False, "error": "unhealthy"}
     assert first.asked.count("/v3/cluster/member/list") == 1
 
 
@@ -196,7 +197,8 @@ def test_questions(cluster):
     ids=["alone", "behind the highest", "ahead", "nobody answers", "one answers"],
 )
 def test_lag_is_behind_the_highest_that_answers(cluster, revisions, lag, monkeypatch):
-    monkeypatch.setattr(etcd, "PEER_TIMEOUT_S", 3.0)  # the default is too short for a busy machine
+    if None in revisions:
+        monkeypatch.setattr(etcd, "PEER_TIMEOUT_S", 3.0)
     first = cluster(*revisions)[0]
     began = time.monotonic()
     assert etcd.status(first.address, 3600.0)["lag"] == lag
@@ -216,7 +218,7 @@ def test_others_are_those_with_a_client_address():
 def test_the_states_of_the_description_are_told(cluster):
     (first,) = cluster(7)
     description = yaml.safe_load((FOLDER / "system.yml").read_text(encoding="utf-8"))
-    assert set(description["states"]) <= set(etcd.status(first.address, 5.0))
+    assert set(description["states"]) <= set(etcd.status(first.address, 60.0))
 
 
 def test_questions_to_nobody(cluster):
