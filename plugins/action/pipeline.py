@@ -76,7 +76,7 @@ class ActionModule(ActionBase):
     def _read_cluster(self, inventory):
         """Return the compiler's view of an inventory's cluster; raises InputError."""
         # Mistakes in this file would end the process if the inventory plugin found them.
-        parse_cluster(*read_source(inventory / "cluster.yml"), set(all_systems()))
+        parse_cluster(*read_source(inventory / "cluster.yml"), set(all_systems()), inventory)
         manager = InventoryManager(loader=self._loader, sources=[str(inventory)])
         variables = VariableManager(loader=self._loader, inventory=manager)
         hostvars = {host.name: variables.get_vars(host=host) for host in manager.get_hosts()}

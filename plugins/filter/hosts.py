@@ -19,6 +19,7 @@ def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[st
             "name": name,
             "address": hostvars[name]["testbed_address"],
             "packages": hostvars[name]["testbed_packages"],
+            "image": hostvars[name].get("testbed_image", {}),
             "memory_bytes": hostvars[name]["testbed_memory_bytes"],
             "cpus": hostvars[name]["testbed_cpus"],
             "pids": hostvars[name]["testbed_pids"],

@@ -108,6 +108,11 @@ options:
     type: list
     elements: str
     default: []
+  image:
+    description: Software of the nodes, as C(release) (bookworm or trixie), C(sources), C(packages), C(debs)
+      and C(files). Each node can have its own.
+    type: dict
+    default: {}
   resource_limits:
     description:
       - Limits of every node, C(memory) (such as C(512M)), C(cpus), C(pids) and C(disk) (such as C(1G)).
@@ -188,15 +193,15 @@ class InventoryModule(BaseInventoryPlugin):
 
     def parse(self, inventory, loader, path, cache=True):
         super().parse(inventory, loader, path, cache)
+        folder = Path(path).resolve().parent
         try:
-            cluster = parse_cluster(*read_source(Path(path)), set(all_systems()))
+            cluster = parse_cluster(*read_source(Path(path)), set(all_systems()), folder)
             systems = {name: read_system(name) for name in cluster.system_names()}
             hosts = expand(cluster, systems)
         except InputError as error:
             # After an AnsibleError, Ansible tries other plugins, whose errors would bury this one.
             Display().error(str(error), wrap_text=False)
             raise SystemExit(ExitStatus.BAD_INPUT) from None
-        folder = Path(path).resolve().parent
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         for name, value in lab.items():

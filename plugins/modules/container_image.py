@@ -12,7 +12,7 @@ author: Foundation Testbed contributors (@foundation)
 description:
   - Builds one base root file system with mmdebstrap, and one layer on top of it for each set of packages.
   - Both are cached by the hash of their recipe and reused.
-  - If this machine runs the same Debian release, its package sources and apt settings are used.
+  - If this machine runs Debian, its mirrors and apt settings are used.
 attributes:
   check_mode:
     description: Reports what would be built.
@@ -22,7 +22,7 @@ attributes:
     support: none
 options:
   nodes:
-    description: Nodes, each with at least C(name) and C(packages).
+    description: Nodes, each with at least C(name) and C(packages), and optionally C(image).
     type: list
     elements: dict
     required: true
@@ -60,7 +60,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.lab.command import LabError
-from ..module_utils.lab.image import BASE_PACKAGES, ImageStore, recipe, recipe_hash
+from ..module_utils.lab.image import ImageStore, recipe_hash, recipes, require_tools
 
 
 def main() -> None:
@@ -73,22 +73,22 @@ def main() -> None:
         supports_check_mode=True,
     )
     store = ImageStore(Path(module.params["state_dir"]), Path(module.tmpdir))
-    base = recipe(BASE_PACKAGES)
-    wanted, nodes = [base], []
-    for node in module.params["nodes"]:
-        images = [base]
-        if node["packages"]:
-            images.insert(0, recipe(node["packages"], below=recipe_hash(base)))
-        wanted += [image for image in images if image not in wanted]
-        nodes.append(dict(node, images=[str(store.path(image)) for image in images]))
     try:
+        if not module.check_mode:
+            require_tools()
+        stacks = [recipes(node["packages"], node.get("image", {})) for node in module.params["nodes"]]
+        wanted = {recipe_hash(image): image for stack in stacks for image in stack}
         built = [
-            recipe_hash(image)
-            for image in wanted
+            name
+            for name, image in wanted.items()
             if (store.missing(image) if module.check_mode else store.ensure(image))
         ]
-    except LabError as error:
+    except (LabError, OSError) as error:
         module.fail_json(msg=f"the image cannot be built: {error}")
+    nodes = [
+        dict(node, images=[str(store.path(image)) for image in reversed(stack)])
+        for node, stack in zip(module.params["nodes"], stacks)
+    ]
     module.exit_json(changed=bool(built), nodes=nodes, built=built)
 
 

@@ -8,18 +8,30 @@ import contextlib
 import fcntl
 import hashlib
 import json
+import os
+import re
 import shutil
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import TypedDict
+from typing import Any, TypedDict
 
+from ..linux.tools import add_system_tools
 from .command import LabError, run
 
 # Increase this when the steps below change the resulting file system.
 RECIPE_VERSION = 3
 
 SUITE = "bookworm"
+TOOLS = {
+    "/usr/share/keyrings/debian-archive-keyring.gpg": "debian-archive-keyring",
+    "mkfs.ext4": "e2fsprogs",
+    "ip": "iproute2",
+    "mmdebstrap": "mmdebstrap",
+    "ssh-keygen": "openssh-client",
+    "systemd-nspawn": "systemd-container",
+}
+DEBS = "/var/cache/apt/archives/local"
 BASE_PACKAGES = (
     "ca-certificates",
     "dbus",
@@ -62,23 +74,55 @@ NODE_FILES = {
 _NO_START = "#!/bin/sh\nexit 101\n"
 
 
-class Recipe(TypedDict):
-    """Everything that determines an image's content."""
-
+class _Packages(TypedDict):
     version: int
     suite: str
     packages: list[str]
     below: str
 
 
-def recipe(packages: Sequence[str], below: str = "") -> Recipe:
+class Recipe(_Packages, total=False):
+    """Everything that determines an image's content; `files` has source and checksum by path in the image."""
+
+    sources: list[str]
+    files: dict[str, list[str]]
+
+
+def recipe(packages: Sequence[str], below: str = "", suite: str = SUITE) -> Recipe:
     """Return the recipe of a base image, or of a layer on the base with the hash `below`."""
-    return {"version": RECIPE_VERSION, "suite": SUITE, "packages": sorted(set(packages)), "below": below}
+    return {"version": RECIPE_VERSION, "suite": suite, "packages": sorted(set(packages)), "below": below}
+
+
+def recipes(packages: Sequence[str], image: Mapping[str, Any]) -> list[Recipe]:
+    """Return the base of a node and its layer, if it needs one; `image` is as in cluster.yml. Raises OSError."""
+    base = recipe(BASE_PACKAGES, suite=image.get("release", SUITE))
+    debs = {f"{DEBS}/{number}.deb": path for number, path in enumerate(image.get("debs", ()))}
+    pinned = {re.split("[=/]", package)[0]: package for package in (*packages, *image.get("packages", ()))}
+    layer = recipe([*pinned.values(), *debs], recipe_hash(base), base["suite"])
+    if image.get("sources"):
+        layer["sources"] = list(image["sources"])
+    if files := {**image.get("files", {}), **debs}:
+        layer["files"] = {
+            to: [path, hashlib.sha256(Path(path).read_bytes()).hexdigest()] for to, path in files.items()
+        }
+    return [base, layer] if layer["packages"] or files else [base]
 
 
 def recipe_hash(wanted: Recipe) -> str:
     """Return the name of an image in the cache."""
     return hashlib.sha256(json.dumps(wanted, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def require_tools() -> None:
+    """Raise LabError with what to type if this machine or this user cannot build a lab."""
+    if os.geteuid() != 0:
+        raise LabError('a lab needs root; repeat the command after: sudo env "PATH=$PATH"')
+    add_system_tools()
+    missing = [
+        package for tool, package in TOOLS.items() if not (shutil.which(tool) or Path("/", tool).exists())
+    ]
+    if missing:
+        raise LabError(f"packages are missing; run: apt-get install {' '.join(missing)}")
 
 
 class ImageStore:
@@ -107,9 +151,9 @@ class ImageStore:
             building.mkdir()
             try:
                 if wanted["below"]:
-                    self._build_layer(building, self.folder / wanted["below"], wanted["packages"])
+                    self._build_layer(building, self.folder / wanted["below"], wanted)
                 else:
-                    self._build_base(building, wanted["packages"])
+                    self._build_base(building, wanted)
                 building.rename(target)
             finally:
                 if building.exists():
@@ -130,7 +174,7 @@ class ImageStore:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
 
-    def _build_base(self, target: Path, packages: Sequence[str]) -> None:
+    def _build_base(self, target: Path, wanted: Recipe) -> None:
         with tempfile.NamedTemporaryFile("w", suffix=".conf", dir=self.work_dir) as options:
             options.write(run(["apt-config", "dump", "Acquire"]))
             options.flush()
@@ -142,16 +186,16 @@ class ImageStore:
                     "--mode=root",
                     "--skip=cleanup/apt/lists",
                     f"--aptopt={options.name}",
-                    f"--include={','.join(packages)}",
-                    SUITE,
+                    f"--include={','.join(wanted['packages'])}",
+                    wanted["suite"],
                     str(target),
-                    *_host_sources(),
+                    *_host_sources(wanted["suite"], self.work_dir),
                 ],
                 timeout_s=1800,
             )
         _customise(target)
 
-    def _build_layer(self, target: Path, base: Path, packages: Sequence[str]) -> None:
+    def _build_layer(self, target: Path, base: Path, wanted: Recipe) -> None:
         mount_point = target.with_suffix(".mnt")
         work = target.with_suffix(".work.building")
         for folder in (mount_point, work):
@@ -169,7 +213,7 @@ class ImageStore:
                 ]
             )
             try:
-                _install(mount_point, packages)
+                _install(mount_point, wanted)
             finally:
                 run(["umount", str(mount_point)])
             _disable_services(target)
@@ -189,43 +233,58 @@ def _disable_services(layer: Path) -> None:
             link.unlink()
 
 
-def _host_sources() -> list[str]:
-    """Return the hypervisor's package sources if it runs the same suite, so that nodes use its mirror."""
-    if f"VERSION_CODENAME={SUITE}" not in Path("/etc/os-release").read_text(encoding="utf-8"):
+def _host_sources(suite: str, work_dir: Path) -> list[str]:
+    """Return files with the hypervisor's Debian mirrors for a suite; none if it does not run Debian."""
+    release = Path("/etc/os-release").read_text(encoding="utf-8")
+    own = re.search(r"^VERSION_CODENAME=(\w+)$", release, re.M)
+    if not own or "ID=debian" not in release.splitlines():
         return []
-    folder = Path("/etc/apt/sources.list.d")
-    files = [Path("/etc/apt/sources.list"), *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))]
-    debian = [
-        path for path in files if path.is_file() and "debian" in path.read_text(encoding="utf-8").lower()
-    ]
-    return [str(path) for path in debian]
+    folder, copies = Path("/etc/apt/sources.list.d"), []
+    for path in [folder.with_suffix(""), *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))]:
+        text = path.read_text(encoding="utf-8") if path.is_file() else ""
+        # Other vendors, such as Docker, sign with keys that the image does not have.
+        if "debian" in text.lower() and ("signed-by" not in text.lower() or "debian-archive" in text):
+            _write(work_dir / path.name, text.replace(own[1], suite).replace("keyring.pgp", "keyring.gpg"))
+            copies.append(str(work_dir / path.name))
+    return copies
 
 
-def _install(root: Path, packages: Sequence[str]) -> None:
-    """Install packages over the hypervisor's network, without starting any services."""
+def _install(root: Path, wanted: Recipe) -> None:
+    """Install files and packages over the hypervisor's network, without starting any services."""
+    inside = [
+        "systemd-nspawn", "--quiet", "-D", str(root), "--register=no", "--keep-unit", "--pipe",
+        "--resolv-conf=bind-host", "--setenv=DEBIAN_FRONTEND=noninteractive", "--as-pid2",
+    ]  # fmt: skip
+
+    def copy_files() -> None:
+        for to, (path, _checksum) in wanted.get(
+            "files", {}
+        ).items():  # from inside, where links end in the image
+            mode = "755" if Path(path).stat().st_mode & 0o100 else "644"
+            run([*inside, f"--bind-ro={path}:/tmp/file", "install", "-DT", f"--mode={mode}", "/tmp/file", to])
+
     policy = root / "usr/sbin/policy-rc.d"
     _write(policy, _NO_START, 0o755)
+    _write(
+        root / "etc/apt/sources.list.d/testbed.list",
+        "".join(f"{line}\n" for line in wanted.get("sources", ())),
+    )
+    copy_files()  # keys of sources, and .deb files
+    run([*inside, "apt-get", "update", "-q"])  # the base may be older than the mirror's packages
     run(
         [
-            "systemd-nspawn",
-            "--quiet",
-            "-D",
-            str(root),
-            "--register=no",
-            "--keep-unit",
-            "--pipe",
-            "--resolv-conf=bind-host",
-            "--setenv=DEBIAN_FRONTEND=noninteractive",
-            "--as-pid2",
+            *inside,
             "apt-get",
             "install",
             "-y",
             "-q",
             "--no-install-recommends",
-            *packages,
+            "-oDpkg::Options::=--force-confold",
+            *wanted["packages"],
         ],
         timeout_s=1800,
     )
+    copy_files()  # again, to replace those of packages
     policy.unlink()
     shutil.rmtree(root / "var/cache/apt/archives", ignore_errors=True)
 

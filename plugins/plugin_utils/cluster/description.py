@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from functools import cached_property
+from pathlib import Path
 from typing import Annotated, Any, Literal
 
 import netaddr
@@ -16,6 +18,7 @@ from ..inputs.fields import Duration, short_name
 from ..inputs.validation import Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
+from .image import Image
 from .link_spec import Kind, LinkOrPair, NetworkLatency
 from .topology import Topology, lay_out
 
@@ -106,6 +109,7 @@ class NodeSpec(cluster_baremetal.ExistingHost, _Strict):
     name: HostName
     applications: list[SystemName] | None = None
     config_overrides: dict[str, Any] = {}
+    image: Image = Image()
     resource_limits: ResourceLimits = ResourceLimits()
 
 
@@ -128,6 +132,7 @@ class Cluster(_Strict):
     # required unless the provider is baremetal
     subnet: Subnet = None
     applications: list[SystemName] = []
+    image: Image = Image()
     resource_limits: ResourceLimits = ResourceLimits()
     network_latency: NetworkLatency | None = None
     nodes: list[NodeSpec] = []
@@ -211,13 +216,16 @@ class Cluster(_Strict):
         return [*self.nodes, *(NodeSpec(name=next(fresh)) for _ in range(missing))]
 
 
-def parse_cluster(data: object, source: str | Source, applications: set[str]) -> Cluster:
-    """Check a description; raises InputError with one line for each mistake."""
+def parse_cluster(
+    data: object, source: str | Source, applications: set[str], folder: Path = Path()
+) -> Cluster:
+    """Check a description in `folder`; raises InputError with one line for each mistake."""
     cluster = parse_model(Cluster, data, source)
     problems = _unknown_applications("applications", cluster.applications, applications)
     for i, node in enumerate(cluster.nodes):
         problems += _unknown_applications(f"nodes[{i}].applications", node.applications or [], applications)
         problems += _foreign_overrides(f"nodes[{i}].config_overrides", node, cluster)
+    problems += _image_problems(cluster, folder)
     names = [short_name(name) for name in cluster.system_names()]
     for name in sorted({name for name in names if names.count(name) > 1}):
         problems.append(f"applications: given several systems named {name!r}; allowed: one")
@@ -225,6 +233,20 @@ def parse_cluster(data: object, source: str | Source, applications: set[str]) ->
         where = source if isinstance(source, Source) else Source(source)
         raise where.refused(problems)
     return cluster
+
+
+def _image_problems(cluster: Cluster, folder: Path) -> Iterator[str]:
+    images = {
+        "image": cluster.image,
+        **{f"nodes[{i}].image": node.image for i, node in enumerate(cluster.nodes)},
+    }
+    for key, image in images.items():
+        if image.given and (cluster.provider == "baremetal" or (cluster.vm and cluster.vm.image)):
+            yield f"{key}: given for existing hosts or with vm.image; allowed: where the testbed builds the image"
+        elif (image.debs or image.files) and cluster.vm and cluster.vm.hypervisor:
+            yield f"{key}: given local files for a remote hypervisor; allowed: sources and packages"
+        else:
+            yield from (f"{key}.{problem}" for problem in image.locate(folder))
 
 
 def _unknown_applications(key: str, given: list[str], applications: set[str]) -> list[str]:

@@ -70,6 +70,7 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})
+        host["vars"]["testbed_image"] = cluster.image.given | node.image.given
         hosts.append(host)
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
@@ -171,6 +172,7 @@ def _host(
             "testbed_address": address,
             "testbed_applications": list(applications),
             "testbed_packages": sorted(packages),
+            "testbed_image": {"release": cluster.image.release},
             "testbed_units": [unit for system in systems for unit in system.units],
             "testbed_reset": [step for system in systems for step in system.reset],
             "testbed_log_paths": [path for system in systems for path in system.log_paths],
