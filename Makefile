@@ -8,13 +8,15 @@ CONTEXT ?= feature
 PIPELINE ?= pipeline.yml
 PYTEST_ARGS ?=
 BENCH ?=
+ARGS ?=
 
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 # Tests start Python thousands of times.
 unexport PYTHONDONTWRITEBYTECODE
-PLAYBOOK := ansible-playbook -i $(INVENTORY)
+export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
+TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
 
@@ -24,19 +26,20 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 demo: setup-run ## Create the lab, deploy etcd, partition it under load, judge and report
-	$(PLAYBOOK) playbooks/site.yml -e scenario=$(SCENARIO)
+	@$(TESTBED) up $(ARGS)
+	@$(TESTBED) run $(SCENARIO) $(ARGS)
 
-run: setup-run ## Run SCENARIO=name (or all) on the running cluster
-	$(PLAYBOOK) playbooks/run.yml -e scenario=$(SCENARIO)
+run: setup-run ## Run SCENARIO=name (or all) on the running cluster; ARGS=-v shows every task
+	@$(TESTBED) run $(SCENARIO) $(ARGS)
 
 heal: setup-run ## End all runs and revert all faults now
-	$(PLAYBOOK) playbooks/heal.yml
+	@$(TESTBED) heal $(ARGS)
 
 destroy: setup-run ## Remove the lab completely, except for cached images
-	$(PLAYBOOK) playbooks/destroy.yml
+	@$(TESTBED) down $(ARGS)
 
 purge: setup-run ## Remove the lab and the cached images
-	$(PLAYBOOK) playbooks/destroy.yml -e lab_container_purge_images=true -e lab_vm_purge_images=true
+	@$(TESTBED) down $(ARGS) -e lab_container_purge_images=true -e lab_vm_purge_images=true
 
 test: setup-dev ## Run the tests for a change (about 20 minutes)
 	python tests/suite.py nodes lint unit molecule browser

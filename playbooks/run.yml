@@ -4,5 +4,5 @@
 - name: Run one scenario, or several in sequence
   ansible.builtin.import_playbook: >-
     {{ 'refuse_limit.yml' if ansible_limit is defined
-    else 'run_suite.yml' if scenario | default('') == 'all' or ',' in scenario | default('')
+    else 'run_suite.yml' if repeat is defined or scenario | default('') == 'all' or ',' in scenario | default('')
     else 'run_scenario.yml' }}

@@ -10,5 +10,7 @@
         scenarios_dir: "{{ scenarios_dir | default(omit) }}"
         allow_unmapped: "{{ allow_unmapped | default(omit) }}"
         experiment_nodes: "{{ experiment_nodes | default(omit) }}"
+        seed: "{{ seed | default(omit) }}"
+        repeat: "{{ repeat | default(omit) }}"
         runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
         playbook: "{{ playbook_dir }}/run_scenario.yml"

@@ -90,4 +90,4 @@ def command_to_repeat(variables: dict, task_vars) -> str:
         f"-i {os.path.relpath(source)}" for source in task_vars.get("ansible_inventory_sources") or []
     )
     given = " ".join(f"-e {name}={value}" for name, value in variables.items())
-    return f"ansible-playbook {sources} playbooks/run.yml {given}".replace("  ", " ")
+    return f"ansible-playbook {sources} foundation.testbed.run {given}".replace("  ", " ")

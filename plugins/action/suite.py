@@ -36,6 +36,8 @@ class ActionModule(ActionBase):
             {
                 "scenarios": {"type": "str", "required": True},
                 "scenarios_dir": {"type": "path"},
+                "seed": {"type": "int"},
+                "repeat": {"type": "int", "default": 1},
                 "runs_dir": {"type": "path", "required": True},
                 "playbook": {"type": "path", "required": True},
                 "allow_unmapped": {"type": "bool", "default": False},
@@ -44,8 +46,11 @@ class ActionModule(ActionBase):
         )
         try:
             folder = options["scenarios_dir"] and Path(options["scenarios_dir"])
-            how = Importing(options["allow_unmapped"], options["experiment_nodes"])
-            chosen = suite.choose(options["scenarios"], cluster_view(task_vars), folder, how)
+            overrides = {} if options["seed"] is None else {"seed": options["seed"]}
+            how = Importing(options["allow_unmapped"], options["experiment_nodes"], overrides)
+            chosen = suite.choose(
+                options["scenarios"], cluster_view(task_vars), folder, how, options["repeat"]
+            )
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         for name, reason in chosen.left_out.items():
@@ -61,14 +66,14 @@ class ActionModule(ActionBase):
 def _run_all(child, chosen, runs_dir, playbook):
     """Run each scenario, even if others fail."""
     runs = []
-    for number, path in enumerate(chosen.paths, 1):
+    for number, (title, path, variables) in enumerate(chosen.runs, 1):
         if child.stopped:
             break
-        Display().banner(f"SCENARIO {number} of {len(chosen.paths)}: {path.stem}")
+        Display().banner(f"SCENARIO {number} of {len(chosen.runs)}: {title}")
         before = run_folder.all_runs(runs_dir)
-        status = child.run(_arguments(playbook, scenario=str(path)), chosen.limit_s(path))
+        status = child.run(_arguments(playbook, scenario=str(path), **variables), chosen.limit_s(path))
         made = run_folder.all_runs(runs_dir) - before
-        runs.append(outcome.outcome_of(made, path.stem, status))
+        runs.append(outcome.outcome_of(made, title, status))
         if made and not (outcome.ended_by_itself(status) or child.stopped):
             Display().banner(f"HEAL: {outcome.how_it_ended(status)}")
             child.run(_arguments(playbook.with_name("heal.yml"), run=max(made).name), suite.OVERHEAD_S)

@@ -14,6 +14,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.systems import all_systems, roles_path
 from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.run.main_process import is_quiet
 
 TIMEOUT_S = 600
 ROLES = Path(__file__).resolve().parents[2] / "roles"
@@ -58,7 +59,8 @@ def complaint_of(command: list[str], environment: dict[str, str]) -> str:
         )
     except subprocess.TimeoutExpired:
         return f"did not finish within {TIMEOUT_S:g} s"
-    Display().display(done.stdout.rstrip())
+    if done.returncode != 0 or not is_quiet():
+        Display().display(done.stdout.rstrip())
     return f"failed: {_last_line(done)}" if done.returncode != 0 else ""
 
 

@@ -35,7 +35,8 @@ class ActionModule(Step):
             self.host,
             list(self.task_vars["ansible_play_hosts"]),
         )
-        progress, watch = Progress(folder), Watch(plan, LINE_EVERY_S, Display())
+        every_s = max(LINE_EVERY_S, plan.duration_s / 5) if main_process.is_quiet() else LINE_EVERY_S
+        progress, watch = Progress(folder), Watch(plan, every_s, Display())
         finished = stopped = False
         while not (finished or stopped):
             now_s = time.time() - self.start_wall_ns / 1e9

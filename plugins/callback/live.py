@@ -26,7 +26,6 @@ requirements:
 
 import os
 import signal
-import sys
 from pathlib import Path
 
 from ansible import context
@@ -70,7 +69,7 @@ class CallbackModule(CallbackBase):
         self.stopped = False
 
     def v2_playbook_on_start(self, playbook):
-        sys.stdout, sys.stderr = Terminal(sys.stdout), Terminal(sys.stderr)
+        Terminal.install()
         main_process.limit_memory()
 
     def v2_playbook_on_task_start(self, task, is_conditional):
@@ -130,14 +129,14 @@ class CallbackModule(CallbackBase):
         if self.phase == "pipeline":
             return ""
         sources = "".join(f" -i {short_name(source)}" for source in context.CLIARGS.get("inventory") or ())
-        playbook = f"ansible-playbook{sources} playbooks"
-        lines = [] if self.phase == "after" else [f"Heal now with: {playbook}/heal.yml"]
+        playbook = f"ansible-playbook{sources} foundation.testbed"
+        lines = [] if self.phase == "after" else [f"Heal now with: {playbook}.heal"]
         if self.folder:
             folder = Path(self.folder)
             elsewhere = (
                 "" if folder.parent == Path.cwd() / "runs" else f" -e testbed_runs_dir={folder.parent}"
             )
-            lines.append(f"Judge it with: {playbook}/report.yml -e run={folder.name}{elsewhere}")
+            lines.append(f"Judge it with: {playbook}.report -e run={folder.name}{elsewhere}")
         return "".join(f"\n{line}" for line in lines)
 
 

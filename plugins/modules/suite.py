@@ -34,6 +34,13 @@ options:
   scenarios_dir:
     description: Folder with the scenarios; those of this collection by default.
     type: path
+  seed:
+    description: Seed that replaces each scenario's own.
+    type: int
+  repeat:
+    description: Run each scenario this often, each time with the next seed.
+    type: int
+    default: 1
   runs_dir:
     description: Folder that holds the runs.
     type: path

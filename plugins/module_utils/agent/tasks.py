@@ -49,7 +49,9 @@ def preflight(
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
     if CHECKSUM.read_text(encoding="utf-8") != agent_sha256:
-        answer["blockers"].append("its agent differs from this controller's: run playbooks/provision.yml")
+        answer["blockers"].append(
+            "its agent or client is outdated: run `testbed up` or playbooks/provision.yml"
+        )
     present = role_variables_here()
     if present != role_variables:
         answer["blockers"].append(f"its system has different options ({present}): run playbooks/deploy.yml")

@@ -94,7 +94,7 @@ def recipe(packages: Sequence[str], below: str = "", suite: str = SUITE) -> Reci
 
 
 def recipes(packages: Sequence[str], image: Mapping[str, Any]) -> list[Recipe]:
-    """Return the base of a node and its layer, if it needs one; `image` is as in cluster.yml. Raises OSError."""
+    """Return a node's base, and its layer if it needs one; `image` is as in cluster.yml. Raises OSError."""
     base = recipe(BASE_PACKAGES, suite=image.get("release", SUITE))
     debs = {f"{DEBS}/{number}.deb": path for number, path in enumerate(image.get("debs", ()))}
     pinned = {re.split("[=/]", package)[0]: package for package in (*packages, *image.get("packages", ()))}

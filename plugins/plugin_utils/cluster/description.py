@@ -242,7 +242,7 @@ def _image_problems(cluster: Cluster, folder: Path) -> Iterator[str]:
     }
     for key, image in images.items():
         if image.given and (cluster.provider == "baremetal" or (cluster.vm and cluster.vm.image)):
-            yield f"{key}: given for existing hosts or with vm.image; allowed: where the testbed builds the image"
+            yield f"{key}: given for bare metal or with vm.image; allowed: where the testbed builds it"
         elif (image.debs or image.files) and cluster.vm and cluster.vm.hypervisor:
             yield f"{key}: given local files for a remote hypervisor; allowed: sources and packages"
         else:

@@ -14,7 +14,7 @@ from ..inputs.printable import printable
 from ..records.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..records.results import JudgedSteadyState
 
-NO_NODES = "no node answers; create the cluster with playbooks/provision.yml"
+NO_NODES = "no node answers; create the cluster with `testbed up` or playbooks/provision.yml"
 BEFORE_THE_START = "The run was interrupted by the user before it started."
 
 

@@ -14,6 +14,8 @@ import resource
 import sys
 from collections.abc import Mapping
 
+from ansible import constants
+
 _INTERRUPTED = mmap.mmap(-1, 1)  # shared with every process that is forked from here
 _TERMINAL: list[str] = []
 
@@ -31,6 +33,11 @@ def forget_interrupt() -> None:
 def interrupted() -> bool:
     """Whether the user has asked the run to stop."""
     return _INTERRUPTED[0] == 1
+
+
+def is_quiet() -> bool:
+    """Whether the user wants little output."""
+    return bool(constants.DEFAULT_STDOUT_CALLBACK == "foundation.testbed.quiet")
 
 
 def redraws(environment: Mapping[str, str], is_terminal: bool) -> bool:

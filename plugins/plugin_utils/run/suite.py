@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +28,19 @@ class Choice:
     paths: list[Path]
     left_out: dict[str, str]
     durations_s: dict[Path, float] = field(default_factory=dict)
+    seeds: dict[Path, range] = field(default_factory=dict)
+    """The seeds of scenarios that are repeated."""
+
+    @property
+    def runs(self) -> list[tuple[str, Path, dict[str, int]]]:
+        """The title, the scenario and the further variables of each run."""
+        if not self.seeds:
+            return [(path.stem, path, {}) for path in self.paths]
+        return [
+            (f"{path.stem}, seed {seed}", path, {"seed": seed})
+            for path in self.paths
+            for seed in self.seeds[path]
+        ]
 
     def limit_s(self, path: Path) -> float:
         """Return the seconds after which a scenario's run is considered hung."""
@@ -35,13 +48,20 @@ class Choice:
 
 
 def choose(
-    scenarios: str, cluster: ClusterView, folder: Path | None = None, how: Importing | None = None
+    scenarios: str,
+    cluster: ClusterView,
+    folder: Path | None = None,
+    how: Importing | None = None,
+    repeat: int = 1,
 ) -> Choice:
     """Return the scenarios of `all` or a comma-separated list, each checked against the cluster.
 
     `all` leaves out scenarios for another number of nodes or for a system that this cluster does not run.
     Raises InputError with the errors of all files together.
     """
+    if not 1 <= repeat <= 1000:
+        raise InputError([f"repeat: given {repeat}; allowed: 1 to 1000"])
+    how = how or Importing()
     everything = scenarios.strip() == ALL
     home = folder or own_scenarios()
     paths = _all(home) if everything else _named(scenarios, folder)
@@ -53,7 +73,12 @@ def choose(
             if elsewhere:
                 chosen.left_out[path.stem] = elsewhere
                 continue
-            chosen.durations_s[path] = compiled(path, cluster, how or Importing()).plan["duration_s"]
+            plan = compiled(path, cluster, how).plan
+            chosen.durations_s[path] = plan["duration_s"]
+            if repeat > 1:
+                chosen.seeds[path] = range(plan["seed"], plan["seed"] + repeat)
+                for seed in chosen.seeds[path]:  # another seed may take too many nodes down
+                    compiled(path, cluster, replace(how, overrides={**how.overrides, "seed": seed}))
         except InputError as error:
             problems += error.problems
         chosen.paths.append(path)
@@ -95,7 +120,7 @@ def _named(scenarios: str, folder: Path | None) -> list[Path]:
 
 
 def child_arguments(
-    argv: Sequence[str], playbooks: Iterable[str], playbook: str | Path, variables: Mapping[str, str]
+    argv: Sequence[str], playbooks: Iterable[str], playbook: str | Path, variables: Mapping[str, Any]
 ) -> list[str]:
     """Return this process's command, changed to run another playbook with additional variables.
 
@@ -118,7 +143,7 @@ def as_record(name: str, chosen: Choice, runs: Sequence[Run], stopped: bool) -> 
 
 
 def _not_run(chosen: Choice, runs: Sequence[Run]) -> list[Run]:
-    return [Run(path.stem, reasons=["It was not run."]) for path in chosen.paths[len(runs) :]]
+    return [Run(title, reasons=["It was not run."]) for title, _path, _variables in chosen.runs[len(runs) :]]
 
 
 def table(record: dict[str, Any]) -> str:

@@ -106,7 +106,7 @@ def test_a_second_ctrl_c_stops_at_once_and_says_what_is_left_to_do(whole):
     terminal.wait_for("Press Ctrl-C again to stop at once", 10)
     terminal.press(CTRL_C)
     assert terminal.finish() == 99, terminal.output[-6000:].decode(errors="replace")
-    assert b"playbooks/heal.yml" in terminal.output
+    assert b"foundation.testbed.heal" in terminal.output
     assert f"-e run={terminal.folder.name}".encode() in terminal.output
     assert whole.playbook("heal").status == 0
     nothing_left(whole)

@@ -85,6 +85,7 @@ def test_lab_nodes_are_the_options_of_the_container_modules():
     node, observer = FilterModule().filters()["lab_nodes"](["n2", "observer1"], hostvars)
     assert observer["cpu_weight"] == OBSERVER_CPU_WEIGHT
     assert node == {
+        "image": {},
         "name": "n2", "address": "10.77.0.12",
         "packages": [
             "etcd-client", "etcd-server", "prometheus-node-exporter", "python3-httptools", "python3-uvloop"

@@ -1,0 +1,249 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The `testbed` command. Each subcommand replaces itself with a playbook, whose exit status it thus has."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+import webbrowser
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any, NoReturn
+
+import click
+
+from ...module_utils.values import not_allowed
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import Terminal
+from .settings import ENVIRONMENT
+
+ROOT = Path(__file__).parents[3]
+RUNS = Path("runs")
+EPILOG = """Exit status: 0 pass, 10 fail, 11 unknown, 12 bad input, 13 cluster not healthy,
+4 host unreachable, 2 other error.
+
+\b
+Completion: eval "$(_TESTBED_COMPLETE=bash_source testbed)", or zsh_source, fish_source"""
+
+
+def find_inventory(_context: click.Context, _option: click.Parameter, given: str | None) -> Path:
+    """Return the given inventory, or `inventories/local`, or the project's only one, or the demo's."""
+    own = {path.parent.name: path.parent for path in Path("inventories").glob("*/cluster.yml")}
+    if given and (given in own or Path(given).exists()):
+        return own.get(given, Path(given))
+    if given or (len(own) > 1 and "local" not in own):
+        raise click.ClickException(f"-i: {not_allowed(given or '', own)}; or the path of an inventory")
+    return own.get("local") or next(iter(own.values()), ROOT / "inventories/local")
+
+
+def require_root(inventory: Path) -> None:
+    """Say what to type if a lab's keys and containers are out of this user's reach."""
+    file = inventory / "cluster.yml" if inventory.is_dir() else inventory
+    text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
+    if (
+        os.geteuid() != 0
+        and file.name == "cluster.yml"
+        and not re.search(r"^[^#\n]*(baremetal|hypervisor)", text, re.M)
+    ):
+        again = os.environ.get("TESTBED_COMMAND") or shlex.join(sys.argv)
+        raise click.ClickException(f"A lab on this machine needs root; run: sudo {again}")
+
+
+def environment() -> dict[str, str]:
+    """Return the environment for the Ansible that is installed with this command."""
+    path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
+    return {**ENVIRONMENT, **os.environ, "PATH": path, "PWD": str(Path.cwd())}
+
+
+def play(
+    *playbooks: str,
+    verbose: int,
+    extra: Sequence[str],
+    inventory: Path | None = None,
+    check: bool = False,
+    **variables: Any,
+) -> NoReturn:
+    """Replace this process with playbooks of the collection."""
+    if inventory and not check:
+        require_root(inventory)
+    given = json.dumps({name: value for name, value in variables.items() if value is not None})
+    command = [
+        "ansible-playbook",
+        "-i",
+        str(inventory or "localhost,"),
+        *(f"--extra-vars={each}" for each in (given, *extra)),
+    ]
+    command += [
+        *["--check"] * check,
+        *["-v"] * (verbose - 1),
+        *(f"foundation.testbed.{name}" for name in playbooks),
+    ]
+    quiet = {} if verbose else {"ANSIBLE_STDOUT_CALLBACK": "foundation.testbed.quiet"}
+    os.execvpe(command[0], command, environment() | quiet)
+
+
+def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
+    """Return the ssh command for a host, and its variables."""
+    require_root(inventory)
+    listing = ["ansible-inventory", "-i", str(inventory), "--list"]
+    done = subprocess.run(listing, env=environment(), stdout=subprocess.PIPE, check=False)
+    if done.returncode != 0:
+        sys.exit(done.returncode)
+    hosts = json.loads(done.stdout)["_meta"]["hostvars"]
+    if node not in hosts:
+        raise click.ClickException(f"NODE: {not_allowed(node, hosts)}")
+    own, command = hosts[node], ["ssh"]
+    for flag, name in (
+        ("-l", "ansible_user"),
+        ("-p", "ansible_port"),
+        ("-i", "ansible_ssh_private_key_file"),
+    ):
+        command += [flag, str(own[name])] if name in own else []
+    for name in ("ansible_ssh_common_args", "ansible_ssh_extra_args"):
+        command += shlex.split(own.get(name, ""))
+    return [*command, own.get("ansible_host", node)], own
+
+
+def scenario_names(_context: click.Context, _argument: click.Parameter, start: str) -> list[str]:
+    """Complete the name of a scenario."""
+    names = {path.stem for home in (Path(), ROOT) for path in home.glob("scenarios/*.yml")}
+    return sorted(name for name in names if name.startswith(start))
+
+
+with_inventory = click.option(
+    "-i", "--inventory", type=click.Path(), envvar="TESTBED_INVENTORY", callback=find_inventory,
+    help="Its path, or its name in inventories/. Default: local, or the only one.",
+)  # fmt: skip
+
+
+def as_playbook(function: Callable[..., None]) -> Callable[..., None]:
+    """Add the options of all commands that run a playbook."""
+    verbose = click.option("-v", "--verbose", count=True, help="Show every task; -vv also its result.")
+    return verbose(
+        click.option("-e", "--extra", multiple=True, metavar="KEY=VALUE", help="Set a variable.")(function)
+    )
+
+
+@click.group(epilog=EPILOG, context_settings={"help_option_names": ["-h", "--help"]})
+def testbed() -> None:
+    """Break a distributed system under load, and check whether it kept its promises."""
+
+
+@testbed.command()
+@click.argument("system")
+@as_playbook
+def new(**given: Any) -> None:
+    """Write a small working system into this folder."""
+    play("new_system", **given)
+
+
+@testbed.command("try")
+@click.argument("system")
+@click.argument("server", metavar="[HOST:PORT]", required=False)
+@as_playbook
+def try_client(**given: Any) -> None:
+    """Try a system's client against one server, without a lab."""
+    play("try_client", **given)
+
+
+@testbed.command()
+@with_inventory
+@as_playbook
+def up(**given: Any) -> None:
+    """Create or update the nodes, and deploy the systems."""
+    play("provision", "deploy", "verify", **given)
+
+
+@testbed.command()
+@click.argument("scenario", shell_complete=scenario_names)
+@click.option("--seed", type=click.IntRange(0), help="Replace the scenario's seed.")
+@click.option("--repeat", type=click.IntRange(1), help="Run this often, each time with the next seed.")
+@click.option("--check", is_flag=True, help="Only show the plan.")
+@with_inventory
+@as_playbook
+def run(**given: Any) -> None:
+    """Run a scenario and judge it. SCENARIO is a name, a file, several with commas, or all."""
+    play("run", **given)
+
+
+@testbed.command()
+@click.argument("history", metavar="FILE", type=click.Path())
+@click.option("--model", help="The workload that the history belongs to, such as register.")
+@click.option("--export", type=click.Path(), help="Also write the history as Jepsen's EDN.")
+@as_playbook
+def check(**given: Any) -> None:
+    """Check a recorded history, without a lab."""
+    play("check", **given)
+
+
+@testbed.command(context_settings={"ignore_unknown_options": True})
+@click.argument("node")
+@click.argument("command", nargs=-1)
+@with_inventory
+def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
+    """Log in to a node, or run a command there. Put -- before a command with options."""
+    os.execvp("ssh", [*login(inventory, node)[0], *command])
+
+
+@testbed.command()
+@click.argument("node", required=False)
+@with_inventory
+def logs(inventory: Path, node: str | None) -> None:
+    """Show the end of a node's system log, or else of Ansible's log."""
+    command = ["tail", "-n200", os.environ.get("TESTBED_LOG", str(RUNS / "ansible.log"))]
+    if node:
+        command, variables = login(inventory, node)
+        units = (f"--unit={unit}" for unit in variables.get("testbed_units", ()))
+        command.append(shlex.join(["journalctl", "--no-pager", "--lines=200", *units]))
+    done = subprocess.run(
+        command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", check=False
+    )
+    Terminal(sys.stdout).write(done.stdout)
+    sys.exit(ExitStatus.TESTBED_FAILED if done.returncode else 0)
+
+
+@testbed.command("open")
+@click.argument("name", metavar="[RUN]", default="latest")
+def open_report(name: str) -> None:
+    """Open the report of the latest run, or of another one."""
+    reports = {path.parent.name: path.resolve() for path in RUNS.glob("*/report.html")}
+    if Path(name).name not in reports:
+        raise click.ClickException(f"RUN: {not_allowed(name, sorted(reports)[-5:])}, the newest in {RUNS}/")
+    click.echo(address := reports[Path(name).name].as_uri())
+    webbrowser.open(address)
+
+
+@testbed.command()
+@with_inventory
+@as_playbook
+def heal(**given: Any) -> None:
+    """End all runs and revert all faults now."""
+    play("heal", **given)
+
+
+@testbed.command()
+@with_inventory
+@as_playbook
+def down(**given: Any) -> None:
+    """Remove the nodes, or release existing hosts."""
+    play("destroy", **given)
+
+
+def main() -> None:
+    """Run the command line."""
+    try:
+        testbed(prog_name="testbed", standalone_mode=False)
+    except click.ClickException as error:
+        error.show()
+        sys.exit(ExitStatus.BAD_INPUT)
+    except click.Abort:
+        sys.exit(130)
+
+
+if __name__ == "__main__":
+    main()

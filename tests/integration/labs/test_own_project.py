@@ -1,0 +1,87 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Systems of another project, with the `testbed` command and the ready-made clients."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from support import PLAYBOOK_TIMEOUT_S, ROOT, left_on_machine, record, traces_on_machine
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+SERVERS = {"postgres": 1, "mariadb": 2, "redis": 3, "rabbitmq": 4}
+
+
+def call(folder, *arguments, status=0):
+    done = subprocess.run(
+        [sys.executable, "-m", command.__name__, *arguments],
+        cwd=folder, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, text=True, check=False,
+        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        timeout=PLAYBOOK_TIMEOUT_S,
+    )  # fmt: skip
+    assert done.returncode == status, done.stdout
+    return done.stdout
+
+
+@contextlib.contextmanager
+def cluster(folder, name):
+    before = traces_on_machine(name)
+    try:
+        yield call(folder, "up", "-i", name)
+    finally:
+        call(folder, "down", "-i", name)
+    assert left_on_machine(before, name) == []
+
+
+def test_a_new_system_passes_quietly_and_fails_once_it_forgets(tmp_path):
+    call(tmp_path, "new", "ishop")
+    with cluster(tmp_path, "ishop") as output:
+        assert len((output + call(tmp_path, "run", "ishop_killed")).splitlines()) <= 40
+        assert "listening on port" in call(tmp_path, "logs", "n1")
+        tasks = tmp_path / "roles/ishop/tasks/main.yml"
+        tasks.write_text(tasks.read_text().replace(" /var/lib/ishop/data", ""))
+        call(tmp_path, "up")
+        assert "ishop_killed, seed 2  fail" in call(
+            tmp_path, "run", "ishop_killed", "--repeat", "2", status=10
+        )
+
+
+@pytest.fixture(scope="module")
+def servers(tmp_path_factory):
+    folder = shutil.copytree(ROOT / "examples", tmp_path_factory.mktemp("project") / "examples")
+    with cluster(folder, "servers"):
+        yield folder
+
+
+def test_releases_run_side_by_side(servers):
+    versions = [
+        call(servers, "ssh", "-i", "servers", node, "cat /etc/debian_version")[:2] for node in ("n2", "n3")
+    ]
+    assert versions == ["12", "13"]
+
+
+@pytest.mark.parametrize("system", SERVERS)
+def test_a_ready_made_client_stays_right_while_its_server_is_paused(servers, system):
+    call(servers, "try", system, f"10.82.0.1{SERVERS[system]}", "-e", "timeout_s=3")
+    workloads = yaml.safe_load((servers / "roles" / system / "system.yml").read_text())["workloads"]
+    scenario = {
+        "name": system,
+        "system": system,
+        "duration": "20s",
+        "success_criteria": {"data_consistency": 1},
+        "workload": {"rate": 50, "types": [{"type": name} for name in workloads]},
+        "conditions": [
+            {"type": "process", "action": "pause", "nodes": {"role": system}, "at": "5s", "for": "4s"}
+        ],
+    }
+    (servers / "paused.yml").write_text(yaml.safe_dump(scenario))
+    call(servers, "run", "-i", "servers", "paused.yml")
+    load = record(servers / "runs/latest", "results.json")["load"]
+    assert load["answered"] < load["operations"]

@@ -1,0 +1,76 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The `testbed` command, from a wheel, in an unrelated project."""
+
+from __future__ import annotations
+
+import configparser
+import json
+import os
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import SETTINGS
+from click.testing import CliRunner
+from hatchling.builders.wheel import WheelBuilder
+
+ROOT = Path(__file__).parents[3]
+
+
+def test_the_wheel_alone_goes_from_an_empty_folder_to_a_plan(project, tmp_path_factory):
+    site = tmp_path_factory.mktemp("site")
+    (wheel,) = WheelBuilder(str(ROOT)).build(directory=str(site), versions=["standard"])
+    zipfile.ZipFile(wheel).extractall(site)
+
+    def testbed(*arguments):
+        environment = {"PYTHONPATH": str(site), "HOME": str(project), "LC_ALL": "C.UTF-8"}
+        line = [sys.executable, "-m", command.__name__, *arguments]
+        return subprocess.run(line, env=environment, capture_output=True, text=True, check=False, timeout=600)
+
+    assert testbed("new", "shop").returncode == 0
+    planned = testbed("run", "shop_killed", "--check", "--seed", "7", "--repeat", "2")
+    assert (planned.returncode, planned.stderr) == (0, "")
+    assert "seed 8, 15 s on 2 nodes" in planned.stdout and "PLAY" not in planned.stdout
+    refused = testbed("run", "shop_kiled", "--check")
+    (error,) = refused.stderr.splitlines()
+    assert refused.returncode == 12 and "did you mean 'shop_killed'" in error
+    assert "shop_kiled" in testbed("logs").stdout
+
+
+@pytest.fixture
+def testbed(project, monkeypatch):
+    """A function that returns what a command line would start, in a project with two inventories."""
+    for name, text in {"lab": "provider: baremetal", "kv": "# not baremetal"}.items():
+        (project / "inventories" / name).mkdir(parents=True)
+        (project / "inventories" / name / "cluster.yml").write_text(text)
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    monkeypatch.setattr(os, "execvpe", lambda _file, arguments, _environment: print(*arguments))
+    return lambda line: CliRunner().invoke(command.testbed, line).output
+
+
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        ("down", "-i: given ''; allowed: kv, lab"),
+        ("down -i kvv", "did you mean 'kv'"),
+        ("up -i kv", "needs root; run: sudo "),
+        (
+            "heal -i lab -e run=r",
+            "-i inventories/lab --extra-vars={} --extra-vars=run=r foundation.testbed.heal",
+        ),
+        ("check 'my file.edn'", json.dumps({"history": "my file.edn"})),
+        ("open", "RUN: given 'latest'"),
+    ],
+)
+def test_a_command_starts_a_playbook_or_says_why_not(testbed, line, words):
+    assert words in testbed(line)
+
+
+def test_other_projects_get_the_settings_that_this_one_is_tested_with():
+    own = configparser.ConfigParser()
+    own.read(ROOT / "ansible.cfg")
+    assert all(own[section][key] == value for section, key, _variable, value in SETTINGS)
