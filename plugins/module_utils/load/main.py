@@ -122,7 +122,8 @@ class _Run:
                 self.engine.tally.end_second(round(self.engine.now_ns() / NS) - 1)
             self._progress()
             self.engine.expire()
-            await asyncio.sleep(1.0 - time.monotonic_ns() % NS / NS)
+            now_s = self.engine.now_ns() / NS
+            await asyncio.sleep(round(now_s) + 1.002 - now_s)  # a timer may ring a millisecond early
 
     def _progress(self) -> None:
         progress = self.engine.tally.progress(self.engine.now_ns() / NS, self.phase)
