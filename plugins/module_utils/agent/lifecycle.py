@@ -159,9 +159,8 @@ class FaultRun:
         return False
 
     def _journal(self, fault: Fault) -> None:
-        self.journal.add(
-            self.run_id, self.fault_id, self.kind, fault.undo(), until_wall_ns=self.clock.wall_ns(self.end_s)
-        )
+        since_ns, until_ns = self.clock.wall_ns(self.start_s), self.clock.wall_ns(self.end_s)
+        self.journal.add(self.run_id, self.fault_id, self.kind, fault.undo(), until_ns, since_ns)
 
     def _say_loaded(self) -> None:
         self.write(

@@ -32,6 +32,7 @@ class UndoJournal:
         kind: str,
         undo: dict[str, Any],
         until_wall_ns: Optional[int] = None,
+        since_wall_ns: int = 0,
     ) -> None:
         """Record how to revert a fault, before it is applied."""
         durable = fault_class(kind).survives_reboot
@@ -42,7 +43,7 @@ class UndoJournal:
             "fault": fault,
             "type": kind,
             "undo": undo,
-            "since_wall_ns": time.time_ns(),
+            "since_wall_ns": max(time.time_ns(), since_wall_ns),
             "until_wall_ns": until_wall_ns,
         }
         write_json(folder / f"{run}.{fault}.json", entry, durable=durable)

@@ -181,7 +181,7 @@ class Engine:
         )
         self.workload.observe(flight.f, flight.op.key, value, kind)
         if flight.phase == "main":
-            self.tally.complete(kind, answered, outcome.node)
+            self.tally.complete(kind, answered, outcome.node, (now_ns - flight.op.intended_ns) / NS)
             self._arrivals.ended(flight.op.user, now_ns)
         if not flight.expired:  # else the client hangs: its slot is not used again
             slot.group.give(slot, retired=kind == "info")

@@ -22,6 +22,8 @@ from typing import Any, Optional
 
 FIELDS = ["type", "generator", "op", "process", "client", "f", "key", "value", "intended_ns", "time_ns"]
 FIELDS += ["node", "error", "phase"]
+LATENCY_BOUNDS_S = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, float("inf"))
+"""Buckets for live metrics; verdicts use the history."""
 _encode = json.JSONEncoder(separators=(",", ":")).encode
 _text = lru_cache(maxsize=10_000)(json.dumps)  # names of nodes, clients and keys repeat
 
@@ -100,7 +102,7 @@ class Tally:
         self.latest_ms: list[tuple[int, float]] = []
         """How late the generator was at most, in each second of the run."""
         self.nodes: dict[str, dict[str, int]] = {}
-        self.traceback = ""
+        self.traceback, self.latencies = "", [0] * len(LATENCY_BOUNDS_S)
 
     def end_second(self, second: int) -> None:
         """Note how late the generator was in a second; call it at its end."""
@@ -129,7 +131,7 @@ class Tally:
         return {
             "t_s": round(t_s, 3), "phase": phase, "sent": self.sent, "answered": self.answered, "ok": self.ok,
             "fail": self.fail, "indeterminate": self.info, "dropped": self.dropped, "ops_per_s": new,
-            "in_flight": self.indeterminate - self.info, "nodes": self.nodes,
+            "in_flight": self.indeterminate - self.info, "nodes": self.nodes, "latencies": self.latencies,
         }  # fmt: skip
 
     def ask(self, node: Optional[str]) -> None:
@@ -138,8 +140,9 @@ class Tally:
         if node is not None:
             self.nodes.setdefault(node, {"asked": 0, "answered": 0})["asked"] += 1
 
-    def complete(self, kind: str, answered: bool, node: Optional[str]) -> None:
+    def complete(self, kind: str, answered: bool, node: Optional[str], latency_s: float) -> None:
         """Count a completion."""
+        self.latencies[bisect_left(LATENCY_BOUNDS_S, latency_s)] += 1
         self.ok += kind == "ok"
         self.fail += kind == "fail"
         self.info += kind == "info"

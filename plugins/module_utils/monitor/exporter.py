@@ -20,6 +20,7 @@ from types import FrameType
 from typing import Optional
 
 from ..linux import own_limits
+from .live import live_metrics
 
 EXPORTER = "/usr/bin/prometheus-node-exporter"
 # In a container, only collectors that see its own namespaces; the others would report the host.
@@ -111,7 +112,7 @@ def main(arguments: list[str]) -> int:
     try:
         while child.poll() is None:
             count += 1
-            _replace(path, exposition(figures(disk, count)))
+            _replace(path, exposition(figures(disk, count)) + live_metrics(time.time()))
             with contextlib.suppress(subprocess.TimeoutExpired):
                 child.wait(every_s - time.monotonic() % every_s)
         return child.returncode or 1

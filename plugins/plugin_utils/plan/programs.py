@@ -35,7 +35,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int, systems: Seq
         ],
     }
     if host == plan.observers[0].name:
-        program["monitor"] = as_written(plan.monitor)
+        program.update(monitor=as_written(plan.monitor), provider_faults=provider_faults(plan))
     return program
 
 

@@ -113,7 +113,7 @@ class Generator:
         self.recorder.line("invoke", head, process, f, None, int(began_s * NS), node, None, "main")
         self.recorder.line(outcome, head, process, f, None, int(now_s * NS), node, error, "main")
         self.tally.ask(node)
-        self.tally.complete(outcome, not error, node)
+        self.tally.complete(outcome, not error, node, now_s - began_s)
         if user:
             user.testbed_heard_s = now_s
 

@@ -1,0 +1,2 @@
+---
+observer_remote_write: []
