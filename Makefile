@@ -12,7 +12,6 @@ ARGS ?=
 
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.collections
-export MOLECULE_GLOB := molecule/*/molecule.yml
 # Tests start Python thousands of times.
 unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
@@ -71,7 +70,7 @@ molecule: setup-dev ## molecule test
 	molecule test || { molecule destroy; exit 1; } # Ctrl-C ends molecule before it cleans up
 
 molecule-all: setup-dev ## molecule test of every scenario, in sequence
-	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard molecule/*/molecule.yml))); do molecule test -s $$scenario || exit; done
+	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard extensions/molecule/*/molecule.yml))); do molecule test -s $$scenario || exit; done
 
 lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
 	ruff check .

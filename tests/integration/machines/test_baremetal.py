@@ -12,7 +12,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from support import ROOT, STATE_DIR, Lab, kill_tree, record, wait_until
 
-INVENTORY = ROOT / "molecule/baremetal/cluster.yml"
+INVENTORY = ROOT / "extensions/molecule/baremetal/cluster.yml"
 HOSTS = ("observer1", "n1", "n2", "n3")
 ENROL = ("-e", "testbed_enrol=metal", "-e", "lab_baremetal_apt_update=false")
 STATE = (ROOT / "tests/support/host_state.py").read_text(encoding="utf-8")

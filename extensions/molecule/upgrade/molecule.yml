@@ -13,7 +13,7 @@ scenario:
     - side_effect other_release.yml
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests kept
+    - verify ../../../roles/etcd/tests kept
     - side_effect
-    - verify ../../roles/etcd/tests kept ../shared/recovered
+    - verify ../../../roles/etcd/tests kept ../shared/recovered
     - destroy
