@@ -82,8 +82,8 @@ def not_fit() -> list[str]:
     """Return why this machine cannot be a testbed host."""
     reasons = []
     release = os_release(Path("/etc/os-release").read_text(encoding="utf-8"))
-    if release.get("ID") != "debian":
-        reasons.append(f"it runs {release.get('PRETTY_NAME', 'an unknown system')}; allowed: Debian")
+    if release.get("ID") not in ("debian", "ubuntu"):
+        reasons.append(f"it runs {release.get('PRETTY_NAME', 'an unknown system')}; allowed: Debian, Ubuntu")
     if not Path("/run/systemd/system").is_dir():
         reasons.append("its PID 1 is not systemd")
     if os.geteuid() != 0:

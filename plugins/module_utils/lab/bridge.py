@@ -110,8 +110,9 @@ def _refuse_dropping_firewall(name: str) -> None:
         return
     rules = run(["iptables", "-S", "FORWARD"]).splitlines()
     if "-P FORWARD DROP" in rules and not any(name in rule and "ACCEPT" in rule for rule in rules):
+        owner = "Docker" if any("DOCKER" in rule for rule in rules) else "this machine"
         raise LabError(
-            "this machine's firewall drops forwarded packets, including bridged ones (FORWARD policy DROP, "
+            f"{owner}'s firewall drops forwarded packets, including bridged ones (FORWARD policy DROP, "
             "net.bridge.bridge-nf-call-iptables=1): nodes could not reach each other. Allow the lab first: "
             f"iptables -I FORWARD -i {name} -o {name} -j ACCEPT"
         )

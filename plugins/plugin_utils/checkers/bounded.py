@@ -76,7 +76,10 @@ def _outcomes(function: Callable[[], Iterable[Any]]) -> Iterator[bytes]:
 
 def _cap_memory(extra: int) -> None:
     """Limit the address space to `extra` bytes more than the process has now."""
-    pages = int(Path("/proc/self/statm").read_text(encoding="ascii").split()[0])
+    try:
+        pages = int(Path("/proc/self/statm").read_text(encoding="ascii").split()[0])
+    except OSError:  # macOS; the time limit still applies
+        return
     cap = pages * resource.getpagesize() + extra
     _, hard = resource.getrlimit(resource.RLIMIT_AS)
     if hard != resource.RLIM_INFINITY:

@@ -8,6 +8,7 @@ The callback `foundation.testbed.live` imports this module there, so that all wo
 
 from __future__ import annotations
 
+import contextlib
 import mmap
 import os
 import resource
@@ -72,4 +73,5 @@ def limit_memory() -> None:
     soft, hard = resource.getrlimit(resource.RLIMIT_DATA)
     if soft == resource.RLIM_INFINITY:
         half = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2
-        resource.setrlimit(resource.RLIMIT_DATA, (half, hard))
+        with contextlib.suppress(ValueError, OSError):  # macOS refuses it
+            resource.setrlimit(resource.RLIMIT_DATA, (half, hard))

@@ -138,3 +138,8 @@ def test_a_violation_stands_though_its_explanation_was_killed(monkeypatch: pytes
     result = check_linearizable_bounded(history("n1 write 5 0-1", "n2 read - 2-3"), REGISTER)
     assert (result.verdict, result.detail.failed_keys) == ("fail", ["r0-4"])
     assert "no order of the 2 operations" in result.reason
+
+
+def test_a_controller_without_proc_gets_its_value(monkeypatch, tmp_path):
+    monkeypatch.setattr(f"{run_bounded.__module__}.Path", lambda _path: tmp_path / "missing")
+    assert run_bounded(lambda: [7], max_seconds=600, max_memory_bytes=2**30) == 7
