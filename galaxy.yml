@@ -17,19 +17,20 @@ tags:
 dependencies: {}
 repository: https://example.org/foundation/testbed
 build_ignore:
-  - .cache
-  - .ci
-  - .collections
-  - .config
-  - .github
-  - .gitlab-ci.yml
-  - .venv
-  - .ansible
-  - .hypothesis
-  - .pytest_cache
-  - .ruff_cache
-  - .mypy_cache
-  - molecule
-  - runs
-  - tests
+  - ".*"
   - "*.tar.gz"
+  - Makefile
+  - ansible.cfg
+  - bin
+  - dist
+  - extensions
+  - pipeline.yml
+  - pyproject.toml
+  - requirements/constraints.txt
+  - requirements/dev.txt
+  - runs
+  - smoke.yml
+  - tests
+  - changelogs/fragments
+  - changelogs/config.yaml
+  - changelogs/.plugin-cache.yaml

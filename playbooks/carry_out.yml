@@ -4,7 +4,7 @@
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
   gather_facts: false
   vars_files:
-    - ["{{ testbed_folder }}/role_variables.json", /dev/null]
+    - ["{{ testbed_folder | default('') }}/role_variables.json", /dev/null]
   tasks:
     - name: Deploy it with the scenario's options
       ansible.builtin.import_tasks: tasks/configure_system.yml

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: live
 type: aggregate
 short_description: Ends a run cleanly on Ctrl-C, and shows a live view
-version_added: 0.4.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - During a run, the first Ctrl-C (SIGINT or SIGTERM) reverts all faults, then collects and judges the

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: quiet
 type: stdout
 short_description: Prints one line for each play, and errors
-version_added: 0.4.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Prints each play that did something with its duration; on a terminal, also the current task, in place.

@@ -22,5 +22,4 @@ attributes:
     description: There is nothing to compare.
     support: none
 author: Foundation Testbed contributors (@foundation)
-version_added: 0.1.0
 """

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: failures
   short_description: The error of a failed task, in one line
-  version_added: 0.3.0
+  version_added: 0.2.0
   author: Foundation Testbed contributors (@foundation)
   description:
     - Returns the message of a failed task; for a loop, the message of each failed item.

@@ -8,8 +8,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible.plugins import accept_args_markers
+
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
-from ..plugin_utils.run import hosts
 
 
 def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -43,9 +44,14 @@ def failures(result: Mapping[str, Any]) -> str:
     return "; ".join(f"{one.get('item')}: {one.get('msg', 'it failed')}" for one in failed)
 
 
+@accept_args_markers  # the folder is undefined in a syntax check
 def hosts_to(folder: str, step: str) -> list[str]:
     """Return the hosts that take a step of a run; in check mode there is no folder, and no host."""
-    return hosts.hosts_to(Path(folder), step) if folder else []
+    if not (isinstance(folder, str) and folder and Path(folder, "run.json").is_file()):
+        return []
+    from ..plugin_utils.run import hosts  # needs libraries that a syntax check may not have
+
+    return hosts.hosts_to(Path(folder), step)
 
 
 class FilterModule:

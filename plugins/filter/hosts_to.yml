@@ -2,6 +2,7 @@
 DOCUMENTATION:
   name: hosts_to
   short_description: The hosts that take a step of a run
+  version_added: 0.2.0
   author: Foundation Testbed contributors (@foundation)
   description:
     - Reads from the folder of a run which hosts a step concerns.

@@ -10,7 +10,7 @@ short_description: Read the values of the steady state on a host
 description:
   - On a node, reads the states of its own system. On the observer, queries Prometheus.
   - Does not judge the values; M(foundation.testbed.steady_state) does. Nothing is changed.
-version_added: 0.1.0
+version_added: 0.2.0
 extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 

@@ -12,7 +12,7 @@ description:
     C(report.html) into a new folder.
   - Needs no nodes and no inventory.
   - The task fails unless the verdict is C(pass).
-version_added: 0.3.0
+version_added: 0.2.0
 extends_documentation_fragment: foundation.testbed.run_module
 options:
   history:

@@ -7,6 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: enrolment
 short_description: Mark a host as part of a testbed
+version_added: 0.1.0
 description:
   - Faults run only on hosts that carry this marker.
   - A host that is enrolled in another testbed is refused.

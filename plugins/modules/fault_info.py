@@ -7,6 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: fault_info
 short_description: List the active faults of a node
+version_added: 0.2.0
 description:
   - Lists every active fault on the node with its start, its end and its run, and also traces without a known
     run. Faults applied by the node's provider are read on the controller; a node that is off, or whose disk

@@ -7,6 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: heal
 short_description: Revert all faults on a node
+version_added: 0.1.0
 description:
   - Ends all runs on the node and reverts all faults, even if the plan, the run folder and the controller are
     gone. On a node without faults nothing is changed.

@@ -7,6 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: healthy
 short_description: Wait until a node's own system is healthy
+version_added: 0.1.0
 description:
   - Checks the system through its adapter until it is healthy, and fails with the reported reason if it does
     not become healthy in time.

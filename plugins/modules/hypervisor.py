@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: hypervisor
 short_description: Make sure that libvirt is running on this machine
-version_added: 0.3.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Does nothing if libvirt answers at C(qemu:///system). Otherwise, if systemd is not the init process, it

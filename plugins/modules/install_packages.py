@@ -12,7 +12,7 @@ description:
     E(PYTHONPATH).
   - The same sources produce the same file, so an up-to-date file is not changed. Files removed from the
     sources are missing from the next zip.
-version_added: 0.3.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 attributes:
   check_mode:

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: lab_keys
 short_description: The controller's ssh keys for a lab on another machine
-version_added: 0.3.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Runs on the controller. Creates the key for logging in to the nodes, and stores the nodes' public host

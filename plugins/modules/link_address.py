@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: link_address
 short_description: Find the network device of an address, and its MAC address
-version_added: 0.1.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Returns the link address (MAC) that a host uses towards its neighbours.

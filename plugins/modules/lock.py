@@ -7,6 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: lock
 short_description: Protect a host from runs and faults
+version_added: 0.2.0
 description:
   - A locked host refuses every run and every fault, from any controller.
   - Faults that are already active continue; M(foundation.testbed.heal) ends them. The playbook C(lock.yml)

@@ -15,7 +15,7 @@ description:
     and appends the summary to the file in E(GITHUB_STEP_SUMMARY).
   - Clusters that a killed pipeline left over are removed first.
   - The task fails unless the verdict is C(pass).
-version_added: 0.3.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 attributes:
   check_mode:

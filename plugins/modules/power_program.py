@@ -11,7 +11,7 @@ description:
   - Power and disk faults are applied from outside a node, by a program on the machine that holds the nodes.
     That is the controller, or the host in the group C(testbed_hypervisors).
   - Stops these programs, switches nodes on and repairs their disks.
-version_added: 0.1.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 attributes:
   check_mode:

@@ -10,7 +10,7 @@ short_description: Judge whether the steady state is back after a run
 description:
   - Judges the answers of all hosts to M(foundation.testbed.ask_state), and records the result in C(run.json).
   - Does not fail. If the steady state is not back and there is time left, C(again) is true.
-version_added: 0.4.0
+version_added: 0.2.0
 extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 

@@ -11,7 +11,7 @@ description:
   - Runs on the controller and needs no cluster. Tries single operations, a server that does not answer, no
     server, and each workload with two clients. Fails if the client gets any of them wrong.
   - Writes keys that start with C(trial-) to the server, and leaves them there.
-version_added: 0.4.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 options:
   system:

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_image
 short_description: Build the disks that virtual machines boot from
-version_added: 0.3.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Builds one disk for each combination of root file system and size, from the same folders that containers

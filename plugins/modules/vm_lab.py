@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_lab
 short_description: Manage the files, bridge and keys of a lab of virtual machines
-version_added: 0.3.0
+version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Reports what has to happen to the machines, creates their files, bridge and keys, waits until they answer,

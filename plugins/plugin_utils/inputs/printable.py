@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 import sys
-from typing import Any, TextIO, cast
+from typing import Any, TextIO
 
 # Group 1 is kept: colours, and what starts a frame of the live view. Other control characters are removed.
 _CONTROLS = re.compile(r"(\A\x1b\[\d+F\x1b\[J|\x1b\[[0-9;]*m)|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
@@ -32,7 +32,7 @@ class Terminal:
         """Filter both outputs of this process; returns the standard output."""
         if not isinstance(sys.stdout, cls):
             sys.stdout, sys.stderr = cls(sys.stdout), cls(sys.stderr)
-        return cast(Terminal, sys.stdout)
+        return sys.stdout
 
     def status(self, line: str) -> None:
         """Show a line until the next one, or any other output, replaces it."""

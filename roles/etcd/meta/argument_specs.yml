@@ -2,6 +2,7 @@
 argument_specs:
   main:
     short_description: One member of etcd on each node of the group etcd
+    description: Configures and starts a member, and waits until it is healthy.
     options:
       etcd_heartbeat_interval_ms:
         type: int

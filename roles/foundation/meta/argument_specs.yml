@@ -2,6 +2,7 @@
 argument_specs:
   main:
     short_description: The services of the system foundation on each node of the group foundation
+    description: Deploys the registry, the events and the telemetry. Their data is in etcd.
     options:
       foundation_request_timeout_ms:
         type: int

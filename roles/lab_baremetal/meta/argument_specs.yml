@@ -2,9 +2,11 @@
 argument_specs:
   main:
     short_description: On the controller, verify the keys of all hosts before the first connection
+    description: Refuses a host whose key is unknown or has changed.
     options: {}
   enrol:
     short_description: On the hosts, show what would be installed, ask for the testbed's id, and install it
+    description: Records the state of each host first, so that it can be restored.
     options:
       testbed_enrol:
         type: str
@@ -15,6 +17,7 @@ argument_specs:
         description: Whether to run apt-get update on each host first.
   release:
     short_description: On the hosts, restore everything
+    description: Removes what enrolment and the systems have added.
     options:
       lab_baremetal_keep_packages:
         type: list
@@ -23,4 +26,5 @@ argument_specs:
         description: Packages to keep, because the host's owner now needs them.
   absent:
     short_description: On the controller, report what remains; an earlier play has released the hosts
+    description: Changes nothing.
     options: {}

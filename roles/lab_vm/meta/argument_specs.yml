@@ -2,6 +2,7 @@
 argument_specs:
   main:
     short_description: Create the nodes of a lab of virtual machines on the hypervisor
+    description: Builds missing disks, then defines and starts the machines with libvirt.
     options:
       lab_vm_timeout_s:
         type: float
@@ -29,6 +30,7 @@ argument_specs:
         description: Debian packages that the hypervisor needs; missing ones are installed.
   absent:
     short_description: Remove the nodes of a lab of virtual machines from the hypervisor
+    description: Removes machines, bridge and keys. Cached disks stay unless they are purged.
     options:
       lab_vm_purge_images:
         type: bool

@@ -72,7 +72,8 @@
           register: lab_vm_laid_out
 
         - name: Define each machine in libvirt
-          community.libvirt.virt:
+          action: "{{ lab_vm_virt }}"
+          args:
             command: define
             xml: "{{ lab_vm_laid_out.domains[item] }}"
           loop: "{{ lab_vm_plan.define }}"
@@ -80,7 +81,8 @@
             ansible_python_interpreter: /usr/bin/python3
 
         - name: Start each machine
-          community.libvirt.virt:
+          action: "{{ lab_vm_virt }}"
+          args:
             name: "{{ hostvars[item].testbed_domain }}"
             state: running
           loop: "{{ lab_vm_plan.start }}"

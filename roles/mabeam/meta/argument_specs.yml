@@ -2,6 +2,7 @@
 argument_specs:
   main:
     short_description: The services of the system mabeam on each node of the group mabeam
+    description: Deploys the coordination and the economics services. Their data is in etcd.
     options:
       mabeam_request_timeout_ms:
         type: int

@@ -2,6 +2,7 @@
 argument_specs:
   main:
     short_description: Run one of the testbed's own services as a systemd unit
+    description: Shared by the roles foundation and mabeam.
     options:
       service_name:
         type: str
