@@ -272,11 +272,11 @@ def _finding(key: str, group: Group, anomaly: Anomaly) -> Finding:
         SENTENCES[link.why].format(names[link.before], names[link.after], *link.about)
         for link in [*anomaly.links[first:], *anomaly.links[:first]]
     ]
-    shown = [_shown(name, group.operations[number]) for number, name in names.items()]
-    return Finding(key, f"{anomaly.name}: {'; '.join(clauses)}", shown)
+    proof = [_labelled(name, group.operations[number]) for number, name in names.items()]
+    return Finding(key, f"{anomaly.name}: {'; '.join(clauses)}", proof)
 
 
-def _shown(name: str, operation: Operation) -> Operation:
+def _labelled(name: str, operation: Operation) -> Operation:
     """Return a transaction with its steps as a short text; of a list that was read, it shows the end."""
     steps = [
         f"{f} {where} {value[-1:] if f == 'r' and value else value}" for f, where, value in operation.value

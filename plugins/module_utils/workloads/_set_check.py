@@ -137,7 +137,7 @@ def _missing(key: str, one: History, slack_ns: int) -> Iterator[tuple[Finding, i
     """
     answers = [each for each in (*one.adds.values(), *one.reads) if each.outcome == "ok"]
     answers.sort(key=ended_ns, reverse=True)
-    known: dict[Any, Operation] = {}
+    evidence: dict[Any, Operation] = {}
     missed: defaultdict[Any, list[Operation]] = defaultdict(list)
     for began_ns, read in sorted(
         ((_latest(one, read).invoke_ns, read) for read in one.reads), key=itemgetter(0)
@@ -145,16 +145,16 @@ def _missing(key: str, one: History, slack_ns: int) -> Iterator[tuple[Finding, i
         while answers and ended_ns(answers[-1]) + slack_ns < began_ns:
             answer = answers.pop()
             for element in [answer.value] if answer.f == "add" else answer.value:
-                known.setdefault(element, answer)
-        for element in (known.keys() & one.adds.keys()).difference(read.value):
+                evidence.setdefault(element, answer)
+        for element in (evidence.keys() & one.adds.keys()).difference(read.value):
             missed[element].append(read)
     returned_ns: dict[Any, int] = {}
     for read in sorted(one.reads, key=ended_ns):
         returned_ns.update(dict.fromkeys(read.value, ended_ns(read)))
     for element, reads in missed.items():
         lost = returned_ns.get(element, NEVER) < reads[-1].invoke_ns
-        sentence, proof = _proof(one, element, known[element], reads[0])
-        delay_ns = 0 if lost else reads[-1].invoke_ns - ended_ns(known[element])
+        sentence, proof = _proof(one, element, evidence[element], reads[0])
+        delay_ns = 0 if lost else reads[-1].invoke_ns - ended_ns(evidence[element])
         yield Finding(key, sentence, proof, kind="lost" if lost else "stale"), delay_ns
 
 
@@ -164,13 +164,16 @@ def _latest(one: History, read: Operation) -> Operation:
     return max([read, *adds], key=lambda each: each.invoke_ns)
 
 
-def _proof(one: History, element: Any, known: Operation, read: Operation) -> tuple[str, list[Operation]]:
+def _proof(one: History, element: Any, evidence: Operation, read: Operation) -> tuple[str, list[Operation]]:
     """Return why a read should have returned an element: a sentence, and the operations that show it."""
-    before, proof = f"was added by {ended_at(known)}", [known, read]
-    if known.f != "add":
-        before, proof = f"was returned by {who(known)} at {ended_at(known)}", [one.adds[element], known, read]
+    before, proof = f"was added by {ended_at(evidence)}", [evidence, read]
+    if evidence.f != "add":
+        before, proof = (
+            f"was returned by {who(evidence)} at {ended_at(evidence)}",
+            [one.adds[element], evidence, read],
+        )
     latest = _latest(one, read)
-    if latest is read or ended_ns(known) < read.invoke_ns:
+    if latest is read or ended_ns(evidence) < read.invoke_ns:
         missed = f"did not return it at {ended_at(read)}"
     else:
         missed = f"returned {latest.value}, which was added later, without it at {ended_at(read)}"
