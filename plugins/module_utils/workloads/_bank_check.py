@@ -118,9 +118,10 @@ def _wrong_sums(
         total, lowest = sum(read.value.values()), min(read.value.values(), default=0)
         if total != right:
             sentence = f"{who(read)} read balances of {total} in total at {ended_at(read)}, not {right}"
-            yield Finding(key, sentence, [read])
+            yield Finding(key, sentence, [read], kind="money created" if total > right else "money destroyed")
         if lowest < 0:
-            yield Finding(key, f"{who(read)} read a balance of {lowest} at {ended_at(read)}", [read])
+            sentence = f"{who(read)} read a balance of {lowest} at {ended_at(read)}"
+            yield Finding(key, sentence, [read], kind="negative balance")
 
 
 def _disagreements(
@@ -138,7 +139,8 @@ def _disagreements(
         sets = list(islice(_sets(change, around), 2))
         if not sets:
             sentence = f"no transfers lead to the balances that {who(read)} read at {ended_at(read)}"
-            yield Finding(key, sentence, [*(one.operation for one in around[1 - MOST_OPERATIONS :]), read])
+            proof = [*(one.operation for one in around[1 - MOST_OPERATIONS :]), read]
+            yield Finding(key, sentence, proof, kind="impossible snapshot")
             return
         if len(sets) == 1:  # otherwise the read does not show which were made
             included = [one for one in around if one.bit & sets[0]]
@@ -164,7 +166,7 @@ def _overtaken(
             f"{who(read)} read balances with a transfer of {late[2]} from {late[0]}, but without the earlier "
             f"one of {early[2]} from {early[0]}"
         )
-        yield Finding(key, sentence, [first.operation, last, read])
+        yield Finding(key, sentence, [first.operation, last, read], kind="impossible snapshot")
 
 
 def _forks(key: str, states: Sequence[tuple[int, Operation]]) -> Iterator[Finding]:
@@ -172,7 +174,7 @@ def _forks(key: str, states: Sequence[tuple[int, Operation]]) -> Iterator[Findin
     for (fewer, one), (more, other) in pairwise(sorted(states, key=lambda state: state[0].bit_count())):
         if fewer & ~more:
             sentence = f"{who(one)} and {who(other)} each read balances without a transfer that the other saw"
-            yield Finding(key, sentence, [one, other])
+            yield Finding(key, sentence, [one, other], kind="long fork")
 
 
 def _sets(change: Mapping[str, int], transfers: Sequence[Transfer]) -> Iterator[int]:

@@ -151,7 +151,7 @@ def test_reads_that_exclude_each_other_are_found() -> None:
     transfers = [op("transfer", ["a", "b", 1], 2, 9), op("transfer", ["c", "d", 2], 3, 9)]
     reads = [op("balances", HALF, 4, 9), op("balances", moved(OPENING, "c", "d", 2), 5, 9)]
     result = check_bank([op("open", OPENING, 0, 1), *transfers, *reads])
-    assert result.reason == "key r0-1: n1 and n1 each read balances without a transfer that the other saw"
+    assert result.reason.endswith("each read balances without a transfer that the other saw (1 long fork)")
 
 
 def test_a_late_transfer_without_an_earlier_one_is_found() -> None:
