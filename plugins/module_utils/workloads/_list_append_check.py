@@ -272,13 +272,21 @@ def _finding(key: str, group: Group, anomaly: Anomaly) -> Finding:
         SENTENCES[link.why].format(names[link.before], names[link.after], *link.about)
         for link in [*anomaly.links[first:], *anomaly.links[:first]]
     ]
+    if anomaly.links[0].why not in ANOMALIES:
+        clauses.append("so T1 would have to come before itself")
     proof = [_labelled(name, group.operations[number]) for number, name in names.items()]
-    return Finding(key, f"{anomaly.name}: {'; '.join(clauses)}", proof)
+    return Finding(key, f"{'; '.join(clauses)} ({anomaly.name})", proof)
 
 
 def _labelled(name: str, operation: Operation) -> Operation:
-    """Return a transaction with its steps as a short text; of a list that was read, it shows the end."""
-    steps = [
-        f"{f} {where} {value[-1:] if f == 'r' and value else value}" for f, where, value in operation.value
-    ]
-    return replace(operation, value=f"{name}: {', '.join(steps)}")
+    """Return a transaction with its name and its steps as a short text."""
+    return replace(operation, value=f"{name}: {', '.join(_step(*step) for step in operation.value)}")
+
+
+def _step(f: str, name: str, value: Any) -> str:
+    """Describe a step; of a list that was read, only the end."""
+    if f == "append":
+        return f"append {value} to {name}"
+    if value is None:
+        return f"read {name}"
+    return f"read {name} = " + (f"[…, {value[-1]}]" if len(value) > 1 else str(value))
