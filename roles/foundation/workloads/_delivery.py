@@ -17,7 +17,7 @@ import time
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from itertools import pairwise
+from itertools import combinations, pairwise
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import (
@@ -32,7 +32,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
 NAME = "event-delivery"
 DRAINED_NS = 10_000_000_000
 """An event that is missing in a final read this long after its acknowledgement is lost."""
-EXPLAINED_BY_GAPS = frozenset({"never", "lost"})
+EXPLAINED_BY_GAPS = frozenset({"never", "lost", "fork"})
 """Faults that a missing publication or poll could explain."""
 MOST_EXAMPLES = 3
 """Maximum number of faults of a topic whose operations are reported."""
@@ -129,6 +129,7 @@ def _all_faults(topic: Topic, clock_error_ns: int) -> Iterator[Fault]:
         yield from _against_time(topic, name, subscriber, clock_error_ns)
         yield from _lost(topic, name, subscriber, clock_error_ns)
     yield from _two_orders(topic)
+    yield from _forks(topic, clock_error_ns)
 
 
 def _require_all_polls(name: str, subscriber: Subscriber) -> None:
@@ -202,6 +203,18 @@ def _two_orders(topic: Topic) -> Iterator[Fault]:
                     sentence = f"{one} got {a} before {b}, and {other} got {b} before {a}"
                     polls = (places[one][a][1], places[one][b][1], places[other][b][1], places[other][a][1])
                     yield Fault("order", sentence, tuple({id(poll): poll for poll in polls}.values()))
+
+
+def _forks(topic: Topic, clock_error_ns: int) -> Iterator[Fault]:
+    """Find two subscribers that each miss an event of the other: the earlier event was skipped."""
+    owed = {name: _owed(topic, subscriber, clock_error_ns) for name, subscriber in topic.subscribers.items()}
+    for one, other in combinations(filter(owed.get, owed), 2):
+        first = [pair for pair in topic.subscribers[one].sequence if pair[0] in owed[other]]
+        second = [pair for pair in topic.subscribers[other].sequence if pair[0] in owed[one]]
+        if first and second:
+            (a, poll_a), (b, poll_b) = first[0], second[0]
+            sentence = f"{one} got {a} but not {b}, and {other} got {b} but not {a}"
+            yield Fault("fork", sentence, (owed[other][a], owed[one][b], poll_a, poll_b))
 
 
 def _owed(topic: Topic, subscriber: Subscriber, clock_error_ns: int) -> dict[Any, Operation]:

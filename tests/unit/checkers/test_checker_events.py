@@ -70,6 +70,9 @@ BAD = {
     "lost, acknowledged": ([*BASE, ("a", [1, 4], 8), ("b", [1, 2, 4], 8)], "a never got 2"),
     "lost to both": ([*BASE, ("a", [1, 4], 8), ("b", [1, 4], 8)], "a never got 2"),
     "lost, indeterminate": ([*BASE, ("a", [1, 2, 4], 8), ("b", [1, 3, 2, 4], 8)], "a never got 3, but 2"),
+    "lost by one of two": (
+        [*BASE, (5, "info", 6, 7), ("a", [1, 2, 4, 3], 8), ("b", [1, 2, 4, 5], 8)], "a got 3 but not 5",
+    ),
     "lost at the end": (
         [*BASE, ("a", [1, 2], 8), ("a", [], 20, "final"), ("b", [1, 2, 4], 8)], "had not got 4",
     ),
