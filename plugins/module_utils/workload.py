@@ -24,7 +24,15 @@ ADDED_ROLES: dict[str, Path] = {}
 
 
 class Refusal(str):
-    """The error of an operation that a healthy system refuses."""
+    """The error of an operation that a healthy system refuses, and the value that it returns, if any."""
+
+    value: Any
+
+    def __new__(cls, error: str, value: Any = None) -> Refusal:
+        """Create a refusal."""
+        refusal = super().__new__(cls, error)
+        refusal.value = value
+        return refusal
 
 
 class Workload:

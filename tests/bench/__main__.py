@@ -7,6 +7,7 @@ from __future__ import annotations
 import sys
 
 from ansible_collections.foundation.testbed.tests.bench import (
+    agreement,
     checker,
     compile,
     faults,
@@ -19,6 +20,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
 )
 
 PARTS = {
+    "agreement": agreement.main,
     "checker": checker.main,
     "compile": compile.main,
     "starts": lab.starts,

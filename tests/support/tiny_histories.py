@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Refusal
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 
-COUNT = 100_000 if os.environ.get("HYPOTHESIS_PROFILE") == "thorough" else 300
+COUNT = 3_000 if os.environ.get("HYPOTHESIS_PROFILE") == "thorough" else 300
 """Number of random histories that a test tries."""
 SECOND = 1_000_000_000
 
@@ -63,7 +63,7 @@ class Subject:
             if outcome == "ok" or (outcome == "info" and rng.random() < 0.5):
                 state, answer = self.step(state, f, value)
                 if outcome == "ok" and isinstance(answer, Refusal):
-                    outcome = answer
+                    outcome, value = answer, value if answer.value is None else answer.value
                 elif outcome == "ok":
                     value = answer
             start, end = number - rng.randrange(4), number + rng.randrange(4)
@@ -95,6 +95,8 @@ def has_order(operations: Sequence[Operation], step: Step, state: Any) -> bool:
             continue
         after, answer = step(state, one.f, one.value)
         right = one.outcome == "info" or answer == (one.error if one.refused else one.value)
+        if right and one.refused:
+            right = answer.value in (None, one.value)
         if right and has_order([*operations[:place], *operations[place + 1 :]], step, after):
             return True
     return False

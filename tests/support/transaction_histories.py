@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import heapq
-import os
 import random
 from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import replace
@@ -16,8 +15,6 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule i
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 
-EXAMPLES = 100_000 if os.environ.get("HYPOTHESIS_PROFILE") == "thorough" else 300
-"""How many small histories are compared with a judge that tries every order."""
 Served = Generator[None, None, tuple[str, Any]]
 """An operation in a store. It yields wherever others may run, and returns the outcome and the answer."""
 

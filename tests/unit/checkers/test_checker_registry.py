@@ -9,9 +9,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.entries import (
-    entries_by_key,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.gaps import with_gaps
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linearizable import (
     check_linearizable,
@@ -20,7 +17,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.roles.foundation.workloads.registry import Registry, RegistryModel
 from ansible_collections.foundation.testbed.tests.support.gaps import thinned
-from ansible_collections.foundation.testbed.tests.support.register_histories import has_order
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -149,20 +145,6 @@ def _answered(
 def test_what_really_served_one_at_a_time_passes(seed: int, clients: int, doubtful: float) -> None:
     operations = lived(seed, clients, 60, doubtful)
     assert check_linearizable(operations, RegistryModel()).verdict in ("pass", "unknown") or not operations
-
-
-@given(st.integers(0, 10**6), st.data())
-def test_agrees_with_an_oracle_that_tries_every_order(seed: int, data: Any) -> None:
-    operations = lived(seed, 3, 9, 0.2)
-    if not operations:
-        return
-    place = data.draw(st.integers(0, len(operations) - 1))
-    changed = replace(operations[place], value=data.draw(st.sampled_from([None, *range(100, 109)])))
-    operations[place] = changed
-    entries = entries_by_key(operations, RegistryModel())["k"]
-    expected = "pass" if has_order(entries, None) else "fail"
-    if entries:
-        assert check_linearizable(operations, RegistryModel()).verdict == expected
 
 
 @settings(max_examples=50, deadline=None)

@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import random
 from dataclasses import replace
 
 from ansible_collections.foundation.testbed.plugins.module_utils.workloads._unique_ids_check import (
     check_unique_ids,
 )
-from ansible_collections.foundation.testbed.tests.support.tiny_histories import COUNT, history
+from ansible_collections.foundation.testbed.tests.support.tiny_histories import history
 
 
 def test_names_the_id_and_who_got_it() -> None:
@@ -25,11 +24,3 @@ def test_sources_are_independent_and_without_an_id_undecided() -> None:
     one, other = history(("new_id", 5, 0, 1), ("new_id", 5, 2, 3))
     assert check_unique_ids([one, replace(other, key="r0-2")]).verdict == "pass"
     assert check_unique_ids([replace(one, outcome="info", value=None)]).verdict == "unknown"
-
-
-def test_fails_exactly_if_two_ids_are_equal() -> None:
-    for seed in range(COUNT):
-        rng = random.Random(seed)
-        ids = [rng.randrange(20) for _ in range(rng.randint(1, 8))]
-        result = check_unique_ids(history(*(("new_id", each, 0, 1) for each in ids)))
-        assert (result.verdict == "pass") == all(ids.count(each) == 1 for each in ids), f"seed {seed}"
