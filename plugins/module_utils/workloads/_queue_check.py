@@ -16,7 +16,7 @@ assumption makes the queue linearizable, then this one does.
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
@@ -160,6 +160,7 @@ def _overtaken(key: str, one: History, messages: Sequence[Message], error_ns: in
         for each in one.empty
     )
     later = sorted([*messages, *empty], key=attrgetter("added_ns"))
+    unanswered_ns = sorted(each.invoke_ns - error_ns for each in one.unanswered)
     first, overtakers = None, set()  # type: Message | None, set[int]
     for message in sorted(messages, key=attrgetter("there_ns"), reverse=True):
         while later and later[-1].added_ns > message.there_ns:
@@ -167,7 +168,7 @@ def _overtaken(key: str, one: History, messages: Sequence[Message], error_ns: in
             first = other if first is None or other.gone_ns < first.gone_ns else first
         if first is not None and first.gone_ns < message.taken_ns:
             if message.dequeue is None or id(first) not in overtakers:
-                yield _against(key, message, first, len(one.unanswered))
+                yield _against(key, message, first, bisect_right(unanswered_ns, first.gone_ns))
             overtakers.add(id(first))
 
 
@@ -183,7 +184,7 @@ def _against(key: str, message: Message, first: Message, unanswered: int) -> Fin
     if message.dequeue is not None:
         sentence += f", and {who(message.dequeue)} got {enqueue.value} only at {ended_at(message.dequeue)}"
     else:
-        kind, sentence = "lost", f"{sentence}, and no client got {enqueue.value}"
+        kind, sentence = "lost", f"{sentence}, and no client had got {enqueue.value}"
         if unanswered:
             sentence += f"; the unanswered dequeues ({unanswered}) do not explain it"
     proof = {id(each): each for each in (enqueue, first.enqueue, dequeue, message.dequeue) if each}

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable
 from typing import Any
 
@@ -13,19 +14,25 @@ from ..records.results import Anomaly, ShownOperation
 
 def anomaly(
     key: str,
-    message: str,
+    sentence: str,
     operations: Iterable[Operation],
     value_of: Callable[[Operation], Any] = lambda one: one.value,
+    kinds: Iterable[str] = (),
 ) -> Anomaly:
     """Return an anomaly; the judge fills in the faults.
 
-    `value_of` returns an operation's value, short enough for the diagram.
+    `value_of` returns an operation's value, short enough for the diagram. `kinds` are the standard
+    names of everything that is wrong with the key.
     """
     ordered = sorted(operations, key=lambda one: (one.invoke_ns, one.op))
-    parts = [_as_result(one, value_of(one)) for one in ordered]
+    parts = [as_result(one, value_of(one)) for one in ordered]
     times = [time for one in parts for time in (one.invoke_s, one.complete_s) if time is not None]
     window_s = min(times, default=0.0), max(times, default=0.0)
-    return Anomaly(key=key, message=message, window_s=window_s, operations=parts)
+    counts = ", ".join(f"{count} {kind}" for kind, count in Counter(filter(None, kinds)).items())
+    counts = counts and f" ({counts})"
+    return Anomaly(
+        key=key, message=f"key {key}: {sentence}{counts}", counts=counts, window_s=window_s, operations=parts
+    )
 
 
 def ended_ns(operation: Operation) -> int:
@@ -39,11 +46,12 @@ def ended_at(operation: Operation) -> str:
 
 
 def who(operation: Operation) -> str:
-    """Return the node, client or process of an operation, for a sentence."""
-    return operation.node or operation.client or f"process {operation.process}"
+    """Return the node or client of an operation, for a sentence."""
+    return operation.node or operation.client or f"client {operation.process}"
 
 
-def _as_result(one: Operation, value: Any) -> ShownOperation:
+def as_result(one: Operation, value: Any) -> ShownOperation:
+    """Return an operation as the results have it, with this value."""
     open_end = one.outcome == "info" or one.complete_ns is None
     return ShownOperation(
         op=one.op, process=one.process, client=one.client, node=one.node, f=one.f,

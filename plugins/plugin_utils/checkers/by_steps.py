@@ -8,13 +8,13 @@ import math
 import time
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import replace
 
 from ...module_utils.model import IMPOSSIBLE, Model
 from ..records.history import Operation
 from ..records.results import JudgedCheck
 from .anomaly import ended_at, ended_ns, who
 from .findings import MOST_OPERATIONS, Finding, result_of
+from .prefixes import first_wrong
 
 
 def has_order(
@@ -79,26 +79,11 @@ def _explained(
     key: str, operations: Sequence[Operation], model: Model, clock_error_ns: int, deadline_s: float
 ) -> Finding:
     """Find the first answer that fits no order of the operations invoked until then."""
-    answers = sorted((one for one in operations if one.answered), key=ended_ns)
-    first, last = 0, len(answers) - 1
-    while first < last:
-        middle = (first + last) // 2
-        if has_order(_until(answers[middle], operations), model, clock_error_ns, deadline_s):
-            first = middle + 1
-        else:
-            last = middle
-    wrong = answers[first]
+    wrong, _ = first_wrong(
+        operations, lambda some: has_order(some, model, clock_error_ns, deadline_s) is False
+    )
     sentence = (
         f"the answer that {who(wrong)} got to {wrong.f} at {ended_at(wrong)} fits no order of the operations"
     )
-    return Finding(key, sentence, _until(wrong, operations)[-MOST_OPERATIONS:])
-
-
-def _until(last: Operation, operations: Sequence[Operation]) -> list[Operation]:
-    """Return the history up to the end of `last`; operations still open then have an unknown outcome."""
-    end_ns = ended_ns(last)
-    return [
-        one if ended_ns(one) <= end_ns else replace(one, outcome="info", complete_ns=None, refused=False)
-        for one in operations
-        if one.invoke_ns <= end_ns
-    ]
+    begun = [one for one in operations if one.invoke_ns <= ended_ns(wrong)]
+    return Finding(key, sentence, begun[-MOST_OPERATIONS:])

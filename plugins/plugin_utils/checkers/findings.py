@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
@@ -82,9 +82,10 @@ def result_of(
     anomalies = [
         anomaly(
             key,
-            f"key {key}: {own[0].sentence}{_counted(own)}",
+            own[0].sentence,
             sorted(own[0].operations, key=_invoke_ns)[:MOST_OPERATIONS],
             value_of,
+            (finding.kind for finding in own),
         )
         for key, own in sorted(by_key.items())
     ]
@@ -93,12 +94,6 @@ def result_of(
         key, why = min(undecided.items())
         why_empty = f"{len(undecided)} of {keys} keys undecided; {key}: {why}"
     return concluded(name, keys, operations, anomalies, len(undecided), why_empty, **figures)
-
-
-def _counted(findings: Sequence[Finding]) -> str:
-    """Return the number of findings of each kind, such as ` (3 lost, 1 stale)`."""
-    kinds = Counter(finding.kind for finding in findings if finding.kind)
-    return f" ({', '.join(f'{count} {kind}' for kind, count in kinds.items())})" if kinds else ""
 
 
 def _invoke_ns(operation: Operation) -> int:

@@ -22,12 +22,14 @@ from .blocks import Contradiction, has_order
 from .bounded import BoundsError, run_bounded
 from .by_steps import check_by_steps
 from .entries import Entry, entries_by_key
-from .findings import Checker, concluded
+from .findings import concluded
 from .gaps import with_gaps
 from .shrink import shrink
 from .wgl import Search
 from .witness import Proof, general_sentence, prove
 
+MAX_STEPS = 3_000_000
+MAX_SECONDS = 60.0
 FIRST_BUDGET = 2_000
 SLICE = 5_000
 GRACE_SECONDS = 5.0
@@ -63,8 +65,8 @@ def check_linearizable(
     operations: Sequence[Operation],
     model: Model,
     *,
-    max_steps: int = 3_000_000,
-    max_seconds: float = 60.0,
+    max_steps: int = MAX_STEPS,
+    max_seconds: float = MAX_SECONDS,
     clock_error_ns: int = 0,
     name: str = "linearizable",
 ) -> JudgedCheck:
@@ -104,8 +106,8 @@ def check_linearizable_bounded(
     operations: Sequence[Operation],
     model: Model,
     *,
-    max_steps: int = 3_000_000,
-    max_seconds: float = 60.0,
+    max_steps: int = MAX_STEPS,
+    max_seconds: float = MAX_SECONDS,
     max_memory_bytes: int = 2 << 30,
     clock_error_ns: int = 0,
     name: str = "linearizable",
@@ -136,19 +138,35 @@ def is_refuted(operations: Sequence[Operation], model: Model, clock_error_ns: in
     return next(results).verdict == "fail"
 
 
-def linearizability(name: str, model: Model) -> Checker:
-    """Return the checker of a workload whose keys must be linearizable."""
+@dataclass(frozen=True, slots=True)
+class Linearizability:
+    """The checker of a workload whose keys must be linearizable."""
 
-    def check(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False) -> JudgedCheck:
+    name: str
+    model: Model
+
+    def __call__(
+        self, operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
+    ) -> JudgedCheck:
         """Check a history; operations may be missing if `gaps`."""
-        fits = with_gaps(model, operations) if gaps and isinstance(model, ValueModel) else model
-        result = check_linearizable_bounded(operations, fits, clock_error_ns=clock_error_ns, name=name)
-        if gaps and fits is model and result.verdict == "fail":
+        model = self._model(operations, gaps)
+        result = check_linearizable_bounded(operations, model, clock_error_ns=clock_error_ns, name=self.name)
+        if gaps and model is self.model and result.verdict == "fail":
             reason = "missing operations may explain it"
             return result.model_copy(update={"verdict": "unknown", "anomalies": [], "reason": reason})
         return result
 
-    return check
+    def without_proof(
+        self, operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
+    ) -> JudgedCheck:
+        """Check a history in this process, and do not look for the operations that matter."""
+        model = self._model(operations, gaps)
+        return next(_results(operations, model, MAX_STEPS, MAX_SECONDS, clock_error_ns, self.name))
+
+    def _model(self, operations: Sequence[Operation], gaps: bool) -> Model:
+        return (
+            with_gaps(self.model, operations) if gaps and isinstance(self.model, ValueModel) else self.model
+        )
 
 
 def _search_all(tasks: list[_Task], initial: Any, max_steps: int, deadline: float) -> None:
@@ -228,7 +246,7 @@ def _unexplained(task: _Task) -> Anomaly:
 
 
 def _anomaly(key: str, entries: Sequence[Entry], sentence: str) -> Anomaly:
-    return anomaly(key, f"key {key}: {sentence}", [entry.operation for entry in entries])
+    return anomaly(key, sentence, [entry.operation for entry in entries])
 
 
 def _result(name: str, tasks: list[_Task], anomalies: list[Anomaly], seconds: float) -> JudgedCheck:

@@ -4,7 +4,7 @@
 
 Removing an operation must not create a violation. Observations can always be removed. A writer can be removed
 only if no remaining operation saw its value, and no remaining comparison may have failed because of it. So
-each value that is still observed keeps all its writers.
+each value that is still observed keeps all writers that began in time.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from ...module_utils.model import APPEND, DIFFERS, READ
-from .entries import NEVER, Entry
+from .entries import FOREVER, NEVER, Entry
 from .wgl import Search
 
 TRIAL_STEPS = 20_000
@@ -58,7 +58,8 @@ def _owed_by(kept: Sequence[Entry], appends: bool) -> Callable[[Entry], bool]:
     if appends:
         last_read = max((entry.end for entry in kept if entry.kind == READ), default=NEVER)
         return lambda writer: writer.start <= last_read
-    seen = {entry.expect for entry in kept if entry.observes}
+    ends = ((FOREVER if entry.open else entry.end, entry.expect) for entry in kept if entry.observes)
+    seen = {value: end for end, value in sorted(ends, key=lambda pair: pair[0])}
     missed: dict[Any, int] = {}
     for entry in kept:
         if entry.kind == DIFFERS:
@@ -66,7 +67,8 @@ def _owed_by(kept: Sequence[Entry], appends: bool) -> Callable[[Entry], bool]:
     # A writer explains failed comparisons with any value but its own, so the two latest of them are enough.
     last = sorted(missed.items(), key=lambda item: -item[1])[:2]
     return lambda writer: (
-        writer.new in seen or any(writer.start <= end and writer.new != value for value, end in last)
+        writer.start <= seen.get(writer.new, NEVER)
+        or any(writer.start <= end and writer.new != value for value, end in last)
     )
 
 

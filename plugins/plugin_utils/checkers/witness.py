@@ -115,7 +115,8 @@ def _stale(key: _Key, entry: Entry) -> Proof | None:
         return None
     again = "" if entry.expect is None else f" and nothing wrote {_show(entry.expect)} again"
     sentence = f"{_saw(entry)} although {_had(other)}{again}"
-    return Proof([*key.origins(entry), other, entry], sentence)
+    last_origin = sorted(key.origins(entry), key=lambda writer: writer.end)[-1:]
+    return Proof([*last_origin, other, entry], sentence)
 
 
 def _taken_twice(key: _Key, entry: Entry) -> Proof | None:

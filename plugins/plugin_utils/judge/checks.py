@@ -9,8 +9,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils.workload import Workload, workload_class
+from ..checkers.explain import explain
 from ..checkers.findings import Checker
-from ..checkers.linearizable import linearizability
+from ..checkers.linearizable import Linearizability
 from ..records.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..records.history import Operation
 from ..records.ledger_entry import number
@@ -22,7 +23,7 @@ from .load_proof import altered, history_gaps
 
 def checkers_of(workload: type[Workload]) -> Mapping[str, Checker]:
     """Return the checkers of a workload, by criterion."""
-    return workload.checkers() or {name: linearizability(name, workload.model) for name in workload.criteria}
+    return workload.checkers() or {name: Linearizability(name, workload.model) for name in workload.criteria}
 
 
 def workloads_of(plan: Plan) -> list[tuple[str, str]]:
@@ -67,6 +68,7 @@ def _check(workload: str, plan: Plan, records: RunRecords, checker: Checker) -> 
         # A crashed checker decides nothing, but the rest of the run can still be judged.
         what = f"{type(error).__name__}: {error}"
         return _no_check(workload, f"The checker of workload {workload!r} crashed: {what}.")
+    explain(check, checker, operations, clock_error_ns, bool(gaps))
     if gaps and check.verdict == "pass":
         check.verdict = "unknown"
         check.reason = f"Check {check.name} is undecided, as part of the history is missing."

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..checkers.bounded import BoundsError, run_bounded
+from ..checkers.explain import explain
 from ..checkers.findings import Checker
 from ..histories.file import History
 from ..histories.repetition import repetition
@@ -35,18 +36,19 @@ def judge_history(name: str, run: str, history: History) -> Results:
 
 def _checked(name: str, checker: Checker, history: History) -> JudgedCheck:
     """Run one checker in a process of its own; the history may be larger or stranger than any run's."""
+    clock_error_ns = CLOCK_ERROR_NS if len({one.generator for one in history.operations}) > 1 else 0
 
     def work() -> Iterator[JudgedCheck]:
-        several = len({one.generator for one in history.operations}) > 1
         if doubt := repetition(history.operations):
             yield JudgedCheck(name=name, verdict="unknown", reason=doubt)
         else:
-            yield checker(history.operations, CLOCK_ERROR_NS if several else 0)
+            yield checker(history.operations, clock_error_ns)
 
     try:
         check = run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
     except (BoundsError, OSError) as problem:
         check = JudgedCheck(name=name, verdict="unknown", reason=f"{name} gave no verdict: {problem}")
+    explain(check, checker, history.operations, clock_error_ns)
     return check.model_copy(update={"reason": check.reason and as_sentence(check.reason)})
 
 

@@ -50,6 +50,19 @@ class ShownOperation(Part):
     outcome: str
 
 
+class Explanation(Part):
+    """The first answer on a key that no valid order can include, why, and the rest of the proof."""
+
+    first: ShownOperation
+    cause: str
+    others: list[ShownOperation]
+
+    @property
+    def at_s(self) -> float:
+        """The time of the answer."""
+        return self.first.complete_s or self.first.invoke_s
+
+
 class Anomaly(Part):
     """What is wrong with one key, and the faults that were active in its window."""
 
@@ -58,6 +71,14 @@ class Anomaly(Part):
     window_s: tuple[float, float]
     faults: list[str] = []
     operations: list[ShownOperation] = []
+    counts: str = ""
+    """The end of the message that counts each kind of anomaly, such as ` (3 lost, 1 stale)`."""
+    explanation: Explanation | None = None
+
+    @property
+    def cause(self) -> str:
+        """The message without the key and the counts."""
+        return self.message.removeprefix(f"key {self.key}: ").removesuffix(self.counts)
 
 
 class CheckDetail(Part):

@@ -14,7 +14,6 @@ after everything that this subscriber has read: it is ignored.
 from __future__ import annotations
 
 import time
-from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations, pairwise
@@ -76,7 +75,7 @@ def check_event_delivery(
     topics = topics_of(operations)
     faults = {key: list(faults_of(topic, clock_error_ns, gaps)) for key, topic in topics.items()}
     anomalies = [
-        anomaly(key, _message(key, own), _operations_of(own), _drawn)
+        anomaly(key, own[0].sentence, _operations_of(own), _drawn, (one.kind for one in own))
         for key, own in sorted(faults.items())
         if own
     ]
@@ -288,13 +287,6 @@ def undecided_of(topic: Topic, clock_error_ns: int) -> str:
 
 def _acknowledged(published: Operation) -> bool:
     return published.outcome == "ok"
-
-
-def _message(key: str, faults: Sequence[Fault]) -> str:
-    """Return a message with the first fault of a topic, and the number of faults of each kind."""
-    counted = ", ".join(f"{count} {kind}" for kind, count in Counter(one.kind for one in faults).items())
-    more = f" ({counted} in total)" if len(faults) > 1 else ""
-    return f"key {key}: {faults[0].sentence}{more}"
 
 
 def _operations_of(faults: Sequence[Fault]) -> Iterable[Operation]:

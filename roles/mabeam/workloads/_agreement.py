@@ -58,7 +58,7 @@ def check_consensus(
     tokens = sorted({outcome["token"] for outcome in _all_outcomes(proposals)})
     faults = {key: _first(proposal, tokens, clock_error_ns, gaps) for key, proposal in proposals.items()}
     anomalies = [
-        anomaly(key, f"key {key}: {fault.sentence}", fault.operations, _drawn)
+        anomaly(key, fault.sentence, fault.operations, _drawn)
         for key, fault in sorted(faults.items())
         if fault is not None
     ]

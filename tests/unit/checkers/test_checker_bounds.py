@@ -98,7 +98,7 @@ class _Plain(Model):
 
 
 def test_a_violation_that_missing_operations_may_explain_gives_unknown() -> None:
-    check = linearizable.linearizability("plain", _Plain())
+    check = linearizable.Linearizability("plain", _Plain())
     operations = history("n1 write 5 0-1", "n2 read - 2-3")
     assert check(operations).verdict == "fail"
     assert check(operations, gaps=True).verdict == "unknown"

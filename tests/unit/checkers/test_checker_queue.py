@@ -35,15 +35,15 @@ GOOD = {
 BAD = {
     "lost": (
         [*SENT, ("dequeue", 1, 4, 5), EMPTY],
-        "2 was enqueued by 3.000 s, but n4 found the queue empty at 21.000 s, and no client got 2 (1 lost)",
+        "enqueued by 3.000 s, but n4 found the queue empty at 21.000 s, and no client had got 2 (1 lost)",
     ),
     "skipped": (
         [*SENT, ("dequeue", 2, 4, 5)],
-        "1 was enqueued by 1.000 s, but n3 got the later message 2 at 5.000 s, and no client got 1 (1 lost)",
+        "enqueued by 1.000 s, but n3 got the later message 2 at 5.000 s, and no client had got 1 (1 lost)",
     ),
     "lost, with too few unanswered dequeues": (
         [*SENT, ("dequeue", None, 4, 5, "info"), EMPTY],
-        "and no client got 2; the unanswered dequeues (1) do not explain it (1 lost)",
+        "and no client had got 2; the unanswered dequeues (1) do not explain it (1 lost)",
     ),
     "lost before an unanswered dequeue": (
         [("enqueue", 1, 0, 1), ("dequeue", None, 2, 3), ("dequeue", None, 4, 5, "info")], "(1 lost)",

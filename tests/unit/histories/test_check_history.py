@@ -132,5 +132,5 @@ def test_the_playbook_needs_no_inventory_and_ends_with_the_status_of_the_verdict
         cwd=tmp_path, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 10, done.stdout + done.stderr
-    assert "process 0 found nothing" in done.stdout
+    assert "client 0 found nothing" in done.stdout
     assert len(list((tmp_path / "runs").glob("*-history/report.html"))) == 1
