@@ -197,4 +197,4 @@ def _fork(key: str, one: History) -> Finding:
 
 def _drawn(one: Operation) -> Any:
     """Return the value of an operation, shortened for the diagram."""
-    return one.value if one.f == "add" else f"{len(one.value)} elements"
+    return one.value if one.f == "add" else f"read {len(one.value)} elements"

@@ -8,7 +8,7 @@ import json
 import os
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
@@ -21,6 +21,14 @@ if TYPE_CHECKING:
     from .results import Detection
 
 Entry = dict[str, Any]
+
+
+class FaultPeriod(NamedTuple):
+    """When a fault was active, and what it did, as a clause."""
+
+    from_s: float
+    to_s: float
+    text: str
 
 
 class _Line(BaseModel):

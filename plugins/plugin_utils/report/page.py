@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +14,7 @@ from pydantic_core import to_json
 
 from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
+from ..records.log_lines import LogLine, log_lines
 from ..records.plan import Plan
 from ..records.results import NodeEvidence, Results
 from ..records.run_records import RunRecords, read_run, write_json, write_text
@@ -23,10 +24,9 @@ from .ledger import ledger_rows
 from .probes import availability
 from .sentence import further_reasons, sentence
 from .series import as_record
-from .spacetime import diagram
+from .story import stories
 from .topology import drawing
 
-MAX_ANOMALIES = 20
 MAX_LEDGER_ROWS = 2000
 
 
@@ -42,22 +42,30 @@ def write_report(run_dir: str | Path, records: RunRecords | None = None) -> Path
         columns = columns_of(records.operations, records.duration_s, load)
         write_json(folder / "series.json", as_record(columns, records.duration_s))
     path = folder / "report.html"
-    write_text(path, render(Results.read(folder), records, columns, _scenario_text(folder)))
+    results = Results.read(folder)
+    lines = log_lines(folder, records, [one.explanation.at_s for one in results.anomalies if one.explanation])
+    write_text(path, render(results, records, columns, _scenario_text(folder), lines))
     return path
 
 
-def render(results: Results, records: RunRecords, columns: Columns | None, scenario: str = "") -> str:
-    """Return the page as text; `scenario` is the file that the user wrote.
+def render(
+    results: Results,
+    records: RunRecords,
+    columns: Columns | None,
+    scenario: str = "",
+    lines: Sequence[LogLine] = (),
+) -> str:
+    """Return the page as text; `scenario` is the file that the user wrote, `lines` are from the logs.
 
     Without a plan, the page has no configuration, and charts only of the `columns` of a history with times.
     """
     ledger = ledger_rows(records.ledger)
+    described = {check.reason for check in results.checks if check.anomalies}
     context = {
         "results": results, "run": records.run, "plan": records.plan, "scenario_text": scenario,
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
-        "reasons": further_reasons(results),
-        "anomalies": results.anomalies[:MAX_ANOMALIES],
-        "more_anomalies": max(0, len(results.anomalies) - MAX_ANOMALIES),
+        "reasons": [reason for reason in further_reasons(results) if reason not in described],
+        "stories": stories(results, records, lines),
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
         "generators": records.load, "versions": versions(records.run),
         "configuration": (records.run.get("history") or {}).items(),
@@ -84,7 +92,6 @@ def environment() -> Environment:
         threshold=words.threshold,
         margin=words.margin,
         steady_rows=words.steady_rows,
-        diagram=diagram,
         evidence=_evidence,
         least_answered=_least_answered,
         caught=words.caught,

@@ -1,91 +1,109 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lay out the operations of an anomaly as a space-time diagram: a lane per process, a bar per operation."""
+"""Lay out an anomaly on one time axis: a lane for each fault, operation and log."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any
+from itertools import accumulate, pairwise
 
-from ..records.results import Anomaly, ShownOperation
+import numpy as np
 
-WIDTH = 720.0
-LEFT = 150.0
-RIGHT = 24.0
-LANE = 40.0
-TOP = 10.0
-LETTER = 7.2
+from ..inputs.printable import printable
+from ..records.log_lines import LogLine
+from ..records.results import ShownOperation
+from ..records.run_records import FaultPeriod
+
+WIDTH = 1040.0
+LEFT = 160.0
+RIGHT = WIDTH - 40.0
+LETTER = 7.3
 MIN_BAR = 5.0
+LONGEST_LABEL = 90
 
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """One operation: its position in the diagram, and its texts."""
+    """A fault or an operation in its lane; `style` is a class of the style sheet."""
 
+    lane: str
     x: float
-    y: float
     width: float
-    text_x: float
     label: str
-    outcome: str
-    open: bool
-    title: str
+    style: str
+
+    @property
+    def text_x(self) -> float:
+        """Where the label starts, so that it ends inside the diagram."""
+        return min(self.x, WIDTH - LETTER * len(self.label))
 
 
 @dataclass(frozen=True, slots=True)
 class Diagram:
-    """A diagram of ``width`` by ``height`` units; lanes are (y, name), ticks (x, text)."""
+    """Bars from top to bottom, then the log lines of each node as (x, line); ticks are (x, text)."""
 
-    width: float
-    height: float
-    left: float
-    right: float
-    lanes: list[tuple[float, str]]
     bars: list[Bar]
+    logs: dict[str, list[tuple[float, LogLine]]]
     ticks: list[tuple[float, str]]
+    width: float = WIDTH
+    left: float = LEFT
+    right: float = RIGHT
 
 
-def diagram(anomaly: Anomaly) -> Diagram | None:
-    """Return the diagram of an anomaly, or None if it has no operations."""
-    operations = sorted(anomaly.operations, key=lambda op: op.invoke_s)
+def diagram(
+    operations: Sequence[ShownOperation],
+    first: ShownOperation | None = None,
+    faults: Sequence[FaultPeriod] = (),
+    lines: Sequence[LogLine] = (),
+) -> Diagram | None:
+    """Return the diagram of some operations, with the `first` wrong one marked; None if there are none."""
     if not operations:
         return None
-    scale = _Scale(operations)
-    names = list(dict.fromkeys(_lane(op) for op in operations))
-    rows = {name: TOP + place * LANE for place, name in enumerate(names)}
-    height = TOP + LANE * len(names) + 28.0
-    return Diagram(
-        width=WIDTH, height=height, left=LEFT, right=WIDTH - RIGHT,
-        lanes=[(y + LANE / 2, name) for name, y in rows.items()],
-        bars=_bars(operations, rows, scale), ticks=scale.ticks(),
-    )  # fmt: skip
+    times = [time for op in operations for time in (op.invoke_s, op.complete_s) if time is not None]
+    times += [line.at_s for line in (*lines[:1], *lines[-1:])]
+    faults = [one for one in faults if one.from_s <= max(times) and one.to_s >= min(times)]
+    edges = [time for one in faults for time in (one.from_s, one.to_s) if min(times) < time < max(times)]
+    scale = _Scale([*times, *edges])
+    bars = [
+        Bar("fault", *scale.span(one.from_s, one.to_s), printable(one.text, LONGEST_LABEL), "fault")
+        for one in faults
+    ]
+    bars += (_bar(op, op is first, scale) for op in sorted(operations, key=lambda op: op.invoke_s))
+    nodes = sorted({line.node for line in lines})
+    logs = {node: [(scale.x(line.at_s), line) for line in lines if line.node == node] for node in nodes}
+    return Diagram(bars, logs, scale.ticks())
 
 
 def label(op: ShownOperation) -> str:
-    """Return a short name such as ``w 171``, ``r 171`` or ``cas 3→4``."""
-    if op.f == "cas" and isinstance(op.value, (list, tuple)) and len(op.value) == 2:
-        return f"cas {_value(op.value[0])}→{_value(op.value[1])}"
-    return f"{ {'read': 'r', 'write': 'w'}.get(op.f, op.f) } {_value(op.value)}"
+    """Return a short name such as ``read 171`` or ``change 3 to 4``."""
+    if op.f == "cas" and isinstance(op.value, list) and len(op.value) == 2:
+        text = f"change {op.value[0]} to {op.value[1]}"
+    elif op.f == "txn" or str(op.value).endswith(f" {op.f}"):  # the value names the operation
+        text = str(op.value)
+    else:
+        text = f"{op.f} {'(no value)' if op.value in (None, '') else op.value}"
+    return printable(text, LONGEST_LABEL) + {"fail": " (refused)", "info": " (no answer yet)"}.get(
+        op.outcome, ""
+    )
 
 
 class _Scale:
     """Maps times to x positions. Long periods in which nothing starts or ends are compressed."""
 
-    def __init__(self, operations: Sequence[ShownOperation]) -> None:
-        times = {op.invoke_s for op in operations}
-        self.times = sorted(times | {op.complete_s for op in operations if op.complete_s is not None})
-        steps = [after - before for before, after in zip(self.times, self.times[1:], strict=False)]
-        room = WIDTH - LEFT - RIGHT - 60.0
-        shares = [step**0.35 for step in steps]
-        whole = sum(shares) or 1.0
-        self.places = [LEFT + 10.0]
-        for share in shares:
-            self.places.append(self.places[-1] + room * share / whole)
+    def __init__(self, times: Iterable[float]) -> None:
+        self.times = sorted(set(times))
+        shares = [0.0, *accumulate((after - before) ** 0.35 for before, after in pairwise(self.times))]
+        self.places = [LEFT + (RIGHT - LEFT) * share / (shares[-1] or 1.0) for share in shares]
 
     def x(self, time_s: float) -> float:
-        """Return the x position of a time at which an operation starts or ends."""
-        return self.places[self.times.index(time_s)]
+        """Return the x position of a time, or of the nearer end of the axis."""
+        return round(float(np.interp(time_s, self.times, self.places)), 1)
+
+    def span(self, from_s: float, to_s: float | None) -> tuple[float, float]:
+        """Return the x position and the width of a period, which may have no end."""
+        x = self.x(from_s)
+        return x, max((RIGHT if to_s is None else self.x(to_s)) - x, MIN_BAR)
 
     def ticks(self) -> list[tuple[float, str]]:
         """Return x positions and labels for as many times as fit."""
@@ -96,30 +114,7 @@ class _Scale:
         return ticks
 
 
-def _bars(operations: Sequence[ShownOperation], rows: Mapping[str, float], scale: _Scale) -> list[Bar]:
-    bars = []
-    for op in operations:
-        x = scale.x(op.invoke_s)
-        end = WIDTH - RIGHT if op.complete_s is None else scale.x(op.complete_s)
-        text = label(op)
-        text_x = min(x, WIDTH - RIGHT - LETTER * len(text))
-        bars.append(
-            Bar(
-                x=x, y=rows[_lane(op)], width=max(end - x, MIN_BAR), text_x=text_x, label=text,
-                outcome=op.outcome, open=op.complete_s is None, title=_title(op),
-            )
-        )  # fmt: skip
-    return bars
-
-
-def _lane(op: ShownOperation) -> str:
-    return f"p{op.process} {op.client}" + ("" if op.node in (None, op.client) else f" → {op.node}")
-
-
-def _title(op: ShownOperation) -> str:
-    ended = "never" if op.complete_s is None else f"{op.complete_s:.6f} s"
-    return f"{label(op)}: {op.outcome}, from {op.invoke_s:.6f} s to {ended}"
-
-
-def _value(value: Any) -> str:
-    return "∅" if value is None else str(value)
+def _bar(op: ShownOperation, wrong: bool, scale: _Scale) -> Bar:
+    lane = printable(f"client {op.process}" + (f" → {op.node}" if op.node else ""), 21)
+    text, style = (f"✗ {label(op)}", "wrong") if wrong else (label(op), op.outcome)
+    return Bar(lane, *scale.span(op.invoke_s, op.complete_s), text, style)

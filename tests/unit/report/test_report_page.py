@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import replace
+from datetime import UTC, datetime
 from html.parser import HTMLParser
 
 import numpy as np
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import to_columns
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
-    Anomaly,
     Results,
     ShownOperation,
 )
@@ -34,7 +34,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary 
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import plainly
 from ansible_collections.foundation.testbed.tests.support import synthetic_metrics
-from ansible_collections.foundation.testbed.tests.support.small_run import anomaly, judge, results
+from ansible_collections.foundation.testbed.tests.support.small_run import judge, results
+from ansible_collections.foundation.testbed.tests.support.synthetic_ledger import START_WALL_NS
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from pydantic import BaseModel
 
@@ -86,12 +87,31 @@ def test_page_shows_verdict_reasons_charts_and_command(run):
     kind, results, folder, text = run
     page = Page(text)
     assert {"pass": "Passed", "fail": "Failed", "unknown": "Unknown"}[kind] in page.text
-    assert all(reason[1:] in page.text for reason in results.reasons)
+    assert all(reason[1:].partition(" (and ")[0] in page.text for reason in results.reasons)
     assert json.loads((folder / "run.json").read_text())["command"] in page.text
     assert sum(1 for tag, attrs in page.tags if tag == "div" and attrs.get("id", "").startswith("plot-")) == 4
     assert "packets dropped" in page.text
-    assert ("Anomalies" in page.text) == (kind == "fail")
+    assert ("What went wrong" in page.text) == (kind == "fail")
     assert any(tag == "svg" for tag, _ in page.tags) == (kind == "fail")
+
+
+@pytest.mark.parametrize("run", ["fail"], indirect=True)
+def test_a_failure_is_described_with_its_fault_and_harmless_log_lines(run):
+    _, results, folder, _ = run
+    at_s = min(one.explanation.at_s for one in results.anomalies)
+    texts = [(-1.1, "too early"), (0, f"{EVIL}\x1b\u202e"), (0.1, "[" * 9999), (0.2, "[5]")]
+    texts += [(0.3, json.dumps({"msg": f"term {term}", "level": "warn"})) for term in (1, 2)]
+    (folder / "logs/n4").mkdir(parents=True)
+    with (folder / "logs/n4/etcd.service.log").open("wb") as log:
+        for after_s, text in texts:
+            time = datetime.fromtimestamp(START_WALL_NS / 1e9 + at_s + after_s, UTC)
+            log.write(f"{time.isoformat()} n4 etcd[7]: {text}\n".encode() + b"\xff no time\n")
+    page = Page(write_report(folder).read_text(encoding="utf-8"))
+    assert "The first impossible answer was “read " in page.text and f"at {at_s:.3f} s" in page.text
+    assert "At that time n4 and n5 were cut off from n1, n2 and n3 (since 15.0" in page.text
+    assert "term 1 · level warn (and 1 like it)" in page.text
+    assert EVIL in page.text and "img" not in dict(page.tags)
+    assert not any(text in page.text for text in ("too early", "\x1b", "\u202e", "[" * 999))
 
 
 def test_summary_is_short_and_says_everything(run):
@@ -191,13 +211,16 @@ def test_diagram_keeps_order_and_leaves_the_open_open():
         op(1, "write", 171, 1.0, 1.1), op(2, "read", None, 2.0, 2.1),
         op(3, "cas", [1, 2], 1.05, None, "info"),
     ]  # fmt: skip
-    drawn = diagram(Anomaly(**anomaly(operations=operations)))
-    assert [bar.label for bar in drawn.bars] == ["w 171", "cas 1→2", "r ∅"]
-    assert [bar.open for bar in drawn.bars] == [False, True, False]
+    drawn = diagram(operations, operations[1])
+    assert [bar.label for bar in drawn.bars] == [
+        "write 171",
+        "change 1 to 2 (no answer yet)",
+        "✗ read (no value)",
+    ]
+    assert [bar.style for bar in drawn.bars] == ["ok", "info", "wrong"]
     assert drawn.bars[0].x < drawn.bars[1].x < drawn.bars[0].x + drawn.bars[0].width < drawn.bars[2].x
     assert all(bar.x + bar.width <= WIDTH for bar in drawn.bars)
-    assert len(drawn.lanes) == 3
-    assert diagram(Anomaly(**anomaly())) is None
+    assert diagram([]) is None
     assert label(op(1, "append", "x", 0.0, 1.0)) == "append x"
 
 
