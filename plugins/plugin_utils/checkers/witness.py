@@ -113,6 +113,8 @@ def _stale(key: _Key, entry: Entry) -> Proof | None:
     other = key.before(entry.start)
     if other is None or other.start <= settled or _value(other) == entry.expect:
         return None
+    writers = (one for one in key.writers.get(_value(other), []) if not one.open)
+    other = next((one for one in writers if settled < one.start and one.end < entry.start), other)
     again = "" if entry.expect is None else f" and nothing wrote {_show(entry.expect)} again"
     sentence = f"{_saw(entry)} although {_had(other)}{again}"
     last_origin = sorted(key.origins(entry), key=lambda writer: writer.end)[-1:]

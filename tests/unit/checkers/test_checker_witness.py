@@ -27,6 +27,10 @@ CASES = {
         ["n1 write 171 1-2", "n2 write 188 16-16.95", "n5 read 171 17-17.203"],
         "n5 read 171 at 17.203 s although 188 was written by 16.950 s and nothing wrote 171 again",
     ),
+    "stale read, after another read": (
+        ["n1 write 5 0-1", "n1 write 6 2-3", "n2 read 6 4-5", "n3 read 5 6-7"],
+        "n3 read 5 at 7.000 s although 6 was written by 3.000 s and nothing wrote 5 again",
+    ),
     "lost write": (
         ["n1 write 171 1-2", "n5 read - 3-4"],
         "n5 found nothing at 4.000 s although 171 was written by 2.000 s",
