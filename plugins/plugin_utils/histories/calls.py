@@ -10,7 +10,9 @@ from typing import Any
 
 from ...module_utils.values import not_allowed
 from ..records.history import Outcome
+from ..records.run_records import FaultPeriod
 from .edn import LineError, write
+from .nemesis import fault_periods
 
 SECOND = 1_000_000_000
 MAX_NS = 1 << 62
@@ -34,19 +36,25 @@ class Call:
     error: str | None = None
 
 
-def paired(events: Iterable[tuple[int, Any]]) -> tuple[list[Call], bool]:
-    """Return the calls in order of invocation, and whether the events have times; raises LineError.
+def paired(events: Iterable[tuple[int, Any]]) -> tuple[list[Call], bool, list[FaultPeriod]]:
+    """Return the calls in order of invocation, whether the events have times, and the faults.
 
-    An event is a mapping as in Jepsen's histories. Those of the nemesis are left out. As in Jepsen, events
-    took place in the order of the file. Without times, each one takes place at the second of its line number.
+    An event is a mapping as in Jepsen's histories. As in Jepsen, events took place in the order of the
+    file. Without times, each one takes place at the second of its line number. Raises LineError.
     """
-    pairing = _Pairing()
+    pairing, nemesis = _Pairing(), []
     for line, event in events:
         if not isinstance(event, Mapping) or "process" not in event:
             raise LineError(line, "is not an operation: a map with :process, :type, :f and :value")
         if isinstance(event["process"], int):
             pairing.add(line, event)
-    return _with_keys(pairing.calls), bool(pairing.timed)
+        elif _is_time(event.get("time")):
+            nemesis.append((event["time"], str(event.get("f"))))
+    return _with_keys(pairing.calls), bool(pairing.timed), fault_periods(nemesis if pairing.timed else [])
+
+
+def _is_time(value: Any) -> bool:
+    return type(value) is int and 0 <= value < MAX_NS  # Jepsen writes -1 if there is none
 
 
 class _Pairing:
@@ -80,7 +88,7 @@ class _Pairing:
     def _time_ns(self, line: int, event: Mapping[str, Any]) -> int:
         """Return the time of an event, which is later than that of all events before it."""
         time_ns = event.get("time", -1)
-        timed = type(time_ns) is int and 0 <= time_ns < MAX_NS  # Jepsen writes -1 if there is none
+        timed = _is_time(time_ns)
         if self.timed is None:
             self.timed = timed
         if timed != self.timed:

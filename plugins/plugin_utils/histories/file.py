@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import gzip
 import zlib
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,6 +17,7 @@ from ...module_utils.workload import Workload, all_workloads
 from ..inputs.validation import InputError
 from ..records.history import HistoryError, Operation, read_history
 from ..records.plan import Plan
+from ..records.run_records import FaultPeriod
 from . import edn, log
 from .calls import MAX_NS, paired
 from .jepsen import OPERATIONS, operations_of
@@ -37,6 +38,7 @@ class History:
     model: str
     timed: bool = True
     """Whether the file has times; otherwise line numbers take their place, in seconds."""
+    faults: Sequence[FaultPeriod] = ()
 
     @property
     def duration_s(self) -> float:
@@ -103,7 +105,7 @@ def _own(path: Path, data: bytes, model: str) -> History:
 def _foreign(data: bytes, model: str) -> History:
     """Read a history of another tool. If several models have its operations, their values decide."""
     text = data.decode("utf-8-sig", "replace")
-    calls, timed = paired((log if log.EVENT.search(text, 0, HEAD) else edn).read_lines(text))
+    calls, timed, faults = paired((log if log.EVENT.search(text, 0, HEAD) else edn).read_lines(text))
     names = {call.f for call in calls}
     fitting, possible = [model] if model else _fitting(names, own=False), {}
     for name in fitting:
@@ -113,7 +115,7 @@ def _foreign(data: bytes, model: str) -> History:
             if len(fitting) == 1:
                 raise
     model = _only(possible, names)
-    return History(possible[model], model, timed)
+    return History(possible[model], model, timed, faults)
 
 
 def _fitting(names: Collection[str], *, own: bool) -> list[str]:

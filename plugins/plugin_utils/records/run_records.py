@@ -66,6 +66,8 @@ class RunRecords:
     """Planted violations; the judge adds them if the run has passed otherwise."""
     history_s: float = 0.0
     """Duration of a history without a plan; 0 if it has no times."""
+    history_faults: list[FaultPeriod] = field(default_factory=list)
+    """Faults of a history without a plan."""
 
     @property
     def duration_s(self) -> float:

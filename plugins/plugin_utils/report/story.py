@@ -53,7 +53,7 @@ def _at_s(anomaly: Anomaly) -> float:
 
 def _faults(results: Results, records: RunRecords) -> list[FaultPeriod]:
     if records.plan is None:
-        return []
+        return records.history_faults
     applied = ((one, records.plan.fault(one.id)) for one in results.faults if one.applied_s is not None)
     return [FaultPeriod(*one.window(planned), happened(planned)) for one, planned in applied]
 

@@ -54,6 +54,7 @@ def _records(path: str, history: History, derived: bool) -> RunRecords:
     records = RunRecords(
         run={"command": f"ansible-playbook playbooks/check.yml {given}", "history": about},
         operations=history.operations,
+        history_faults=list(history.faults),
     )
     if history.timed and history.duration_s < MAX_DURATION_S:  # otherwise its times are no times of a test
         records.history_s = history.duration_s

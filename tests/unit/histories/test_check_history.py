@@ -77,6 +77,22 @@ def test_a_history_of_each_format_gets_a_verdict_and_a_report(act, tmp_path, nam
     assert ("series.json" in files) is (name in ("jepsen.edn", "history.jsonl"))  # the others have no times
 
 
+@pytest.mark.parametrize(
+    ("events", "sentence"),
+    [
+        ([], "No fault is recorded"),
+        (["start-partition"], "“start-partition” was in effect (since "),
+        (["start", "start", "stop", "stop"], "“start” was in effect) had ended"),
+        (["kill", "kill", "start", "start"], "“kill” was in effect) had ended"),
+    ],
+)
+def test_a_failure_is_explained_with_the_faults_of_the_nemesis(act, tmp_path, events, sentence):
+    nemesis = "".join(f"{{:process :nemesis, :type :info, :f :{f}, :time 5}}\n" for f in events)
+    (tmp_path / "a.edn").write_text(nemesis + STALE)
+    page = Path(act(history=str(tmp_path / "a.edn"))["report"]).read_text()
+    assert "The first impossible answer" in page and sentence in page
+
+
 def test_an_exported_history_has_the_same_verdict(act, tmp_path):
     history, export = tmp_path / "a.edn", tmp_path / "b.edn"
     history.write_text(STALE)
