@@ -33,6 +33,7 @@ class ListAppend(Workload):
     returns_value = frozenset({"txn"})
     refusals = frozenset({"conflict"})
     final_read = "txn"
+    initial = dict.fromkeys(LISTS, ())
     criteria = {
         "transaction-isolation": "Groups of lists whose transactions were not isolated as the system "
         "promises. Unknown if no element was read."
@@ -64,6 +65,16 @@ class ListAppend(Workload):
         from ._list_append_check import check_isolation
 
         return {"transaction-isolation": partial(check_isolation, level=cls.level)}
+
+    @staticmethod
+    def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:
+        """Run the steps of a transaction."""
+        lists, answer = dict(state), []
+        for step, name, element in value:
+            if step == "append":
+                lists[name] = (*lists[name], element)
+            answer.append([step, name, element if step == "append" else list(lists[name])])
+        return lists, answer
 
 
 WORKLOAD = ListAppend

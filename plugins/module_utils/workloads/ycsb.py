@@ -94,6 +94,11 @@ class Ycsb(Workload):
         if f == "insert" and outcome == "ok":
             self._inserted.append(key)
 
+    @staticmethod
+    def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:
+        """Return the version of a record, or replace it."""
+        return (state, state) if f in Ycsb.read_only else (value, value)
+
     def _draw(self, bounds: Sequence[float]) -> int:
         return self._random.choices(range(len(bounds)), cum_weights=bounds)[0]
 

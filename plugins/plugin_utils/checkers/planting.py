@@ -98,28 +98,30 @@ class Replay:
         for one in operations:
             state, answer = self._serve(state, one.f, one.value)
             states.append(state)
-            served.append(_answered(one, answer))
+            served.append(answered(one, answer))
         return served, states
 
 
-def _answered(one: Operation, answer: Any) -> Operation:
+def answered(one: Operation, answer: Any) -> Operation:
     """Return an operation with another answer; unanswered ones stay as they are."""
     if not one.answered:
         return one
     if isinstance(answer, Refusal):
-        return replace(one, outcome="fail", error=str(answer), refused=True)
+        value = one.value if answer.value is None else answer.value
+        return replace(one, value=value, outcome="fail", error=str(answer), refused=True)
     return replace(one, value=answer, outcome="ok", error=None, refused=False)
 
 
 def _in_order(workload: type[Workload], operations: History, clock_error_ns: int) -> History:
     """Return the operations of a key that took effect, in a valid order.
 
-    Without a model, these are the successful ones by completion. Some of their answers may then change.
+    If no such order is at hand, they are ordered by completion. Some of their answers may then change.
     """
     if isinstance(workload.model, ValueModel):
         (entries,) = entries_by_key(operations, workload.model, clock_error_ns).values()
         if order := in_order(entries, workload.model.initial):
             return [entry.operation for entry in order]
+        return sorted((one for one in operations if one.answered), key=ended_ns)
     return sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
 
 
@@ -163,9 +165,9 @@ class Planter:
         for one in operations:
             if one.outcome != "drop":
                 self._keys[one.key].append(one)
-        answered = sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
-        self._reads = [one for one in answered if one.f in workload.read_only]
-        self._writes = [one for one in answered if one.f not in workload.read_only]
+        succeeded = sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
+        self._reads = [one for one in succeeded if one.f in workload.read_only]
+        self._writes = [one for one in succeeded if one.f not in workload.read_only]
         self._replays: dict[str, Replay] = {}
 
     def plant(self, violation: Violation) -> list[History]:

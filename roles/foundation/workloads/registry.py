@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.model import (
     Effect,
     ValueModel,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload
+from ansible_collections.foundation.testbed.plugins.module_utils.workload import Refusal, Workload
 
 
 class RegistryModel(ValueModel):
@@ -60,6 +60,15 @@ class Registry(Workload):
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Give every registration a unique owner."""
         return f, self.unique(number) if f == "register" else None
+
+    @staticmethod
+    def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:
+        """Register a name, unregister it, or look it up."""
+        if f == "register":
+            return (value, value) if state is None else (state, Refusal("already_registered", state))
+        if f == "unregister":
+            return None, Refusal("not_found") if state is None else state
+        return state, state
 
 
 WORKLOAD = Registry

@@ -27,7 +27,7 @@ from ansible_collections.foundation.testbed.tests.support.synthetic_histories im
 )
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import COUNT, has_order, history
 
-NAMES = ["register", "set", "queue", "counter", "bank"]
+NAMES = ["register", "set", "queue", "counter", "bank", "registry", "list_append"]
 
 
 def history_of(workload: type[Workload], rng: random.Random, overlap_s: float) -> list[Operation]:
@@ -35,10 +35,10 @@ def history_of(workload: type[Workload], rng: random.Random, overlap_s: float) -
     client, state, rows = workload(0, 1), workload.initial, []
     for number in range(8):
         f = workload.final_read if number == 7 else rng.choice(list(workload.mix))
-        f, value = client.prepare(number, f, "r0-1", "any")
+        f, value = (client.prepare_final if number == 7 else client.prepare)(number, f, "r0-1", "any")
         state, answer = workload.serve(state, f, value)
         outcome = answer if isinstance(answer, Refusal) else "ok"
-        value = value if outcome == answer else answer
+        value = (answer.value or value) if outcome == answer else answer
         client.observe(f, "r0-1", value, outcome)
         if overlap_s and rng.random() < 0.1:
             outcome = "info"
@@ -49,7 +49,7 @@ def history_of(workload: type[Workload], rng: random.Random, overlap_s: float) -
 
 def planted(name: str, seed: int, overlap_s: float) -> Iterator[tuple[bool, bool]]:
     """For each type of violation that an answer shows, yield whether it is one and whether it is noticed."""
-    workload = workload_class(name, "etcd")
+    workload = workload_class(name, "foundation")
     operations = history_of(workload, random.Random(seed), overlap_s)
     unchanged, planter = Replay(workload, operations).history, Planter(workload, operations, seed=seed)
     assert has_order(unchanged, workload.serve, workload.initial) and not planter.is_wrong(unchanged)
