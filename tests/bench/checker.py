@@ -1,8 +1,9 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Measure the register checker on public histories with known verdicts and on synthetic ones.
+"""Measure the checkers on public histories with known verdicts and on synthetic ones.
 
 Run it with the collection on the path: ``PYTHONPATH=.collections python tests/bench/checker.py``.
+TESTBED_PORCUPINE may name the test binary of Porcupine, in the folder of its sources, to compare with.
 """
 
 from __future__ import annotations
@@ -11,18 +12,29 @@ import gzip
 import json
 import os
 import random
+import subprocess
 import tempfile
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from itertools import count
 from pathlib import Path
+from typing import Any
 
+from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload, all_workloads
+from ansible_collections.foundation.testbed.plugins.module_utils.workloads._list_append_check import (
+    check_isolation,
+)
+from ansible_collections.foundation.testbed.plugins.module_utils.workloads.list_append import ListAppend
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.bounded import run_bounded
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linearizable import (
+    Linearizability,
     check_linearizable,
     check_linearizable_bounded,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.planting import Planter, answered
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.detection import detections
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.load import enough_keys
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import (
     FIELDS,
@@ -40,6 +52,7 @@ from ansible_collections.foundation.testbed.tests.support.synthetic_histories im
     synthetic_history,
     synthetic_key,
 )
+from ansible_collections.foundation.testbed.tests.support.tiny_histories import history
 
 SHAPES = {
     "unique values, 5 clients": Shape(clients=5),
@@ -59,14 +72,80 @@ def public_figures() -> dict[str, float]:
     if not (folder / "verdicts.json").exists():
         return {}
     histories = list(load_all(folder))
-    began = time.perf_counter()
+    began = time.process_time()
     results = [check_linearizable(one.operations, one.model) for one in histories]
-    seconds = time.perf_counter() - began
+    seconds = time.process_time() - began
     right = sum(
         result.verdict == ("pass" if one.linearizable else "fail")
         for one, result in zip(histories, results, strict=True)
     )
     return {"histories": len(histories), "right": right, "seconds": seconds}
+
+
+def against_porcupine(binary: Path, times: int = 5) -> None:
+    """Print the processor time of both checkers for the public etcd histories, without reading them.
+
+    Porcupine runs twice, with more repeats of the check; the difference leaves out its start and its parser.
+    """
+    histories = [one for one in load_all(histories_folder()) if one.name.startswith("etcd")]
+    numbers = "|".join(Path(one.name).stem.removeprefix("etcd_") for one in histories)
+    command = [binary, "-test.run=^$", f"-test.bench=EtcdJepsen({numbers})$", "-test.cpu=1"]
+
+    def porcupine_s(repeats: int) -> float:
+        arguments = [*command, f"-test.benchtime={repeats}x"]
+        return _cost(lambda: subprocess.run(arguments, cwd=binary.parent, check=True, capture_output=True))[1]
+
+    theirs_s = (porcupine_s(2 + times) - porcupine_s(2)) / times
+    checker = Linearizability("", REGISTER)
+    ours_s = _cost(lambda: [checker.without_proof(one.operations) for one in histories * times])[1] / times
+    print(
+        f"verdicts of {len(histories)} public etcd histories: {ours_s:.3f} s of processor time, "
+        f"Porcupine {theirs_s:.3f} s, ratio {ours_s / theirs_s:.2f} (target <= 0.3)"
+    )
+
+
+def transactions() -> None:
+    """Print the processor time needed to check 100,000 transactions."""
+    operations = served_history(ListAppend, 100_000)
+    result, seconds = _cost(lambda: check_isolation(operations))
+    print(f"100,000 of list_append: {result.verdict} in {seconds:.1f} s of processor time (target <= 60)")
+
+
+def planting(name: str, workload: type[Workload]) -> None:
+    """Print the processor time needed to plant and check the violations of a run of 10,000 operations."""
+    operations = served_history(workload, 10_000)
+    rounds, seconds = _cost(lambda: list(detections([Planter(workload, operations)])))
+    planted, caught = sum(one.planted for one in rounds[-1]), sum(one.caught for one in rounds[-1])
+    print(
+        f"10,000 operations of {name}: {caught} of {planted} planted violations caught "
+        f"in {seconds:.2f} s of processor time (target <= 5)"
+    )
+
+
+def served_history(workload: type[Workload], operations: int) -> list[Operation]:
+    """Return the answers of a correct system at 200 operations/s; ten keys at a time get 200 each."""
+    rng, client, states, done = random.Random(1), workload(0, 1), {}, []
+    client.start(10)
+
+    def send(f: str, key: str, value: Any) -> None:
+        states[key], answer = workload.serve(states.get(key, workload.initial), f, value)
+        at_s = len(done) / 200
+        (one,) = history((f, value, at_s - rng.expovariate(200), at_s + rng.expovariate(200)))
+        done.append(replace(answered(one, answer), op=len(done), key=key))
+        client.keys[key] = None
+        client.observe(f, key, done[-1].value, done[-1].outcome)
+
+    for number, f in enumerate(rng.choices(list(workload.mix), list(workload.mix.values()), k=operations)):
+        send(*client.choose(number, f, f"r{number // 2000}-{rng.randrange(10)}", "any"))
+    for f, key in client.final_reads():
+        send(f, key, client.prepare_final(len(done), f, key, "any")[1])
+    return done
+
+
+def _cost(work: Callable[[], Any]) -> tuple[Any, float]:
+    """Return the result of some work, and its processor time."""
+    began = _processor_s()
+    return work(), _processor_s() - began
 
 
 def synthetic_figures(shape: Shape, keys: int = 100) -> dict[str, float | str]:
@@ -169,8 +248,14 @@ def main() -> dict[str, dict[str, float | str]]:
         print(
             f"public histories: {public['right']} of {public['histories']} right in {public['seconds']:.2f} s"
         )
+        if binary := os.environ.get("TESTBED_PORCUPINE"):
+            against_porcupine(Path(binary).resolve())
     else:
         print(f"public histories: none at {histories_folder()}")
+    transactions()
+    for name, workload in all_workloads().items():
+        if workload.serve is not Workload.serve:
+            planting(name, workload)
     for title, shape in SHAPES.items():
         one = figures[title] = synthetic_figures(shape)
         print(
@@ -193,9 +278,9 @@ def main() -> dict[str, dict[str, float | str]]:
 
 
 def _timed(operations: Sequence[Operation]) -> tuple[JudgedCheck, float]:
-    began = time.perf_counter()
+    began = time.process_time()
     result = check_linearizable(operations, REGISTER, max_seconds=30.0)
-    return result, time.perf_counter() - began
+    return result, time.process_time() - began
 
 
 def _spoilt(operations: list[Operation]) -> list[Operation]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import partial
 from itertools import product
 
@@ -25,16 +25,16 @@ MAX_MEMORY_BYTES = 1 << 30
 
 def would_have_caught(plan: Plan, records: RunRecords) -> list[Detection]:
     """Return how many planted violations of each type were noticed; empty if none could be planted."""
-    work = partial(_detections, plan, records)
+    work = partial(detections, _planters(plan, records))
     try:
         return run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
     except (BoundsError, OSError):
         return []
 
 
-def _detections(plan: Plan, records: RunRecords) -> Iterator[list[Detection]]:
+def detections(planters: Iterable[Planter]) -> Iterator[list[Detection]]:
     """Plant a violation of each type in turn, and yield the counts after each round."""
-    planters = list(_planters(plan, records))
+    planters = list(planters)
     planted, caught = Counter[str](), Counter[str]()
     for _ in range(ROUNDS):
         for planter, (name, violation) in product(planters, VIOLATIONS.items()):
