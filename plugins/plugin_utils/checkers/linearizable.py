@@ -91,10 +91,8 @@ def _results(
     if not isinstance(model, ValueModel):
         yield check_by_steps(operations, model, name, clock_error_ns, began + max_seconds)
         return
-    keys = entries_by_key((one for one in operations if one.outcome != "drop"), model, clock_error_ns)
-    tasks = [_Task(key, entries) for key, entries in sorted(keys.items())]
     deadline = began + max_seconds
-    _search_all(tasks, model.initial, max_steps, deadline)
+    tasks = _searched(operations, model, clock_error_ns, max_steps, deadline)
     failed = [task for task in tasks if task.verdict == "fail"]
     yield _result(name, tasks, [_unexplained(task) for task in failed], time.monotonic() - began)
     if failed:
@@ -134,8 +132,11 @@ def check_linearizable_bounded(
 
 def is_refuted(operations: Sequence[Operation], model: Model, clock_error_ns: int = 0) -> bool:
     """Return whether a short history is certainly not linearizable, without an explanation."""
-    results = _results(operations, model, QUICK_STEPS, QUICK_SECONDS, clock_error_ns, "")
-    return next(results).verdict == "fail"
+    deadline = time.monotonic() + QUICK_SECONDS
+    if not isinstance(model, ValueModel):
+        return check_by_steps(operations, model, "", clock_error_ns, deadline).verdict == "fail"
+    tasks = _searched(operations, model, clock_error_ns, QUICK_STEPS, deadline)
+    return any(task.verdict == "fail" for task in tasks)
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,6 +168,16 @@ class Linearizability:
         return (
             with_gaps(self.model, operations) if gaps and isinstance(self.model, ValueModel) else self.model
         )
+
+
+def _searched(
+    operations: Sequence[Operation], model: ValueModel, clock_error_ns: int, max_steps: int, deadline: float
+) -> list[_Task]:
+    """Return the finished check of each key."""
+    keys = entries_by_key((one for one in operations if one.outcome != "drop"), model, clock_error_ns)
+    tasks = [_Task(key, entries) for key, entries in sorted(keys.items())]
+    _search_all(tasks, model.initial, max_steps, deadline)
+    return tasks
 
 
 def _search_all(tasks: list[_Task], initial: Any, max_steps: int, deadline: float) -> None:

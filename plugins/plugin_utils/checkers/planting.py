@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
-from itertools import accumulate
+from itertools import accumulate, chain, repeat
 from typing import Any, NamedTuple
 
 from ...module_utils.model import ValueModel
@@ -43,7 +43,11 @@ class Replay:
         order = _in_order(workload, operations, clock_error_ns)
         self._serve = workload.serve
         self._places = {(one.generator, one.op): place for place, one in enumerate(order)}
-        self.history, self.states = self._served(workload.initial, order)
+        self.history, self.states = History(), [workload.initial]
+        for one in order:
+            state, answer = self._serve(self.states[-1], one.f, one.value)
+            self.states.append(state)
+            self.history.append(answered(one, answer))
         self.history += (one for one in operations if (one.generator, one.op) not in self._places)
         ends = (ended_ns(one) if one.answered else math.inf for one in reversed(order))
         self._times = list(accumulate(ends, min))[::-1]
@@ -89,22 +93,19 @@ class Replay:
         """Return the history if the key had held `state` from one place to another; None if it did."""
         if state == self.states[place]:
             return None
-        changed, _states = self._served(state, self.history[place : end or len(self._places)])
-        return self.history[:place] + changed + self.history[place + len(changed) :]
-
-    def _served(self, state: Any, operations: Iterable[Operation]) -> tuple[History, list[Any]]:
-        """Return the operations with right answers, the state before each of them, and the last state."""
-        states, served = [state], []
-        for one in operations:
+        history = self.history.copy()
+        for at in range(place, end or len(self._places)):
+            one = history[at]
             state, answer = self._serve(state, one.f, one.value)
-            states.append(state)
-            served.append(answered(one, answer))
-        return served, states
+            history[at] = answered(one, answer)
+            if state == self.states[at + 1]:  # the later answers stay the same
+                break
+        return history
 
 
 def answered(one: Operation, answer: Any) -> Operation:
     """Return an operation with another answer; unanswered ones stay as they are."""
-    if not one.answered:
+    if not one.answered or (one.outcome == "ok" and one.value == answer):
         return one
     if isinstance(answer, Refusal):
         value = one.value if answer.value is None else answer.value
@@ -170,16 +171,16 @@ class Planter:
         self._writes = [one for one in succeeded if one.f not in workload.read_only]
         self._replays: dict[str, Replay] = {}
 
-    def plant(self, violation: Violation) -> list[History]:
-        """Return the new history of each key that is affected; empty if the violation is impossible."""
+    def plant(self, violation: Violation) -> Iterable[History]:
+        """Return the new history of each affected key, lazily; an empty list if none can be planted."""
         operations = self._reads if violation.of_read else self._writes
         for one in self._random.choices(operations, k=ATTEMPTS) if operations else ():
             times = ended_ns(one) - violation.lost_ms * MS, ended_ns(one)
             first, end = (bisect_right(self._writes, time_ns, key=ended_ns) for time_ns in times)
-            replays = map(self._replay, {one.key, *(write.key for write in self._writes[first:end])})
-            histories = [violation.fault(replay, one) for replay in replays]
-            if any(histories):
-                return [history for history in histories if history]
+            replays = map(self._replay, dict.fromkeys(each.key for each in (one, *self._writes[first:end])))
+            histories = filter(None, map(violation.fault, replays, repeat(one)))
+            if history := next(histories, None):
+                return chain([history], histories)
         return []
 
     def is_wrong(self, history: History) -> bool:
