@@ -68,7 +68,7 @@ class Dependencies:
 
     def worst_cycle(self) -> Optional[Anomaly]:
         """Return the shortest cycle that the weakest possible isolation level forbids, if there is any."""
-        if not shortest_cycle(self._graph(*DATA, RT)):
+        if not _any_cycle(self._graph(*DATA, RT)):
             return None
         return next(Anomaly(_name(level, links), level, links) for level, links in self._cycles() if links)
 
@@ -105,13 +105,20 @@ class Dependencies:
         return graph
 
 
-def shortest_cycle(graph: Graph[Node]) -> list[Link]:
-    """Return the links of the shortest cycle; none if there is no cycle."""
+def _any_cycle(graph: Graph[Node]) -> list[Node]:
+    """Return the nodes of a cycle, the first one twice; none if there is no cycle."""
     try:
         TopologicalSorter(graph).prepare()
-        return []
     except CycleError as error:
-        some = error.args[1]
+        return list(error.args[1])
+    return []
+
+
+def shortest_cycle(graph: Graph[Node]) -> list[Link]:
+    """Return the links of the shortest cycle; none if there is no cycle."""
+    some = _any_cycle(graph)
+    if not some:
+        return []
     best: list[Link] = []
     for start in islice(dict.fromkeys([*some, *graph]), MOST_STARTS):
         best = _cycle_through(start, graph, len(best or some) - 1) or best
@@ -124,9 +131,10 @@ def _cycle_through(start: Node, graph: Graph[Node], most: int) -> list[Link]:
     queue = deque(paths)
     while queue and len(paths[queue[0]]) < most:
         node = queue.popleft()
-        for after, link in graph.get(node, {}).items():
-            if after == start:
-                return [*paths[node], link]
+        links = graph.get(node, {})
+        if start in links:
+            return [*paths[node], links[start]]
+        for after, link in links.items() if len(paths[node]) + 1 < most else ():
             if after not in paths:
                 paths[after] = [*paths[node], link]
                 queue.append(after)

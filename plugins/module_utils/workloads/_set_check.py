@@ -13,7 +13,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from typing import Any
 
 from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
@@ -111,8 +111,12 @@ def _ended_before(one: Operation, instant_ns: int) -> bool:
 def _impossible(key: str, one: History, slack_ns: int) -> Iterator[Finding]:
     """Find elements that a read returned twice, or that had not been added; report each element once."""
     reported: set[Any] = set()
-    for read in one.reads:
+    checked: set[Any] = set()
+    for read in sorted(one.reads, key=ended_ns):
         for element, count in Counter(read.value).items():
+            if count == 1 and element in checked:
+                continue
+            checked.add(element)
             add = one.adds.get(element) or one.failed.get(element)
             if add is None:
                 kind, why = "unexpected", ", but it was never added"
@@ -160,8 +164,7 @@ def _missing(key: str, one: History, slack_ns: int) -> Iterator[tuple[Finding, i
 
 def _latest(one: History, read: Operation) -> Operation:
     """Return the latest operation that began before a read took effect: itself, or one of its additions."""
-    adds = (one.adds[element] for element in read.value if element in one.adds)
-    return max([read, *adds], key=lambda each: each.invoke_ns)
+    return max([read, *filter(None, map(one.adds.get, read.value))], key=attrgetter("invoke_ns"))
 
 
 def _proof(one: History, element: Any, evidence: Operation, read: Operation) -> tuple[str, list[Operation]]:
