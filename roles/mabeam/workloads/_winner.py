@@ -148,7 +148,7 @@ def _one_winner(auction: Auction) -> Iterator[Finding]:
 
 
 def _highest(auction: Auction) -> Iterator[Finding]:
-    """Check that the winner is a real bid that meets the reserve, and that no higher bid was accepted."""
+    """Check that the winner is a real bid that meets the reserve, and that it beats all accepted bids."""
     best = max(auction.accepted, key=_amount, default=None)
     reserve = auction.creates[0].value[1] if auction.creates else 0
     for one, winner in auction.verdicts():
@@ -161,7 +161,7 @@ def _highest(auction: Auction) -> Iterator[Finding]:
         if not auction.was_bid(winner, one):
             sentence = f"it was won by {_who(winner)}, a bid that was never made"
             yield Finding(auction.key, sentence, [one], explained_by_gaps=True)
-        if best is not None and _amount(best) > winner[1]:
+        if best is not None and _amount(best) >= winner[1] and tuple(best.value) != winner:
             yield Finding(
                 auction.key,
                 f"it was won by {_who(winner)}, although {_bid_words(best)} was accepted",

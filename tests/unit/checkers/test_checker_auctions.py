@@ -202,6 +202,7 @@ BAD = {
     "two winners": [
         CREATE, bid("x", 25, 2, 3), bid("y", 30, 4, 5, "info"), close(6, ["x", 25]), close(8, ["y", 30]),
     ],
+    "a tie": [CREATE, bid("x", 25, 2, 3), bid("y", 25, 4, 5, "info"), close(6, ["y", 25])],
     "after the close": [CREATE, bid("x", 25, 2, 3), close(4, ["x", 25]), bid("y", 30, 6, 7)],
     "nobody's bid": [CREATE, bid("x", 25, 2, 3), close(4, ["z", 99])],
     "a bid made later": [CREATE, close(4, ["x", 25]), bid("x", 25, 6, 7, "info")],
