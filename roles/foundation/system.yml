@@ -17,7 +17,7 @@ options:
     about: bugs that are planted, so that a run can show that they are found
     variable: foundation_faulty
     type: words
-    words: [registry_local_reads, events_dropped_at_reconnect, slow_answers]
+    words: [registry_local_reads, registry_lost_write, registry_old_read, events_dropped_at_reconnect, slow_answers]
   request_timeout:
     about: time that a request waits for the store
     variable: foundation_request_timeout_ms

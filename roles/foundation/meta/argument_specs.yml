@@ -19,7 +19,7 @@ argument_specs:
       foundation_faulty:
         type: list
         elements: str
-        choices: [registry_local_reads, events_dropped_at_reconnect, slow_answers]
+        choices: [registry_local_reads, registry_lost_write, registry_old_read, events_dropped_at_reconnect, slow_answers]
         default: []
         description: Bugs to enable on purpose, so that a run can show that they are found.
       foundation_healthy_timeout_s:

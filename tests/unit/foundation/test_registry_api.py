@@ -14,6 +14,7 @@ from ansible_collections.foundation.testbed.tests.support.json_values import JSO
 from ansible_collections.foundation.testbed.tests.support.served import kind
 from ansible_collections.foundation.testbed.tests.support.served_foundation import served
 from foundation_service import __main__ as service
+from foundation_service import single_mistakes
 from foundation_service.registry import PREFIX as NAMES_KEPT
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -81,6 +82,21 @@ def test_local_lookups_are_an_option_and_a_planted_bug_makes_them_the_default():
 
     assert served(scenario) == (0, 1)
     assert served(scenario, faulty=["registry_local_reads"]) == (0, 0)
+
+
+@pytest.mark.parametrize("bug", service.REGISTRIES)
+def test_a_planted_bug_strikes_once_for_a_name(monkeypatch, bug):
+    monkeypatch.setattr(single_mistakes, "AGE_S", float("inf"))
+
+    async def scenario(ask, _etcd):
+        statuses = []
+        for owner in "abcdefg":
+            assert (await ask("PUT", NAMES + "a", {"owner": owner})).status == 201
+            statuses.append((await ask("GET", NAMES + "a")).status)
+            await ask("DELETE", NAMES + "a")
+        return statuses
+
+    assert served(scenario, faulty=[bug]) == [200, 200, 200, 200, 404, 200, 200]
 
 
 def test_a_planted_bug_makes_every_answer_slow(monkeypatch):

@@ -12,6 +12,7 @@ from foundation_service.events import Events
 from foundation_service.forgetful import Forgetful
 from foundation_service.ids import Ids
 from foundation_service.registry import Leases, Registry
+from foundation_service.single_mistakes import LostWrite, OldRead
 from foundation_service.telemetry import Telemetry
 from testbed_service.assembly import SLOW_ANSWERS, Base, described
 from testbed_service.contract import Contract
@@ -22,7 +23,8 @@ PREFIX = "/foundation/"
 DESCRIPTION = ("openapi.yml", "events.yml", "telemetry.yml")
 REGISTRY_LOCAL_READS = "registry_local_reads"
 EVENTS_DROPPED_AT_RECONNECT = "events_dropped_at_reconnect"
-FAULTY = (REGISTRY_LOCAL_READS, EVENTS_DROPPED_AT_RECONNECT, SLOW_ANSWERS)
+REGISTRIES: dict[str, type[Registry]] = {"registry_lost_write": LostWrite, "registry_old_read": OldRead}
+FAULTY = (REGISTRY_LOCAL_READS, *REGISTRIES, EVENTS_DROPPED_AT_RECONNECT, SLOW_ANSWERS)
 """Deliberate bugs that can be enabled, to prove that tests find them."""
 
 
@@ -35,7 +37,8 @@ def build(settings: dict[str, Any], gateway: Gateway, check_answers: bool = Fals
     """Return the service; with `check_answers`, an answer that breaks the contract is an error."""
     forgetful = Forgetful() if EVENTS_DROPPED_AT_RECONNECT in settings["faulty"] else None
     base = Base("foundation", settings, gateway, PREFIX, forgetful.leaves_out if forgetful else None)
-    registry = Registry(base.store, base.feed, base.faulty(REGISTRY_LOCAL_READS))
+    registry_type = next((faulty for bug, faulty in REGISTRIES.items() if base.faulty(bug)), Registry)
+    registry = registry_type(base.store, base.feed, base.faulty(REGISTRY_LOCAL_READS))
     leases, telemetry, ids = Leases(base.store, base.feed), Telemetry(base), Ids(base.store)
     events = Events(base.store, base.feed, base.publisher, ids)
     handlers = {

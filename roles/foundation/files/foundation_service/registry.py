@@ -85,15 +85,19 @@ class Registry:
 
     async def lookup(self, arguments: Arguments) -> Answer:
         """Return the owner of a name."""
+        body = await self._registration(arguments)
+        if body is None:
+            raise not_found(arguments.parameters["name"])
+        return Answer(200, body)
+
+    async def _registration(self, arguments: Arguments) -> dict[str, Any] | None:
         name = arguments.parameters["name"]
         if self._local_reads or arguments.parameters["consistency"] == LOCAL:
             held = self._feed.view.get(PREFIX + name)
         else:
             step = await self._store.do(get(PREFIX + name))
             held = held_of(step.kvs[0]) if step.kvs else None
-        if held is None:
-            raise not_found(name)
-        return Answer(200, registration(name, held))
+        return None if held is None else registration(name, held)
 
     async def unregister(self, arguments: Arguments) -> Answer:
         """Unregister a name, regardless of its owner."""
