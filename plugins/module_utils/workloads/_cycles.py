@@ -120,7 +120,9 @@ def shortest_cycle(graph: Graph[Node]) -> list[Link]:
     if not some:
         return []
     best: list[Link] = []
-    for start in islice(dict.fromkeys([*some, *graph]), MOST_STARTS):
+    # Every cycle has a link back to an earlier transaction, and such links are rare.
+    starts = (node for links in graph.values() for node, link in links.items() if link.after <= link.before)
+    for start in islice(dict.fromkeys([some[0], *starts]), MOST_STARTS):
         best = _cycle_through(start, graph, len(best or some) - 1) or best
     return best
 
