@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from ...module_utils.model import APPEND, DIFFERS, READ
-from .entries import FOREVER, NEVER, Entry
+from .entries import NEVER, Entry
 from .wgl import Search
 
 TRIAL_STEPS = 20_000
@@ -58,7 +58,8 @@ def _owed_by(kept: Sequence[Entry], appends: bool) -> Callable[[Entry], bool]:
     if appends:
         last_read = max((entry.end for entry in kept if entry.kind == READ), default=NEVER)
         return lambda writer: writer.start <= last_read
-    ends = ((FOREVER if entry.open else entry.end, entry.expect) for entry in kept if entry.observes)
+    last_end = max((entry.end for entry in kept if not entry.open), default=NEVER)
+    ends = ((last_end if entry.open else entry.end, entry.expect) for entry in kept if entry.observes)
     seen = {value: end for end, value in sorted(ends, key=lambda pair: pair[0])}
     missed: dict[Any, int] = {}
     for entry in kept:
