@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..records.history import Operation
-from ..records.results import Anomaly, ShownOperation
+from ..records.results import Anomaly, ProofOperation
 
 
 def anomaly(
@@ -50,10 +50,10 @@ def who(operation: Operation) -> str:
     return operation.node or operation.client or f"client {operation.process}"
 
 
-def as_result(one: Operation, value: Any) -> ShownOperation:
+def as_result(one: Operation, value: Any) -> ProofOperation:
     """Return an operation as the results have it, with this value."""
     open_end = one.outcome == "info" or one.complete_ns is None
-    return ShownOperation(
+    return ProofOperation(
         op=one.op, process=one.process, client=one.client, node=one.node, f=one.f,
         value=list(value) if isinstance(value, tuple) else value, invoke_s=one.invoke_ns / 1e9,
         complete_s=None if open_end else ended_ns(one) / 1e9, outcome=one.outcome,

@@ -36,7 +36,7 @@ class JudgedCriterion(Part):
     reason: str = ""
 
 
-class ShownOperation(Part):
+class ProofOperation(Part):
     """One operation of an anomaly; `complete_s` is null if it never ended."""
 
     op: int
@@ -53,9 +53,9 @@ class ShownOperation(Part):
 class Explanation(Part):
     """The first answer on a key that no valid order can include, why, and the rest of the proof."""
 
-    first: ShownOperation
+    first: ProofOperation
     cause: str
-    others: list[ShownOperation]
+    others: list[ProofOperation]
 
     @property
     def at_s(self) -> float:
@@ -70,7 +70,7 @@ class Anomaly(Part):
     message: str
     window_s: tuple[float, float]
     faults: list[str] = []
-    operations: list[ShownOperation] = []
+    operations: list[ProofOperation] = []
     counts: str = ""
     """The end of the message that counts each kind of anomaly, such as ` (3 lost, 1 stale)`."""
     explanation: Explanation | None = None

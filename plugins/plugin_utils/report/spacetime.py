@@ -12,7 +12,7 @@ import numpy as np
 
 from ..inputs.printable import printable
 from ..records.log_lines import LogLine
-from ..records.results import ShownOperation
+from ..records.results import ProofOperation
 from ..records.run_records import FaultPeriod
 
 WIDTH = 1040.0
@@ -52,8 +52,8 @@ class Diagram:
 
 
 def diagram(
-    operations: Sequence[ShownOperation],
-    first: ShownOperation | None = None,
+    operations: Sequence[ProofOperation],
+    first: ProofOperation | None = None,
     faults: Sequence[FaultPeriod] = (),
     lines: Sequence[LogLine] = (),
 ) -> Diagram | None:
@@ -75,7 +75,7 @@ def diagram(
     return Diagram(bars, logs, scale.ticks())
 
 
-def label(op: ShownOperation) -> str:
+def label(op: ProofOperation) -> str:
     """Return a short name such as ``read 171`` or ``change 3 to 4``."""
     if op.f == "cas" and isinstance(op.value, list) and len(op.value) == 2:
         text = f"change {op.value[0]} to {op.value[1]}"
@@ -114,7 +114,7 @@ class _Scale:
         return ticks
 
 
-def _bar(op: ShownOperation, wrong: bool, scale: _Scale) -> Bar:
+def _bar(op: ProofOperation, wrong: bool, scale: _Scale) -> Bar:
     lane = printable(f"client {op.process}" + (f" → {op.node}" if op.node else ""), 21)
     text, style = (f"✗ {label(op)}", "wrong") if wrong else (label(op), op.outcome)
     return Bar(lane, *scale.span(op.invoke_s, op.complete_s), text, style)

@@ -12,8 +12,8 @@ import numpy as np
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import to_columns
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
+    ProofOperation,
     Results,
-    ShownOperation,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.ledger import ledger_rows
@@ -196,7 +196,7 @@ def test_ledger_sums_up_unbroken_evidence():
 
 def test_diagram_keeps_order_and_leaves_the_open_open():
     def op(process, f, value, start, end, outcome="ok"):
-        return ShownOperation(
+        return ProofOperation(
             op=1,
             process=process,
             client="n1",
