@@ -39,7 +39,7 @@ def main(limit_s: float = 780.0) -> None:
 def _of_names(lab: Lab) -> list[bool]:
     predicted, agree = _predicted(lab, MANY_NAMES), []
     for bug, violation in BUGS.items():
-        detail = _run(lab, [bug], MANY_NAMES).checks[0].detail
+        detail = _run(lab, bug, MANY_NAMES).checks[0].detail
         agree.append(
             _compare(predicted[violation], len(detail.failed_keys), detail.keys - detail.undecided, "names")
         )
@@ -51,7 +51,7 @@ def _of_runs(lab: Lab, end_s: float) -> list[bool]:
     failed: dict[str, list[bool]] = {violation: [] for violation in BUGS.values()}
     while time.monotonic() < end_s:
         for bug, violation in BUGS.items():
-            results = _run(lab, [bug], ONE_NAME)
+            results = _run(lab, bug, ONE_NAME)
             if results.anomalies or results.verdict == "pass":
                 failed[violation].append(bool(results.anomalies))
     return [
@@ -62,7 +62,7 @@ def _of_runs(lab: Lab, end_s: float) -> list[bool]:
 def _predicted(lab: Lab, shape: dict[str, int]) -> dict[str, Detection]:
     """Return the figures of a run without a bug; on a busy machine it may take several attempts."""
     for _ in range(3):
-        if figures := _run(lab, [], shape).would_have_caught:
+        if figures := _run(lab, "", shape).would_have_caught:
             return {one.violation: one for one in figures}
     raise SystemExit("no run without a bug passed")
 
@@ -81,24 +81,24 @@ def _compare(predicted: Detection, failed: int, trials: int, unit: str) -> bool:
     return agree
 
 
-def _run(lab: Lab, bugs: list[str], shape: dict[str, int]) -> Results:
+def _run(lab: Lab, bug: str, shape: dict[str, int]) -> Results:
     path, before = lab.runs_dir / "detection.yml", Results.runs(lab.runs_dir)
-    path.write_text(yaml.safe_dump(_scenario(bugs, **shape)), encoding="utf-8")
+    path.write_text(yaml.safe_dump(_scenario(bug, **shape)), encoding="utf-8")
     outcome = lab.playbook("run", "-e", f"scenario={path}")
     if Results.runs(lab.runs_dir) == before:
         raise SystemExit(f"run: exit status {outcome.status}\n{outcome.output[-2000:]}")
     results = Results.read(lab.newest())
-    print(f"  {', '.join(bugs) or 'no bug'}: {results.verdict}", *results.reasons[:1], flush=True)
+    print(f"  {bug or 'no bug'}: {results.verdict}", *results.reasons[:1], flush=True)
     return results
 
 
-def _scenario(bugs: list[str], keys: int, rate: int, duration_s: int) -> dict[str, Any]:
+def _scenario(bug: str, keys: int, rate: int, duration_s: int) -> dict[str, Any]:
     return {
         "name": "bench, one violation for each name",
         "system": "foundation",
         "seed": time.time_ns() % 1_000_000,
         "duration": f"{duration_s}s",
-        "options": {"faulty": bugs} if bugs else {},
+        "options": {"faulty": bug} if bug else {},
         "workload": {
             "type": "registry",
             "rate": rate,
