@@ -59,7 +59,7 @@ def _judged(
     condition: PlannedSteadyState, held: bool | None, measured: Any, reason: str
 ) -> JudgedSteadyState:
     given = condition.model_dump(by_alias=True)
-    return JudgedSteadyState(**given, held=held, found=measured, reason="" if held else reason)
+    return JudgedSteadyState(**given, held=held, actual=measured, reason="" if held else reason)
 
 
 def _state(condition: PlannedSteadyState, nodes: Sequence[str], answers: Answers) -> JudgedSteadyState:

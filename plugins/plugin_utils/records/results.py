@@ -221,7 +221,7 @@ class JudgedSteadyState(PlannedSteadyState):
     model_config = ConfigDict(extra="ignore")
 
     held: bool | None
-    found: Any = None
+    actual: Any = None
     reason: str = ""
 
     @model_serializer(mode="wrap")

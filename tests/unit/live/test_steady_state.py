@@ -62,7 +62,7 @@ def test_a_condition_holds_does_not_or_is_not_known(condition, given, held, word
     (entry,) = judged(wanted(condition), NODES, given)
     assert entry.held is held and words in entry.reason
     record = entry.model_dump(by_alias=True)
-    assert record == {**condition, "held": held, "found": entry.found, "reason": entry.reason}
+    assert record == {**condition, "held": held, "actual": entry.actual, "reason": entry.reason}
 
 
 def test_without_a_node_of_the_system_nothing_is_known():
