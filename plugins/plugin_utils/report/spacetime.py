@@ -10,6 +10,7 @@ from itertools import accumulate, pairwise
 
 import numpy as np
 
+from ...module_utils.words import plain
 from ..inputs.printable import printable
 from ..records.log_lines import LogLine
 from ..records.results import ProofOperation
@@ -20,7 +21,7 @@ LEFT = 160.0
 RIGHT = WIDTH - 40.0
 LETTER = 7.3
 MIN_BAR = 5.0
-LONGEST_LABEL = 90
+LONGEST_LABEL = 110
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +82,8 @@ def label(op: ProofOperation) -> str:
         text = f"change {op.value[0]} to {op.value[1]}"
     elif op.f == "txn" or str(op.value).endswith(f" {op.f}"):  # the value names the operation
         text = str(op.value)
+    elif isinstance(op.value, dict) and op.value:
+        text = f"{op.f} {plain(op.value)}"
     else:
         text = f"{op.f} {'(no value)' if op.value in (None, '') else op.value}"
     return printable(text, LONGEST_LABEL) + {"fail": " (refused)", "info": " (no answer yet)"}.get(
