@@ -62,10 +62,15 @@ class ActionModule(ActionBase):
         pipeline, source = load_pipeline(path, options["limit_scale"])
         stages = plan.selected(pipeline.stages, name)
         first = plan.place_of(stages, options["start"]) if options["start"] else 0
-        found = References(pipeline, source, path.parent, self._read_cluster)
+        references = References(pipeline, source, path.parent, self._read_cluster)
         jobs = [
             plan.job(
-                number, stage, name, path.parent, found.scenarios[stage.name], found.testbeds[stage.name]
+                number,
+                stage,
+                name,
+                path.parent,
+                references.scenarios[stage.name],
+                references.testbeds[stage.name],
             )
             for number, stage in enumerate(stages, 1)
         ]

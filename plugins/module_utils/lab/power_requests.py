@@ -64,12 +64,12 @@ def _outcome(lab: LabPaths, question: Record, _archive: Archive) -> Record:
     """Wait until a fault is proved or refused; returns the first entry of each event in its ledger."""
     ledger = records_of(lab, question["run"]) / f"power-{question['node']}" / "ledger.jsonl"
 
-    def told() -> Record:
+    def decided() -> Record:
         entries = first_entries(ledger)
         refused = entries.get("check", {}).get("able") is False
         return entries if refused or {"error", "evidence"} & set(entries) else {}
 
-    return {"entries": wait_until(told, question["timeout_s"], 0.1) or {}}
+    return {"entries": wait_until(decided, question["timeout_s"], 0.1) or {}}
 
 
 def first_entries(path: Path) -> Record:

@@ -191,8 +191,8 @@ def _order(entries: Sequence[Entry], initial: Any) -> list[_Block] | None:
         values = _Values(entries, initial)
         try:
             return _arranged(values.blocks(), values)
-        except Contradiction as found:
-            raise Contradiction(values.with_origins(found.entries)) from None
+        except Contradiction as contradiction:
+            raise Contradiction(values.with_origins(contradiction.entries)) from None
     except _Unsuitable:
         return None
 

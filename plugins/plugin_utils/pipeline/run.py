@@ -75,11 +75,11 @@ class PipelineRun:
             self._wait_for_cluster(job)
         running = [(job, self._start(job), self._now_s()) for job in group]
         results: list[StageResult] = []
-        told = False
+        signalled = False
         while running:
             time.sleep(LOOK_EVERY_S)
-            if self._interrupted() and not told:
-                told = True
+            if self._interrupted() and not signalled:
+                signalled = True
                 for _job, process, _started_s in running:
                     process.terminate()
             ended = [one for one in running if one[1].poll() is not None]

@@ -28,7 +28,7 @@ from ...module_utils.values import not_allowed, parse_duration, quoted, read_par
 from ..inputs.fields import Duration, FaultDuration, Figure, Instant, Percentage, Strict, given_keys, scalar
 from ..inputs.validation import Mistakes, as_duration, joined, problems_of, word
 from .selection import NodesField, Selection
-from .specification import SPECIFICATION, required
+from .short_forms import SHORT_FORMS, required
 
 FaultClass = type[Fault]
 
@@ -127,7 +127,7 @@ class Broken:
 
 def _no_kind(given: object) -> str:
     """Return the error for an unknown fault type, or for a short form that is used as one."""
-    if isinstance(given, str) and given in SPECIFICATION:
+    if isinstance(given, str) and given in SHORT_FORMS:
         return (
             f"given {given!r}, a short form; allowed: {', '.join(fault_kinds())}; or, without type, "
             f"{{{given}: {{{', '.join(f'{key}: ...' for key in required(given))}}}}}"

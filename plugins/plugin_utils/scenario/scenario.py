@@ -18,7 +18,7 @@ from .conditions import Broken, Condition
 from .locustfile import read_locustfile
 from .promises import AbortCondition, Criteria, SteadyState, criteria_problems
 from .schedule import schedule_problems
-from .specification import translated
+from .short_forms import translated
 from .workload import Workload
 
 SCENARIOS_DIR = Path(__file__).resolve().parents[3] / "scenarios"

@@ -15,7 +15,7 @@ from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.values import Parameter, schema_of
 from .conditions import Condition, shared_keys
 from .scenario import Scenario
-from .specification import SPECIFICATION
+from .short_forms import SHORT_FORMS
 
 Schema = dict[str, Any]
 
@@ -28,10 +28,10 @@ def scenario_schema() -> Schema:
     definitions.pop("Condition")
     definitions |= {f"condition_{key}": own[key] for key in shared_keys() if key != "type"}
     schema["properties"]["conditions"]["items"] = {
-        "anyOf": [{"$ref": f"#/$defs/{kind}"} for kind in [*fault_kinds(), *SPECIFICATION]]
+        "anyOf": [{"$ref": f"#/$defs/{kind}"} for kind in [*fault_kinds(), *SHORT_FORMS]]
     }
     definitions |= {kind: _condition(kind) for kind in fault_kinds()}
-    definitions |= {word: _specified(word, parameters) for word, (parameters, _) in SPECIFICATION.items()}
+    definitions |= {word: _specified(word, parameters) for word, (parameters, _) in SHORT_FORMS.items()}
     return {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "A scenario of the Foundation Testbed",

@@ -198,12 +198,12 @@ class _Peers:
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._known: dict[str, tuple[float, list[str]]] = {}
+        self._by_address: dict[str, tuple[float, list[str]]] = {}
 
     def of(self, address: str, timeout_s: float) -> list[str]:
         """Return the other members' addresses; may raise ConnectionRefusedError if they are not cached."""
         with self._lock:
-            until, peers = self._known.get(address, (0.0, []))
+            until, peers = self._by_address.get(address, (0.0, []))
         if time.monotonic() < until:
             return peers
         try:
@@ -214,7 +214,7 @@ class _Peers:
         except ERRORS:
             return peers
         with self._lock:
-            self._known[address] = (time.monotonic() + PEERS_FOR_S, peers)
+            self._by_address[address] = (time.monotonic() + PEERS_FOR_S, peers)
         return peers
 
 

@@ -39,13 +39,13 @@ def enqueue(key: str, message: int) -> Steps:
 def dequeue(key: str, _value: None) -> Steps:
     """Delete the message with the lowest revision, unless another client has just done so."""
     first = {"sort_target": "CREATE", "sort_order": "ASCEND", "limit": "1"}
-    found = (yield RANGE, {**members(key), **first}).get("kvs")
-    if not found:
+    entries = (yield RANGE, {**members(key), **first}).get("kvs")
+    if not entries:
         return "ok", None, None
-    name, revision = found[0]["key"], found[0]["create_revision"]
+    name, revision = entries[0]["key"], entries[0]["create_revision"]
     there = {"key": name, "target": "CREATE", "result": "EQUAL", "create_revision": revision}
     answer = yield TXN, {"compare": [there], "success": [{"requestDeleteRange": {"key": name}}]}
-    return ("ok", _number(found[0]), None) if answer.get("succeeded") else ("fail", None, "conflict")
+    return ("ok", _number(entries[0]), None) if answer.get("succeeded") else ("fail", None, "conflict")
 
 
 def increment(key: str, _value: None) -> Steps:

@@ -14,11 +14,11 @@
 
 - name: Show what will be installed on all hosts
   ansible.builtin.debug:
-    msg: "{{ lab_baremetal_shown }}"
+    msg: "{{ lab_baremetal_lines }}"
   vars:
-    lab_baremetal_shown: "{{ ansible_play_hosts | foundation.testbed.answers(hostvars, 'lab_baremetal_plan') | foundation.testbed.enrolment_plan(testbed_id) }}"
+    lab_baremetal_lines: "{{ ansible_play_hosts | foundation.testbed.answers(hostvars, 'lab_baremetal_plan') | foundation.testbed.enrolment_plan(testbed_id) }}"
   run_once: true
-  when: lab_baremetal_shown | length > 0
+  when: lab_baremetal_lines | length > 0
 
 - name: Ask for the testbed's id
   ansible.builtin.pause:
@@ -32,13 +32,13 @@
 
 - name: Stop unless the id is confirmed
   ansible.builtin.assert:
-    that: lab_baremetal_said == testbed_id
+    that: lab_baremetal_given == testbed_id
     fail_msg: >-
-      given {{ lab_baremetal_said | to_json }}; allowed: {{ testbed_id }}, the testbed's id, when asked or as
+      given {{ lab_baremetal_given | to_json }}; allowed: {{ testbed_id }}, the testbed's id, when asked or as
       -e testbed_enrol={{ testbed_id }}; nothing was installed
     quiet: true
   vars:
-    lab_baremetal_said: "{{ testbed_enrol | default(lab_baremetal_answer.user_input | default('')) }}"
+    lab_baremetal_given: "{{ testbed_enrol | default(lab_baremetal_answer.user_input | default('')) }}"
   when:
     - not lab_baremetal_plan.enrolled
     - not ansible_check_mode

@@ -101,8 +101,8 @@ def done_value(f: str, key: str, value: Any, body: Any) -> Any:
             each["account"].removeprefix(run): [each["balance"], each["deposit"]] for each in body["accounts"]
         }
         return {"revision": body["revision"], "accounts": accounts}
-    shown = {"market": "price", "report": "count"}
-    return body[shown[f]] if f in shown else value
+    fields = {"market": "price", "report": "count"}
+    return body[fields[f]] if f in fields else value
 
 
 def _winner(bid: Any, run: str) -> Any:

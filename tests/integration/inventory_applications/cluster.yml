@@ -1,5 +1,5 @@
 ---
-# The specification's own deployment of its parts (S4): three nodes in a ring, one with foundation, one with mabeam, one
+# Three nodes in a ring, one with foundation, one with mabeam, one
 # with both, and 10 to 100 ms between them.
 plugin: foundation.testbed.cluster
 testbed_id: iapps

@@ -56,13 +56,13 @@ def test_a_consensus_is_told_to_who_listens(nodes):
     refused = nodes[2].ask("POST", f"{BASE}/consensus/{name}/votes", {"agent": "one", "vote": "reject"})
     assert (refused.status, refused.kind) in ((409, "already-voted"), (409, "closed"))
 
-    def told():
+    def delivered():
         after = subscribed.body["revision"]
         path = f"{watch}/events?after={after}&wait_s=5"
         events = nodes[3].ask("GET", path, service="foundation").body["events"]
         return [event for event in events if event["payload"]["consensus_id"] == name]
 
-    events = wait_until(told, "the event of the consensus")
+    events = wait_until(delivered, "the event of the consensus")
     assert [event["payload"]["decision"] for event in events] == ["approved"]
     nodes[3].ask("DELETE", watch, service="foundation")
 

@@ -96,12 +96,12 @@ def test_a_workflow_from_the_auction_to_the_report(nodes):
     assert balances == [250, 9_750]
 
     # 8: subscribers get the event
-    def told():
+    def delivered():
         path = f"{watch}/events?after={start['completed']}&wait_s=5"
         events = four.ask("GET", path, service="foundation").body["events"]
         return [each for each in events if each["payload"]["transaction_id"] == paid.body["payment"]]
 
-    (event,) = wait_until(told, "the event of the payment")
+    (event,) = wait_until(delivered, "the event of the payment")
     assert (event["payload"]["auction_id"], event["payload"]["amount"]) == (auction, 250)
     four.ask("DELETE", watch, service="foundation")
 

@@ -176,8 +176,8 @@ def test_blocks_agree_with_the_oracle(case: tuple[list[Entry], Any]) -> None:
     try:
         if blocks.has_order(entries, initial):
             assert has_order(entries, initial)
-    except blocks.Contradiction as found:
-        assert not has_order(found.entries, initial)
+    except blocks.Contradiction as contradiction:
+        assert not has_order(contradiction.entries, initial)
         assert not has_order(entries, initial)
 
 

@@ -36,14 +36,14 @@ def act(monkeypatch):
 
 def test_every_host_of_the_inventory_can_be_a_peer(act):
     """Regression: only hosts of the play could, or those in a group called nodes."""
-    told = act("partition", CUT, testbed_id="mine")
-    assert told["program"]["blocked"] == {"db2": "192.0.2.12"}
-    assert told["testbed_id"] == "mine"
+    result = act("partition", CUT, testbed_id="mine")
+    assert result["program"]["blocked"] == {"db2": "192.0.2.12"}
+    assert result["testbed_id"] == "mine"
 
 
 def test_a_host_that_stands_alone_is_cut_off_from_the_whole_inventory(act):
-    told = act("partition", {"shape": "alone", "for": "10s"}, testbed_id="mine")
-    assert list(told["program"]["blocked"]) == ["db2", "db3"]
+    result = act("partition", {"shape": "alone", "for": "10s"}, testbed_id="mine")
+    assert list(result["program"]["blocked"]) == ["db2", "db3"]
 
 
 def test_a_missing_testbed_id_says_where_it_belongs(act):
@@ -62,8 +62,8 @@ def test_a_host_without_an_address_is_looked_up(act, monkeypatch):
 
     monkeypatch.setattr(socket, "gethostbyname", look_up)
     names = {"db1": {}, "db2": {}, "alias": {}}
-    told = act("partition", CUT, names, testbed_id="mine")
-    assert told["program"]["blocked"] == {"db2": "192.0.2.22"}
+    result = act("partition", CUT, names, testbed_id="mine")
+    assert result["program"]["blocked"] == {"db2": "192.0.2.22"}
     refused = act("partition", {**CUT, "peers": "alias"}, names, testbed_id="mine")
     assert "given 'alias', a host with an unknown address: set its variable testbed_address" in refused["msg"]
 

@@ -29,10 +29,10 @@ def test_an_auction_from_its_creation_to_its_settlement():
         created = await auction(ask, starting_price=100, reserve_price=120, increment=10)
         assert (created.status, created.body["auction"]) == (201, "a")
 
-        async def shown():
+        async def visible():
             return (await ask("GET", f"{ECONOMICS}/market")).body["active_auctions"].get("a")
 
-        assert (await eventually(shown))["minimum_bid"] == 100
+        assert (await eventually(visible))["minimum_bid"] == 100
         assert [(await bid(ask, "b1", 100)).status, (await bid(ask, "b2", 110)).status] == [201, 201]
         low = await bid(ask, "b1", 119)
         assert (low.status, kind(low), low.body["minimum"]) == (409, "bid-too-low", 120)

@@ -64,7 +64,7 @@ def test_a_consensus_without_a_quorum_expires():
 async def elected(etcd, nodes, after=0):
     """Return the record of a coordinator elected after a revision, once it acts and all nodes know it."""
 
-    async def known():
+    async def visible():
         record = etcd.kvs.get(COORDINATOR)
         answer = [(await ask("GET", f"{COORDINATION}/status")).body for ask in nodes]
         if record is None or not all(each["coordinator"] for each in answer):
@@ -74,7 +74,7 @@ async def elected(etcd, nodes, after=0):
         acting = any(each["coordinates"] and each["node"] == each["coordinator"]["node"] for each in answer)
         return token > after and agreed and acting and record
 
-    return await eventually(known)
+    return await eventually(visible)
 
 
 async def end_election(etcd, record):

@@ -112,10 +112,10 @@ def test_a_node_without_a_majority_says_so_in_what_it_knows_of_a_group():
         await register(ask, "a")
         await ask("POST", f"{COORDINATION}/groups", {"id": "g", "agents": ["a"], "steps": 100})
 
-        async def known():
+        async def visible():
             return (await ask("GET", f"{COORDINATION}/groups/g?consistency=local")).status == 200
 
-        await eventually(known)
+        await eventually(visible)
 
         async def normal():
             return (await group_of(ask, "g")).get("mode") == "normal"

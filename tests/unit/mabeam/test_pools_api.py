@@ -42,11 +42,11 @@ def test_a_pool_is_shared_and_shared_anew_as_use_changes():
 
             await eventually(anew)
 
-        async def known():
+        async def visible():
             own = await ask("GET", f"{COORDINATION}/agents/a0/resources")
             return own.body["allocated_resources"] == {"cpu": 2, "memory": 3}
 
-        await eventually(known)
+        await eventually(visible)
         assert len(payloads(etcd, "coordination.resources.reallocated")) == 2
         assert (await ask("DELETE", path)).status == 204
         assert kind(await ask("DELETE", path)) == "closed"

@@ -39,16 +39,16 @@ class Metrics:
         self._mode = Gauge(f"{service}_mode", "1 for the current mode of this node", ["mode"], registry=own)
         self._revision = Gauge(f"{service}_view_revision", "Revision of the local view", registry=own)
         self._gc = Counter(f"{service}_gc_seconds", "Time spent in garbage collection", registry=own)
-        self._known: dict[tuple[str, int], tuple[Any, Any]] = {}
+        self._by_labels: dict[tuple[str, int], tuple[Any, Any]] = {}
         self._gc_began = 0.0
         gc.callbacks.append(self._collecting)
 
     def request(self, operation: str, status: int, seconds: float) -> None:
         """Count one request."""
-        series = self._known.get((operation, status))
+        series = self._by_labels.get((operation, status))
         if series is None:
             series = self._requests.labels(operation, status), self._seconds.labels(operation)
-            self._known[operation, status] = series
+            self._by_labels[operation, status] = series
         series[0].inc()
         series[1].observe(seconds)
 

@@ -83,7 +83,7 @@ _SHARED = {
     "for": Parameter(_milliseconds, "duration; by default until the recovery period starts"),
 }
 _SHARE = {"affected_percentage": Parameter(percentage, "share of the nodes")}
-SPECIFICATION: Mapping[str, tuple[Mapping[str, Parameter], Callable[[Params], Params]]] = {
+SHORT_FORMS: Mapping[str, tuple[Mapping[str, Parameter], Callable[[Params], Params]]] = {
     "node_failure": (
         {
             "type": Parameter(choice("random"), "target nodes", "random"),
@@ -127,7 +127,7 @@ SPECIFICATION: Mapping[str, tuple[Mapping[str, Parameter], Callable[[Params], Pa
 
 def required(kind: str) -> list[str]:
     """Return the required parameters of a short form."""
-    return [key for key, parameter in SPECIFICATION[kind][0].items() if parameter.required]
+    return [key for key, parameter in SHORT_FORMS[kind][0].items() if parameter.required]
 
 
 def translated(entry: Any, duration_s: float) -> Any:
@@ -139,13 +139,11 @@ def translated(entry: Any, duration_s: float) -> Any:
     if not isinstance(entry, Mapping) or len(entry) != 1:
         return entry
     ((kind, given),) = entry.items()
-    if kind not in SPECIFICATION:
+    if kind not in SHORT_FORMS:
         if isinstance(kind, str) and isinstance(given, Mapping):
-            raise ValueError(
-                f"{word(kind)}: {not_allowed(kind, SPECIFICATION)}; or a condition with its type"
-            )
+            raise ValueError(f"{word(kind)}: {not_allowed(kind, SHORT_FORMS)}; or a condition with its type")
         return entry
-    parameters, translate = SPECIFICATION[kind]
+    parameters, translate = SHORT_FORMS[kind]
     if not isinstance(given, Mapping):
         raise ValueError(f"{kind}: given {quoted(given)}; allowed: a mapping with {', '.join(parameters)}")
     unknown = [

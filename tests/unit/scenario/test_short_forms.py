@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_duration
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario import conditions, specification
+from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario import conditions, short_forms
 from condition_support import faults
 from hypothesis import given
 from hypothesis import strategies as st
@@ -21,7 +21,7 @@ S33 = (
 )
 
 
-def test_the_specifications_own_scenario_is_understood():
+def test_a_scenario_in_short_forms_is_understood():
     """Plain numbers are milliseconds, and conditions without an end stop before the load does."""
     *down, latency = faults(*S33)
     assert [(fault["start_s"], fault["end_s"]) for fault in down] == [(10, 48), (20, 48)]
@@ -36,7 +36,7 @@ SHARED_WORDS = {"id": "own", "at": 0, "for": 5000}
 
 
 @pytest.mark.parametrize("none", [0, 0.0, "0s", "0ms", "0 s"])
-def test_the_specification_may_begin_at_once_and_delay_by_nothing_at_least(none):
+def test_a_short_form_may_begin_at_once_and_delay_by_nothing_at_least(none):
     (fault,) = faults({"network_latency": {"min": none, "max": 100, "at": none}})
     assert (fault["start_s"], fault["params"]["delay"], fault["params"]["jitter"]) == (0, 0.05, 0.05)
 
@@ -50,7 +50,7 @@ def test_the_specification_may_begin_at_once_and_delay_by_nothing_at_least(none)
         ("message_loss", {"percentage": 5, "affected_percentage": 50}),
     ],
 )
-def test_every_word_of_the_specification_takes_what_its_condition_takes(monkeypatch, word, more):
+def test_every_short_form_takes_what_its_condition_takes(monkeypatch, word, more):
     monkeypatch.setattr(conditions, "fault_kinds", lambda: ["link", "power", "pressure"])
     (fault,) = faults({word: {**SHARED_WORDS, **more}})
     assert fault["id"] == ("own-1" if word == "node_failure" else "own")
@@ -62,13 +62,13 @@ def test_every_word_of_the_specification_takes_what_its_condition_takes(monkeypa
     ("duration_s", "begins_s"), [(60, 48), (50, 40), (30, 20), (100, 80), (600, 480), (12, 6), (1, 0.5)]
 )
 def test_the_system_is_left_to_recover(duration_s, begins_s):
-    assert specification.settling_begins_s(duration_s) == begins_s
+    assert short_forms.settling_begins_s(duration_s) == begins_s
 
 
 @given(st.integers(1, 40), st.integers(1, 3), st.integers(20, 300))
 def test_nodes_that_fail_stay_down_until_the_system_is_left_to_recover(interval_s, count, duration_s):
     entry = {"node_failure": {"interval": interval_s * 1000, "count": count}}
-    end_s = specification.settling_begins_s(duration_s)
+    end_s = short_forms.settling_begins_s(duration_s)
     try:
         result = faults(entry, duration=f"{duration_s}s")
     except InputError as error:
@@ -94,12 +94,12 @@ WORDS = st.sampled_from(
 
 
 @given(
-    st.sampled_from(list(specification.SPECIFICATION)), st.dictionaries(WORDS, ANYTHING, max_size=6),
+    st.sampled_from(list(short_forms.SHORT_FORMS)), st.dictionaries(WORDS, ANYTHING, max_size=6),
     st.floats(0.001, 1e6),
 )  # fmt: skip
-def test_whatever_is_said_in_the_specifications_words_is_a_condition_or_one_line(message, params, duration_s):
+def test_whatever_is_said_in_the_short_formss_words_is_a_condition_or_one_line(message, params, duration_s):
     try:
-        entry = specification.translated({message: params}, duration_s)
+        entry = short_forms.translated({message: params}, duration_s)
     except ValueError as error:
         assert str(error).startswith(f"{message}.") and len(str(error).splitlines()) == 1
     else:
