@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins import accept_args_markers
+from ansible.template import accept_args_markers
 
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
 
