@@ -28,21 +28,26 @@ PROVIDERS = ("container", "vm", "baremetal")
 
 
 def catalogue() -> str:
-    """Return a table of all faults, and a table of parameters for each fault type (Markdown)."""
-    return "\n".join([*_faults(), *_parameters()])
+    """Return a table of all faults, each with an example, its mechanism and its evidence (Markdown)."""
+    return "\n".join(_faults())
 
 
 def _faults() -> Iterator[str]:
-    yield "| fault | example | container | vm | bare metal | mechanism | evidence |"
-    yield "|---|---|---|---|---|---|---|"
+    yield "| fault | example | mechanism | evidence |"
+    yield "|---|---|---|---|"
     for kind in fault_kinds():
+        yield f"| **[`{kind}`](faults/{kind}.md)** | | | |"
         for row in fault_class(kind).catalogue:
-            cells = [row.fault, f"`{kind}`: `{row.example}`", *_able(row), row.mechanism, row.evidence]
-            yield "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+            details = ["" if text == "the same" else text for text in (row.mechanism, row.evidence)]
+            yield _line([_title(row), f"`{row.example}`", *details])
 
 
-def _able(row: Row) -> list[str]:
-    return [_support(row, provider) for provider in PROVIDERS]
+def _title(row: Row) -> str:
+    return row.fault.split(": ", 1)[-1]
+
+
+def _line(cells: list[str]) -> str:
+    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
 
 
 def _support(row: Row, provider: str) -> str:
@@ -60,9 +65,13 @@ def _matrix() -> Iterator[str]:
     yield "| type | fault | container | vm | bare metal |"
     yield "|---|---|---|---|---|"
     for kind in fault_kinds():
+        by_support: dict[tuple[str, ...], list[str]] = {}
         for row in fault_class(kind).catalogue:
-            cells = [f"[`{kind}`](faults/{kind}.md)", row.fault, *_able(row)]
-            yield "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+            support = tuple(_support(row, provider) for provider in PROVIDERS)
+            by_support.setdefault(support, []).append(_title(row))
+        for support, titles in by_support.items():
+            faults = "all" if len(by_support) == 1 else "; ".join(titles)
+            yield _line([f"[`{kind}`](faults/{kind}.md)", faults, *support])
 
 
 def _switches() -> Iterator[str]:
@@ -70,27 +79,15 @@ def _switches() -> Iterator[str]:
     yield f"| power switch | controlled by | {' | '.join(f'`{action}`' for action in actions)} |"
     yield "|---|---|" + "---|" * len(actions)
     for name, ability in SWITCHES.items():
-        cells = [f"no: {why}" if (why := why_not(action, name)) else "yes" for action in actions]
+        cells = ["no" if why_not(action, name) else "yes" for action in actions]
         yield f"| `{name}` | {ability.title} | {' | '.join(cells)} |"
-
-
-def _parameters() -> Iterator[str]:
-    for kind in fault_kinds():
-        yield f"\n### `{kind}`\n"
-        yield "| key | default | meaning |"
-        yield "|---|---|---|"
-        for name, parameter in fault_class(kind).parameters.items():
-            default = (
-                "required" if parameter.required else "" if parameter.default is None else parameter.default
-            )
-            yield f"| `{name}` | {default} | {parameter.about} |"
 
 
 def criteria() -> str:
     """Return the table of all success criteria (Markdown)."""
-    rows = ["| name | unit | passes when | definition |", "|---|---|---|---|"]
+    rows = ["| name | unit | bound | definition |", "|---|---|---|---|"]
     rows += [
-        f"| `{item.name}` | {item.unit} | measured {item.comparison} threshold | {item.definition} |"
+        f"| `{item.name}` | {item.unit} | {item.comparison} | {item.definition} |"
         for item in all_criteria().values()
     ]
     return "\n".join(rows)
@@ -109,9 +106,16 @@ def _workload(name: str, workload: type[Workload]) -> str:
         [
             f"### `{name}`",
             f"For {', '.join(systems)}. Mix: `{{{mix}}}`. Checked by {checked}.",
-            cleandoc(workload.__doc__ or ""),
+            *_description(workload),
         ]
     )
+
+
+def _description(workload: type[Workload]) -> list[str]:
+    """Return its docstring's paragraphs; operations are listed only if a user's client can implement them."""
+    paragraphs = cleandoc(workload.__doc__ or "").split("\n\n")
+    general = ".roles." not in workload.__module__
+    return [paragraph for paragraph in paragraphs if general or not paragraph.startswith("- ")]
 
 
 def _page(name: str, table: Callable[[], str]) -> str:
