@@ -50,7 +50,7 @@ async def in_thread(function: Callable[..., Answer], *arguments: Any) -> Answer:
 
 
 class FaultRun:
-    """One fault of the plan, on this node. `program` is its entry in `program.json` (docs/records.md)."""
+    """One fault of the plan, on this node. `program` is its entry in `program.json`."""
 
     def __init__(
         self,

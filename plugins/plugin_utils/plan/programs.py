@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Split a plan into the part that each host carries out (`program.json` in docs/records.md)."""
+"""Split a plan into the part that each host carries out (`program.json`)."""
 
 from __future__ import annotations
 
