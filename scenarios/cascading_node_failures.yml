@@ -18,7 +18,7 @@ conditions:
   - {type: power, id: second, at: 10s, for: 40s, nodes: [n2], action: "off", max_down: 3}
   - {type: power, id: third, at: 15s, for: 35s, nodes: [n3], action: "off", max_down: 3}
 
-# An outage of 30 s, which is allowed, leaves 0.6 of 75 s.
+# The allowed outage of 30 s in 75 s gives an availability of 0.6.
 success_criteria:
   system_availability: 0.6
   data_consistency: 1.0

@@ -26,8 +26,8 @@ conditions:
   - {type: power, id: second, at: 10s, for: 40s, nodes: [n2], action: "off", max_down: 3}
   - {type: power, id: third, at: 15s, for: 35s, nodes: [n3], action: "off", max_down: 3}
 
-# An outage of 30 s, which is allowed, leaves 0.66 of 90 s. There are never thirty seconds in a row during which no
-# three nodes reach a majority.
+# The allowed outage of 30 s in 90 s gives an availability of 0.66. The cluster is never without
+# a majority of at least three nodes for 30 s in a row.
 success_criteria:
   system_availability: 0.66
   data_consistency: 1.0

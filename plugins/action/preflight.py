@@ -16,7 +16,7 @@ from ..plugin_utils.run.step import Question
 
 
 class ActionModule(Question):
-    """Run the preflight checks on a host, read its steady state, and compare its clock with ours."""
+    """Run the preflight checks on a host, read its steady state, and measure its clock offset."""
 
     def answer(self):
         plan, asked_wall_ns = self.plan, time.time_ns()

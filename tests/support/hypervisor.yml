@@ -1,7 +1,7 @@
 ---
-# A machine with libvirt that belongs to somebody: a node of another lab, run by systemd, in a network of its own.
-# Nothing there leads to a package source: what it would install or build is put there.
-- name: Make a hypervisor that is not this machine
+# A remote hypervisor: a node of another lab, run by systemd, in a network of its own.
+# It cannot reach a package source, so packages and images are copied to it.
+- name: Create a remote hypervisor
   hosts: localhost
   connection: local
   gather_facts: false
@@ -45,7 +45,7 @@
             cpus: 2.0
             pids: 8192
 
-    - name: Put disks and kernels there, a folder for what disks are made of, and package lists that pass for fresh
+    - name: Copy disks and kernels, create the image folder, and mark package lists as fresh
       ansible.builtin.command:
         argv:
           - sh
@@ -65,7 +65,7 @@
         LAYERS: "{{ hypervisor_machine_image.nodes | map(attribute='images') | flatten | unique | join(' ') }}"
         DISKS: "{{ hypervisor_disks.disks | join(' ') }}"
 
-    - name: Have its libvirt answer, which nobody has enabled
+    - name: Start libvirt, which is not enabled
       ansible.builtin.command:
         argv:
           - ssh

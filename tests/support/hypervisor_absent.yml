@@ -1,5 +1,5 @@
 ---
-- name: Remove the hypervisor that is not this machine
+- name: Remove the remote hypervisor
   hosts: localhost
   connection: local
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# The machines of an inventory alone: what roles do in guests takes minutes where they are emulated.
+# Create only the machines: running the roles takes minutes in emulated guests.
 - name: Create the machines
   hosts: "{{ groups['testbed_hypervisors'] | default(['localhost'], true) }}"
   connection: local # a hypervisor elsewhere says ssh in the inventory, which goes before

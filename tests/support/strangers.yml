@@ -1,6 +1,6 @@
 ---
-# Hosts that know nothing of the testbed: containers from the plain base image, reached over ssh alone. They have no way
-# to any mirror, so that what they are going to install lies where apt keeps downloads, put there by this machine.
+# Stand-ins for bare metal: containers from the plain base image, reached only over ssh.
+# They cannot reach a mirror, so this machine copies their packages into apt's cache.
 - name: Create hosts that stand in for bare metal
   hosts: localhost
   connection: local
@@ -48,7 +48,7 @@
         state: directory
         mode: "0755"
 
-    - name: Download what they are going to install, as the image's own lists name it
+    - name: Download their packages, in the versions that the image lists
       ansible.builtin.command:
         argv:
           - systemd-nspawn
@@ -75,7 +75,7 @@
           - python3-uvloop
         creates: "{{ strangers_cache }}/{{ strangers_image.nodes[0].images[-1] | basename }}/python3-httptools_*.deb"
 
-    - name: Put it where their apt looks first
+    - name: Copy the packages into apt's cache
       ansible.builtin.command:
         argv:
           - sh

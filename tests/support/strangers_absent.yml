@@ -1,5 +1,5 @@
 ---
-- name: Remove the hosts that belong to somebody else
+- name: Remove the hosts that stand in for bare metal
   hosts: localhost
   connection: local
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# The topology of nodes that are prepared already, and nothing else: that alone differs from one topology to another.
+# Set up only the topology, on nodes that are already prepared.
 - name: Set up the topology
   hosts: nodes:observers
   gather_facts: false

@@ -10,7 +10,7 @@ As messages are unique, a queue is linearizable unless one of these is true (Hen
 - a dequeue found nothing, although there must have been a message at each of its instants.
 
 A dequeue without an answer may have taken any message. The check assumes that these dequeues, in the order
-in which they began, took the messages that nobody got, in the order in which they were enqueued. If any
+in which they began, took the messages never received, in the order in which they were enqueued. If any
 assumption makes the queue linearizable, then this one does.
 """
 

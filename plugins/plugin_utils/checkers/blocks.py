@@ -166,7 +166,7 @@ def has_order(entries: Sequence[Entry], initial: Any) -> bool:
 
 
 def in_order(entries: Sequence[Entry], initial: Any) -> list[Entry]:
-    """Return the entries in a valid order, without open ones that nobody saw; empty if only a search can.
+    """Return the entries in a valid order, without unobserved open ones; empty if only a search can.
 
     Like `has_order`, it raises Contradiction if there is no order.
     """

@@ -32,7 +32,7 @@ class Criterion:
     comparison: str
     measure: Callable[[Evidence], Measurement] = field(repr=False)
     final: bool = False
-    """Whether a failure stands even if part of the record is missing."""
+    """Whether a failure counts even if part of the record is missing."""
     decisive: bool = True
     """Whether the run fails if it misses the criterion; otherwise it is unknown."""
 

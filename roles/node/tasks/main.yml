@@ -1,5 +1,5 @@
 ---
-- name: Record the state of somebody's own host, and install what faults need
+- name: Record the state of an existing host, and install what faults need
   foundation.testbed.baremetal_host:
     testbed_id: "{{ testbed_id }}"
   when: testbed_provider is not defined # hosts of a testbed's inventory are prepared by the role of their provider

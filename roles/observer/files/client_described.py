@@ -27,7 +27,7 @@ class Failed(Exception):
 
 
 class Refused(Failed):
-    """A healthy server said no, for example because a comparison did not match."""
+    """A healthy server refused the operation, for example because a comparison did not match."""
 
 
 def arguments_of(key: str, value: Any) -> Data:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The role `node` on somebody's own host, as docs/own-hosts.md applies it."""
+"""The role `node` on an existing host, as docs/own-hosts.md applies it."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ ETCD = 4242
 def test_removed_is_who_was_a_member_of_the_same_cluster_and_has_no_place_there(
     own_member, listing, expected
 ):
-    """If somebody has given the node another place by hand, the running etcd may be that new member."""
+    """If the node was added again by hand, the running etcd may be that new member."""
     assert was_removed(own_member, OWN, listing) is expected
 
 
