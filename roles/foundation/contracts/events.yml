@@ -114,7 +114,7 @@ operations:
           a topic without a word: {topic: ""}
           a topic with an empty word: {topic: "a..b"}
           a pattern in place of a topic: {topic: "a.*"}
-          a payload that is no mapping: {payload: one}
+          a payload that is not a mapping: {payload: one}
           an unknown member: {surprise: 1}
         malformed:
           a cut off body: '{"topic": "a"'

@@ -55,15 +55,15 @@ operations:
         problem: urn:foundation:problem:invalid-request
         patches:
           no owner: {owner: null}
-          an owner that is no text: {owner: 7}
-          an owner without a character: {owner: ""}
+          an owner that is not a text: {owner: 7}
+          an empty owner: {owner: ""}
           an unknown member: {surprise: 1}
-          metadata that is no mapping: {metadata: one}
-          a lease that cannot be: {lease: "-1"}
+          metadata that is not a mapping: {metadata: one}
+          an invalid lease: {lease: "-1"}
         malformed:
           nothing: ""
           a cut off body: '{"owner": "one'
-          a number that JSON has not: '{"owner": NaN}'
+          a number that is not valid JSON: '{"owner": NaN}'
         unchanged: [lookup]
       too_large:
         status: 413
@@ -108,7 +108,7 @@ operations:
           required: [name, owner]
           properties: {name: {const: "{name}"}, owner: {const: "{owner}"}}
         side_effects: &unregistered
-          nobody is found on another node: {operation: lookup, outcome: not_found, node: another, within: 2s}
+          no owner is found on another node: {operation: lookup, outcome: not_found, node: another, within: 2s}
           the end of the registration is published:
             operation: read_changes
             outcome: ok
@@ -152,7 +152,7 @@ operations:
         patches:
           a negative time: {ttl_s: -1}
           a time without end: {ttl_s: 1000000000}
-          a time that is no number: {ttl_s: long}
+          a time that is not a number: {ttl_s: long}
   end_lease:
     method: DELETE
     path: /v1/registry/leases/{lease}

@@ -42,14 +42,14 @@ operations:
           no agent: {agents: []}
           an agent twice: {agents: [one, one]}
           an unknown member: {surprise: 1}
-          less than no step: {steps: -1}
+          a negative number of steps: {steps: -1}
         malformed:
           a cut off body: '{"agents": ["one"'
       unknown_agent:
         status: 404
         problem: urn:foundation:problem:unknown-agents
         patches:
-          agents that nobody has registered: {agents: ["nobody.{unique}"]}
+          unregistered agents: {agents: ["nobody.{unique}"]}
   read_group:
     method: GET
     path: /v1/coordination/groups/{group}
@@ -131,7 +131,7 @@ operations:
         problem: urn:foundation:problem:invalid-request
         patches:
           no vote: {vote: null}
-          a vote that there is not: {vote: perhaps}
+          an invalid vote: {vote: perhaps}
           an unknown member: {surprise: 1}
         unchanged: [read_consensus]
       second_vote:

@@ -87,20 +87,20 @@ operations:
           an empty title: {title: ""}
           no seller: {seller: null}
           a negative price: {starting_price: -1}
-          a price of nothing: {starting_price: 0}
+          a price of zero: {starting_price: 0}
           a price that is a text: {starting_price: "100"}
           a negative reserve: {reserve_price: -1}
           a time that is over: {duration_s: -1}
           an unknown member: {surprise: 1}
         malformed:
           a cut off body: '{"title": "contract"'
-          a number that JSON has not: '{"title": "contract", "starting_price": Infinity}'
+          a number that is not valid JSON: '{"title": "contract", "starting_price": Infinity}'
         unchanged: [read_account]
       unknown_seller:
         status: 404
         problem: urn:foundation:problem:not-found
         patches:
-          an account that there is not: {seller: "nobody.{unique}"}
+          an unknown account: {seller: "nobody.{unique}"}
   read_market:
     method: GET
     path: /v1/economics/market
@@ -185,9 +185,9 @@ operations:
           no bidder: {bidder: null}
           no amount: {amount: null}
           a negative amount: {amount: -120}
-          an amount of nothing: {amount: 0}
+          an amount of zero: {amount: 0}
           an amount that is a text: {amount: "120"}
-          an amount beyond all money: {amount: 1000000000000000000000}
+          an amount that is too large: {amount: 1000000000000000000000}
           an unknown member: {surprise: 1}
         malformed:
           a cut off body: '{"bidder": '
@@ -196,7 +196,7 @@ operations:
         status: 409
         problem: urn:foundation:problem:bid-too-low
         patches:
-          the price that stands: {amount: 120}
+          the current price: {amount: 120}
           less than the increment: {amount: 129}
         unchanged: [read_auction]
       own_auction:
@@ -209,7 +209,7 @@ operations:
         status: 404
         problem: urn:foundation:problem:not-found
         patches:
-          an account that there is not: {bidder: "nobody.{unique}", amount: 500}
+          an unknown account: {bidder: "nobody.{unique}", amount: 500}
         unchanged: [read_auction]
       auction_closed:
         status: 409
@@ -291,7 +291,7 @@ operations:
         problem: urn:foundation:problem:invalid-request
         patches:
           a negative amount: {amount: -1}
-          an amount of nothing: {amount: 0}
+          an amount of zero: {amount: 0}
           no payer: {from: null}
           an unknown member: {surprise: 1}
         unchanged: [read_account]
@@ -305,7 +305,7 @@ operations:
         status: 404
         problem: urn:foundation:problem:not-found
         patches:
-          an account that there is not: {to: "nobody.{unique}"}
+          an unknown account: {to: "nobody.{unique}"}
         unchanged: [read_account]
 cases:
   - name: an auction from its creation to its payment
@@ -333,7 +333,7 @@ cases:
       - {operation: place_bid, outcome: auction_closed, node: another}
       - {operation: settle_auction, outcome: ok, node: another}
       - {operation: settle_auction, outcome: paid_before}
-  - name: an auction that there is not
+  - name: an unknown auction
     variables: {seller: "seller.{unique}", bidder: "bidder.{unique}", account: "bidder.{unique}"}
     steps:
       - {operation: open_account, outcome: ok}

@@ -36,7 +36,7 @@ paths:
       - $ref: "#/components/parameters/name"
     put:
       operationId: subscribe
-      summary: Subscribe to the topics that a pattern chooses; the same once more is the same.
+      summary: Subscribe to the topics that match a pattern; idempotent.
       requestBody:
         required: true
         content:
@@ -73,7 +73,7 @@ paths:
         "503": {$ref: "#/components/responses/Problem"}
     delete:
       operationId: unsubscribe
-      summary: End a subscription; the answer is what was there.
+      summary: Delete a subscription and return it.
       responses:
         "200":
           description: The subscription no longer exists.
@@ -92,7 +92,7 @@ paths:
       summary: Return the events of a subscription after a revision, in order; wait for one.
       description: >-
         Ask again with `after` set to the `revision` of the answer: nothing is missed and nothing comes twice, also from
-        another node, after a cut, or when the service was started anew. A node has the latest 10000 changes of
+        another node, after a partition, or after a restart of the service. A node has the latest 10000 changes of
         everything that foundation keeps, unless the store was compacted; beyond them it answers 410 with the `oldest`
         revision to go on from. On a node that is cut off, the events are those of the past.
       parameters:

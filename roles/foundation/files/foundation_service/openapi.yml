@@ -16,7 +16,7 @@ paths:
       - $ref: "#/components/parameters/name"
     put:
       operationId: registerName
-      summary: Give a name that nobody has an owner.
+      summary: Register a free name.
       requestBody:
         required: true
         content:
@@ -37,7 +37,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
     get:
       operationId: lookupName
-      summary: Say who owns a name.
+      summary: Look up the owner of a name.
       parameters:
         - name: consistency
           in: query
@@ -56,7 +56,7 @@ paths:
         "503": {$ref: "#/components/responses/Problem"}
     delete:
       operationId: unregisterName
-      summary: Take a name from its owner; the answer is what was there.
+      summary: Delete a registration and return it.
       responses:
         "200":
           description: The name has no owner.
@@ -73,7 +73,7 @@ paths:
       summary: Return the changes after a revision, in order; wait for one.
       description: >-
         Ask again with `after` set to the `revision` of the answer: nothing is missed and nothing comes twice, also from
-        another node, after a cut, or when the service was started anew. A node has the latest 10000 changes unless the
+        another node, after a partition, or after a restart of the service. A node has the latest 10000 changes unless the
         store was compacted; beyond them it answers 410 with the `oldest` revision to go on from.
       parameters:
         - name: after
@@ -99,7 +99,7 @@ paths:
   /v1/registry/leases:
     post:
       operationId: grantLease
-      summary: Begin a lease; registrations with it vanish when it ends.
+      summary: Create a lease; its registrations are deleted when it ends.
       requestBody:
         required: true
         content:
@@ -139,7 +139,7 @@ paths:
       - $ref: "#/components/parameters/lease"
     post:
       operationId: keepLeaseAlive
-      summary: Let a lease begin anew.
+      summary: Renew a lease.
       responses:
         "200":
           description: The lease was renewed for its full time.

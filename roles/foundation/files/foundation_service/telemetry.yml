@@ -39,7 +39,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
     get:
       operationId: readWorkflowEvents
-      summary: Return the steps of a workflow, in order; none where nobody recorded any.
+      summary: Return the steps of a workflow, in order; empty if none were recorded.
       description: >-
         The store keeps the latest 1024 steps that each service on each node recorded, whatever their workflows are; they
         live through restarts.

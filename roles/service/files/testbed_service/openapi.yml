@@ -4,7 +4,7 @@ paths:
   /v1/status:
     get:
       operationId: readStatus
-      summary: Say how this node is.
+      summary: Return this node's status.
       responses:
         "200":
           description: Status of this node.

@@ -3,7 +3,7 @@ paths:
   /v1/coordination/status:
     get:
       operationId: readCoordination
-      summary: Say who coordinates, as far as this node knows.
+      summary: Return the coordinator, as far as this node knows.
       responses:
         "200":
           description: Status of Coordination on this node.
@@ -16,7 +16,7 @@ paths:
       - {$ref: "#/components/parameters/CoordinationAgent"}
     put:
       operationId: registerAgent
-      summary: Begin to be an agent, for as long as a lease is kept alive.
+      summary: Register an agent for as long as its lease is kept alive.
       requestBody:
         required: true
         content:
@@ -49,7 +49,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
     delete:
       operationId: removeAgent
-      summary: Be an agent no longer.
+      summary: Unregister an agent.
       responses:
         "204":
           description: The agent is not registered.
@@ -62,7 +62,7 @@ paths:
       - {$ref: "#/components/parameters/CoordinationAgent"}
     post:
       operationId: keepAgentAlive
-      summary: Let the lease begin anew; say what the agent is to do, as far as this node knows.
+      summary: Renew the lease and return the agent's assignments, as far as this node knows.
       requestBody:
         required: true
         content:
@@ -97,7 +97,7 @@ paths:
   /v1/coordination/groups:
     post:
       operationId: coordinateAgentGroup
-      summary: Let some agents do something together.
+      summary: Create a group of agents for a task.
       requestBody:
         required: true
         content:
@@ -121,7 +121,7 @@ paths:
       - {$ref: "#/components/parameters/CoordinationGroup"}
     get:
       operationId: readAgentGroup
-      summary: Return how far a group is.
+      summary: Return a group's progress.
       parameters:
         - name: consistency
           in: query
@@ -141,7 +141,7 @@ paths:
       - {$ref: "#/components/parameters/CoordinationGroup"}
     post:
       operationId: reportSteps
-      summary: Say how many steps of a slot are done.
+      summary: Report how many steps of a slot are done.
       parameters:
         - name: slot
           in: path
@@ -168,7 +168,7 @@ paths:
   /v1/coordination/consensus:
     post:
       operationId: initiateConsensus
-      summary: Propose something to some members.
+      summary: Create a proposal.
       requestBody:
         required: true
         content:
@@ -304,7 +304,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
     delete:
       operationId: releaseAllocation
-      summary: Give the pool back.
+      summary: Release an allocation.
       responses:
         "204":
           description: The allocation was released.
@@ -319,7 +319,7 @@ paths:
       - {$ref: "#/components/parameters/CoordinationAgent"}
     put:
       operationId: reportUse
-      summary: Say how much an agent wants from now on.
+      summary: Change an agent's demand.
       requestBody:
         required: true
         content:

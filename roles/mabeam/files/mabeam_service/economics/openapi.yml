@@ -3,7 +3,7 @@ paths:
   /v1/economics/accounts:
     get:
       operationId: readAccounts
-      summary: Return all accounts whose names begin with something, as they are at one moment.
+      summary: Return a snapshot of all accounts with a prefix.
       description: >-
         The sum of all balances is that of all deposits, whatever is being paid. An answer has at most 10,000 accounts;
         `complete` says whether these were all.
@@ -97,7 +97,7 @@ paths:
       - {$ref: "#/components/parameters/EconomicsAuction"}
     post:
       operationId: placeBid
-      summary: Offer more than all bids before.
+      summary: Place a bid above all earlier ones.
       description: >-
         It is refused with 409 `bid-too-low` (the least amount is the problem's `minimum`), `auction-closed` or
         `own-auction`.
@@ -124,7 +124,7 @@ paths:
       - {$ref: "#/components/parameters/EconomicsAuction"}
     post:
       operationId: closeAuction
-      summary: Take no further bid, and say who won; of a closed auction, say what was said then.
+      summary: Close an auction and return the winner; idempotent.
       responses:
         "200":
           description: The auction is closed.
@@ -194,7 +194,7 @@ paths:
       - {$ref: "#/components/parameters/EconomicsPayment"}
     get:
       operationId: readPayment
-      summary: Return a payment; a 404 says in `revision` when there was none.
+      summary: Return a payment; a 404 has the `revision` of the lookup.
       responses:
         "200":
           description: The payment.
