@@ -143,7 +143,7 @@ def add_role(system: str, folder: Path) -> None:
 
 def role_folders() -> dict[str, Path]:
     """Return the roles of this collection and the added ones, by name."""
-    return {**{folder.name: folder for folder in sorted(ROLES.iterdir())}, **ADDED_ROLES}
+    return {**{folder.name: folder for folder in sorted(ROLES.resolve().iterdir())}, **ADDED_ROLES}
 
 
 def all_workloads() -> dict[str, type[Workload]]:

@@ -15,14 +15,14 @@ from ansible import context
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
 
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import ADDED_ROLES, COLLECTION, add_role, all_workloads, workload_class
+from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, parse_model
 from .clients import AnyClient
 from .system_options import Option
 
-ROLES_DIR = Path(__file__).resolve().parents[3] / "roles"
+ROLES_DIR = ROLES.resolve()
 
 
 def _regular_expression(text: str) -> str:
@@ -152,7 +152,7 @@ def all_systems() -> dict[str, Path]:
     for root in map(Path, reversed([*C.COLLECTIONS_PATHS, *sys.path])):
         collections = root if root.name == "ansible_collections" else root / "ansible_collections"
         for path in _files(collections, "*/*/roles/*/system.yml"):
-            if path.parts[-5:-3] != ("foundation", "testbed"):
+            if ".".join(path.parts[-6:-3]) != COLLECTION:
                 systems[".".join([*path.parts[-5:-3], path.parent.name])] = path.parent
     for folder in (ROLES_DIR, *reversed(roles_path())):
         systems |= {path.parent.name: path.parent for path in _files(folder, "*/system.yml")}

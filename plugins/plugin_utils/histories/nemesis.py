@@ -21,6 +21,6 @@ def fault_periods(events: Sequence[tuple[int, str]]) -> list[FaultPeriod]:
         if name in active:
             periods.append(active.pop(name)._replace(to_s=time_ns / 1e9))
         elif name in ENDS or (name.startswith("start") and name not in restarts):
-            period = FaultPeriod(time_ns / 1e9, math.inf, f"the nemesis's “{name}” was in effect")
+            period = FaultPeriod(time_ns / 1e9, math.inf, f"the nemesis's \u201c{name}\u201d was in effect")
             active.setdefault(ENDS.get(name, name.replace("start", "stop", 1)), period)
     return sorted([*periods, *active.values()])

@@ -12,7 +12,7 @@ from ..cluster.description import parse_system_name
 from ..inputs.validation import InputError
 from .settings import ansible_cfg
 
-EXAMPLES = Path(__file__).resolve().parents[3] / "examples"
+EXAMPLES_DIR = Path(__file__).resolve().parents[3] / "examples"
 FILES = (
     "roles/kv/system.yml",
     "roles/kv/tasks/main.yml",
@@ -37,7 +37,7 @@ def new_files(name: str, project: Path) -> dict[str, str]:
     def renamed(text: str) -> str:
         return re.sub("|".join(map(re.escape, own)), lambda match: own[match[0]], text)
 
-    files = {renamed(path): renamed((EXAMPLES / path).read_text(encoding="utf-8")) for path in FILES}
+    files = {renamed(path): renamed((EXAMPLES_DIR / path).read_text(encoding="utf-8")) for path in FILES}
     for path in files:
         if (project / path).exists():
             raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])

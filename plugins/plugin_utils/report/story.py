@@ -80,7 +80,7 @@ def _what(why: Explanation) -> str:
     first = why.first
     source = f" from {first.node}" if first.node else ""
     text = (
-        f"The first impossible answer was “{label(first)}”, "
+        f"The first impossible answer was \u201c{label(first)}\u201d, "
         f"which client {first.process} got{source} at {why.at_s:.3f} s"
     )
     earlier = {
@@ -91,7 +91,7 @@ def _what(why: Explanation) -> str:
     if not earlier:
         return f"{text}."
     last, delay = earlier[max(earlier)], _about(why.at_s - max(earlier))
-    return f"{text}, {delay} after {last.node or 'the system'} had confirmed “{label(last)}”."
+    return f"{text}, {delay} after {last.node or 'the system'} had confirmed \u201c{label(last)}\u201d."
 
 
 def _meanwhile(faults: Sequence[FaultPeriod], at_s: float) -> str:

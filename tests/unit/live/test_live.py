@@ -230,7 +230,7 @@ def test_the_first_signal_asks_the_run_to_stop_and_the_second_stops_at_once(call
     assert "reverting all faults" in callback.lines[0]
     signal.raise_signal(signal.SIGTERM)
     assert callback.passed == [signal.SIGTERM]
-    assert "heal.yml" in callback.lines[1] and "-e run=20261124T120000Z-cut" in callback.lines[1]
+    assert "testbed.heal" in callback.lines[1] and "-e run=20261124T120000Z-cut" in callback.lines[1]
     assert "-e testbed_runs_dir=/somewhere/runs" in callback.lines[1]
 
 
@@ -246,7 +246,7 @@ def test_once_records_are_collected_a_signal_is_ansibles_again(callback):
     begin(callback, "collect")
     signal.raise_signal(signal.SIGINT)
     assert callback.passed == [signal.SIGINT] and not main_process.interrupted()
-    assert "heal.yml" not in callback.lines[0]
+    assert "testbed.heal" not in callback.lines[0]
 
 
 def test_signals_are_ansibles_before_and_after_a_run(callback):

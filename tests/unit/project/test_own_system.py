@@ -17,7 +17,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.source_file import read_source
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import EXAMPLES, new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import (
+    EXAMPLES_DIR,
+    new_files,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.trial import Relay, Trial
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     find_scenario,
@@ -42,7 +45,7 @@ def change(project):
 
 @pytest.fixture(scope="module")
 def server():
-    command = [sys.executable, EXAMPLES / "roles/kv/files/server.py", "0"]
+    command = [sys.executable, EXAMPLES_DIR / "roles/kv/files/server.py", "0"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         yield f"127.0.0.1:{process.stdout.readline().split()[-1]}"
         process.kill()
@@ -142,7 +145,7 @@ def test_placeholders_are_replaced_once_and_keep_their_type_when_alone(key, valu
     assert result == {"a": [value[1], 7], "b": f"$/{key}/{json.dumps(value[0])}"}
 
 
-@pytest.mark.parametrize("name", sorted(path.name for path in (EXAMPLES / "roles").iterdir()))
+@pytest.mark.parametrize("name", sorted(path.name for path in (EXAMPLES_DIR / "roles").iterdir()))
 def test_every_example_is_described_right(project, monkeypatch, name):
-    monkeypatch.chdir(EXAMPLES)
+    monkeypatch.chdir(EXAMPLES_DIR)
     assert read_system(name).client_packages
