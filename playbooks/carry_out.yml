@@ -1,14 +1,5 @@
 ---
 # The life of a run, from the compiled plan to the verdict. Its steps share the run's folder and nothing else.
-- name: Configure the system for the scenario
-  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
-  gather_facts: false
-  vars_files:
-    - ["{{ testbed_folder | default('') }}/role_variables.json", /dev/null]
-  tasks:
-    - name: Deploy it with the scenario's options
-      ansible.builtin.import_tasks: tasks/configure_system.yml
-
 - name: Prepare for a locustfile
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('equip') }}"
   gather_facts: false
@@ -17,6 +8,15 @@
     - name: Install Locust
       foundation.testbed.install_locust: {testbed_id: "{{ testbed_id }}"}
       timeout: 1200
+
+- name: Configure the system for the scenario
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
+  gather_facts: false
+  vars_files:
+    - ["{{ testbed_folder | default('') }}/role_variables.json", /dev/null]
+  tasks:
+    - name: Deploy it with the scenario's options
+      ansible.builtin.import_tasks: tasks/configure_system.yml
 
 - name: Check every node
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('prepare') }}"
@@ -60,6 +60,7 @@
     - name: Show progress until the plan has ended
       foundation.testbed.watch: {folder: "{{ testbed_folder }}"}
       timeout: "{{ (2 * testbed_plan.duration_s + 3600) | int }}"
+      ignore_errors: true # noqa: ignore-errors (the run is then healed and judged)
 
 - name: End the provider's faults
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('switch') }}"
@@ -92,6 +93,8 @@
     - name: Collect records and logs
       foundation.testbed.collect: {folder: "{{ testbed_folder }}"}
       timeout: 1800
+      ignore_unreachable: true
+      ignore_errors: true # noqa: ignore-errors (the verdict says what is missing)
 
 - name: Restore the system's configuration
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"

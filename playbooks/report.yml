@@ -10,6 +10,8 @@
     - name: Collect records and logs
       foundation.testbed.collect: {folder: "{{ testbed_folder }}"}
       timeout: 1800
+      ignore_unreachable: true
+      ignore_errors: true # noqa: ignore-errors (the verdict says what is missing)
 
 - name: Judge
   hosts: localhost

@@ -63,7 +63,7 @@ class ActionModule(ActionBase):
         if self._task.check_mode:
             return {**result, "changed": True}
         folder = run_folder.create(
-            Path(options["runs_dir"]),
+            Path(options["runs_dir"]).resolve(),
             path.with_name("scenario.yml") if path.suffix == ".json" else path,
             read.text,
             {

@@ -9,6 +9,7 @@ import time
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
+from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.run import main_process
 from ..plugin_utils.run.step import Step
@@ -29,6 +30,14 @@ class ActionModule(Step):
     """
 
     def take(self):
+        try:
+            return self._watch()
+        except Exception as error:  # abort conditions and Ctrl-C would no longer work
+            reason = f"The run could not be watched: {printable(error)}."
+            run_folder.update(self.folder, stopped={"by": "error", "at_s": None, "reason": reason})
+            raise
+
+    def _watch(self):
         folder, plan, own, hosts = (
             self.folder,
             self.plan,

@@ -5,10 +5,14 @@
 from __future__ import annotations
 
 import json
+import subprocess
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.hosts import hosts_to
+from ansible_collections.foundation.testbed.tests.support.fake_modules import ROOT
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
+from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 
 ALL = ["n1", "n2", "o1"]
 
@@ -46,3 +50,17 @@ def test_records_are_collected_only_once(folder):
     (folder / "nodes/n2").mkdir(parents=True)
     (folder / "nodes/n2/collected").touch()
     assert hosts_to(folder, "collect") == ["n1", "o1"]
+
+
+def test_a_run_is_judged_again_while_its_only_missing_host_is_down(tmp_path):
+    run = tmp_path / "r"
+    write_run(run, Shape())
+    *collected, missing = Plan.read(run).hosts
+    for host in collected:
+        (run / "nodes" / host).mkdir(parents=True)
+        (run / "nodes" / host / "collected").touch()
+    variables = {"testbed_runs_dir": str(tmp_path), "run": "r", "testbed_id": "t", "testbed_units": []}
+    variables |= {"testbed_log_paths": [], "ansible_host": "127.0.0.1", "ansible_port": 1}
+    command = ["ansible-playbook", "-i", f"{missing},", "playbooks/report.yml", "-e", json.dumps(variables)]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False, timeout=600)
+    assert done.returncode == 11 and "UNREACHABLE" in done.stdout, done.stdout + done.stderr
