@@ -10,6 +10,7 @@ from __future__ import annotations
 import locust  # first, as it patches the standard library for gevent
 
 # isort: split
+import contextlib
 import functools
 import importlib
 import itertools
@@ -73,6 +74,7 @@ class Generator:
 
         class User(user_class):
             network_timeout = connection_timeout = timeout_s
+            testbed_stopped = False
 
             def __init__(self, environment: Any) -> None:
                 self.testbed_number = next(generator.numbers)
@@ -85,7 +87,14 @@ class Generator:
 
             def run(self) -> None:
                 generator.current.user = self
-                super().run()
+                while not self.testbed_stopped:  # a user that ends, say after a failed login, starts again
+                    with contextlib.suppress(Exception):  # recorded by on_error
+                        super().run()
+                    gevent.sleep(0 if self.testbed_stopped else TICK_S)
+
+            def stop(self, force: bool = False) -> Any:
+                self.testbed_stopped = True
+                return super().stop(force)
 
         User.__name__ = user_class.__name__
         return User
@@ -93,10 +102,14 @@ class Generator:
     def on_request(
         self, request_type: str, name: str, response_time: Any, exception: Any = None, **_: Any
     ) -> None:
-        """Record a request that has ended."""
-        error = None if exception is None else f"{type(exception).__name__}: {exception}"[:100]
+        """Record a request that has ended, without its query, which may hold secrets."""
+        error = (
+            None if exception is None else f"{type(exception).__name__}: {exception}".partition("?")[0][:100]
+        )
         began_s = self.clock.now_s() - (response_time or 0) / 1e3
-        self.record(getattr(self.current, "user", None), f"{request_type} {name}", began_s, error)
+        self.record(
+            getattr(self.current, "user", None), f"{request_type} {name}".partition("?")[0], began_s, error
+        )
 
     def on_error(self, user_instance: Any, exception: Exception, **_: Any) -> None:
         """Record an exception in a task as a failed operation."""
@@ -129,6 +142,7 @@ class Generator:
         )
         environment.events.request.add_listener(self.on_request)
         environment.events.user_error.add_listener(self.on_error)
+        environment.events.test_stopping.add_listener(lambda **_: self.stop.set())  # the locustfile may quit
         runner = environment.create_local_runner()
         environment.events.init.fire(environment=environment, runner=runner, web_ui=None)
         for number in (SIGINT, SIGTERM):
@@ -161,9 +175,11 @@ class Generator:
 
     def await_users(self, runner: Any) -> None:
         """Let users finish their tasks. Locust never reports a request that hangs, so record those."""
-        gevent.spawn(runner.stop).join(self.program["final_read_timeout_s"])
+        patience_s = self.program["final_read_timeout_s"]
+        gevent.spawn(runner.stop).join(patience_s)
         for user in [greenlet.args[0] for greenlet in runner.user_greenlets if greenlet]:
-            self.record(user, "task", user.testbed_heard_s, "timeout")
+            if self.clock.now_s() - user.testbed_heard_s >= patience_s:
+                self.record(user, "task", user.testbed_heard_s, "timeout")
 
     def report(self, phase: str) -> None:
         """Write the history so far, and the progress."""

@@ -11,6 +11,7 @@ from support import HERE, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 SCENARIO = HERE / "scenarios/locust.yml"
+USERS = SCENARIO.with_name("locustfile.py").read_text()
 
 
 def run_with(lab, folder, locustfile):
@@ -21,7 +22,7 @@ def run_with(lab, folder, locustfile):
 
 
 def test_its_requests_reach_the_cluster_and_are_judged(lab, tmp_path):
-    outcome, results = run_with(lab, tmp_path, SCENARIO.with_name("locustfile.py").read_text())
+    outcome, results = run_with(lab, tmp_path, USERS)
     assert outcome.status == 0, outcome.output[-3000:]
     assert [each["name"] for each in results["load"]["by_operation"]] == [
         "POST /v3/kv/put",
@@ -41,8 +42,20 @@ def test_one_that_does_not_import_is_one_error_before_the_start(lab, tmp_path):
 
 def test_a_user_that_hangs_is_an_error(lab, tmp_path):
     hanging = "\nimport time\nclass Stuck(HttpUser):\n    tasks = [lambda user: time.sleep(999)]\n"
-    outcome, results = run_with(lab, tmp_path, SCENARIO.with_name("locustfile.py").read_text() + hanging)
+    outcome, results = run_with(lab, tmp_path, USERS + hanging)
     assert (outcome.status, results["load"]["errors"]) == (
         10,
         [{"f": "task", "error": "timeout", "count": 2}],
     )
+
+
+def test_a_user_whose_login_fails_keeps_trying(lab, tmp_path):
+    failing = "\nclass Guest(Writer):\n    def on_start(self):\n        1 / 0\n"
+    outcome, results = run_with(lab, tmp_path, USERS + failing)
+    assert outcome.status == 10 and results["load"]["errors"][0]["count"] > 4
+
+
+def test_a_locustfile_that_quits_early_does_not_pass(lab, tmp_path):
+    quitting = "\nclass Boss(HttpUser):\n    tasks = [lambda user: user.environment.runner.quit()]\n"
+    outcome, results = run_with(lab, tmp_path, USERS + quitting)
+    assert outcome.status == 11 and "Generator observer1-0 did not finish." in results["reasons"]
