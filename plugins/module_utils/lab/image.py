@@ -82,7 +82,7 @@ class _Packages(TypedDict):
 
 
 class Recipe(_Packages, total=False):
-    """Everything that determines an image's content; `files` has source and checksum by path in the image."""
+    """Everything that determines an image's content; `files` has the source, mode and checksum of each."""
 
     sources: list[str]
     files: dict[str, list[str]]
@@ -102,10 +102,13 @@ def recipes(packages: Sequence[str], image: Mapping[str, Any]) -> list[Recipe]:
     if image.get("sources"):
         layer["sources"] = list(image["sources"])
     if files := {**image.get("files", {}), **debs}:
-        layer["files"] = {
-            to: [path, hashlib.sha256(Path(path).read_bytes()).hexdigest()] for to, path in files.items()
-        }
+        layer["files"] = {to: _source(Path(path)) for to, path in files.items()}
     return [base, layer] if layer["packages"] or files else [base]
+
+
+def _source(path: Path) -> list[str]:
+    mode = "755" if path.stat().st_mode & 0o100 else "644"
+    return [str(path), mode, hashlib.sha256(path.read_bytes()).hexdigest()]
 
 
 def recipe_hash(wanted: Recipe) -> str:
@@ -257,10 +260,8 @@ def _install(root: Path, wanted: Recipe) -> None:
     ]  # fmt: skip
 
     def copy_files() -> None:
-        for to, (path, _checksum) in wanted.get(
-            "files", {}
-        ).items():  # from inside, where links end in the image
-            mode = "755" if Path(path).stat().st_mode & 0o100 else "644"
+        """Copy from inside, where links cannot lead out of the image."""
+        for to, (path, mode, _checksum) in wanted.get("files", {}).items():
             run([*inside, f"--bind-ro={path}:/tmp/file", "install", "-DT", f"--mode={mode}", "/tmp/file", to])
 
     policy = root / "usr/sbin/policy-rc.d"

@@ -15,6 +15,7 @@ from ..inputs.fields import Strict, one_of
 from ..inputs.validation import Mistakes, problems_of
 
 PLACEHOLDERS = ("$key", "$value", "$1", "$2", "$3", "$$")
+Password = Annotated[str, BeforeValidator(lambda given: str(given))]  # so that no error repeats it
 Status = Annotated[int, Field(ge=200, le=599)]
 Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isinstance(given, str) else given)]
 
@@ -23,6 +24,11 @@ class Operation(Strict):
     """What operations of all clients have in common."""
 
     default: JsonValue = None
+
+    @property
+    def errors(self) -> set[str]:
+        """The errors with which a healthy server refuses it."""
+        return {*getattr(self, "refusals", {}).values(), getattr(self, "no_rows", None) or ""} - {""}
 
     @property
     def missing_for_a_value(self) -> str:
@@ -117,7 +123,7 @@ class Sql(Client):
 
     server: Literal["postgresql", "mysql"]
     user: str
-    password: str = ""
+    password: Password = ""
     database: str
     isolation: Literal["serializable", "repeatable read", "read committed", "read uncommitted"] = (
         "serializable"
@@ -129,7 +135,7 @@ class Sql(Client):
 class Redis(Client):
     """A client for Redis and servers with its protocol."""
 
-    password: str = ""
+    password: Password = ""
     operations: dict[str, Command]
     packages: ClassVar = ["python3-hiredis"]
 
@@ -138,7 +144,7 @@ class Amqp(Client):
     """A client for AMQP 0-9-1."""
 
     user: str
-    password: str
+    password: Password
     virtual_host: str = "/"
     queue_arguments: dict[str, JsonValue] = Field(default={})
     operations: dict[str, Message]

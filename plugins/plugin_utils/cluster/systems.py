@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import re
 import sys
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Annotated
 
@@ -18,8 +19,8 @@ from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, parse_model
-from .clients import AnyClient
+from ..inputs.validation import InputError, Mistakes, parse_model
+from .clients import AnyClient, Operation
 from .system_options import Option
 
 ROLES_DIR = ROLES.resolve()
@@ -100,22 +101,24 @@ class System(BaseModel):
     @model_validator(mode="after")
     def _equipped(self) -> System:
         if self.client:
-            if "client" not in self.ports:
-                raise ValueError("ports.client: is required but missing; the client connects to it")
-            for state in sorted(set(self.states) - set(self.client.operations)):
-                raise ValueError(
-                    f"states: {not_allowed(state, self.client.operations)}, the client's operations"
-                )
-            with_value = {"version", *self.states}.union(
-                *(all_workloads()[name].returns_value for name in self.workloads)
-            )
-            for f, operation in self.client.operations.items():
-                if f in with_value and (key := operation.missing_for_a_value):
-                    raise ValueError(
-                        f"client.operations.{f}.{key}: is required but missing; it returns a value"
-                    )
+            if problems := list(self._client_problems(self.client.operations)):
+                raise Mistakes(problems)
             self.client_packages = [*self.client_packages, *self.client.packages]
         return self
+
+    def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
+        if "client" not in self.ports:
+            yield "ports.client: is required but missing; the client connects to it"
+        for state in sorted(set(self.states) - set(operations)):
+            yield f"states: {not_allowed(state, operations)}, the client's operations"
+        workloads = [all_workloads()[name] for name in self.workloads]
+        with_value = {"version", *self.states}.union(*(each.returns_value for each in workloads))
+        for f, operation in operations.items():
+            if f in with_value and (key := operation.missing_for_a_value):
+                yield f"client.operations.{f}.{key}: is required but missing; it returns a value"
+            for each in (each for each in workloads if f in each.mix):
+                for error in sorted(operation.errors - each.refusals):
+                    yield f"client.operations.{f}: {not_allowed(error, each.refusals)}, the workload's refusals"
 
 
 def client_source(name: str) -> str:

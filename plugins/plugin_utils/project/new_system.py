@@ -28,9 +28,10 @@ def new_files(name: str, project: Path) -> dict[str, str]:
         parse_system_name(name, collection="")
     except ValueError as error:
         raise InputError([f"name: {error}"]) from None
+    number = zlib.crc32(f"{project}/{name}".encode()) % 256  # keeps the labs of projects apart
     own = {
-        "testbed_id: kv": f"testbed_id: {name.replace('_', '')[:11]}",
-        "10.81.0.": f"10.81.{zlib.crc32(name.encode()) % 256}.",
+        "testbed_id: kv": f"testbed_id: {name.replace('_', '')[:8]}{number}",
+        "10.81.0.": f"10.81.{number}.",
         "kv": name,
     }
 

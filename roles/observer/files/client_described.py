@@ -30,10 +30,15 @@ class Refused(Failed):
     """A healthy server refused the operation, for example because a comparison did not match."""
 
 
+class _Arguments(Data):
+    def __missing__(self, name: str) -> Any:
+        raise Failed(f"system.yml uses ${name}, but the value has no such part")
+
+
 def arguments_of(key: str, value: Any) -> Data:
     """Return the value of each placeholder."""
     items = enumerate(value, 1) if isinstance(value, (list, tuple)) else ()
-    return {"$": "$", "key": key, "value": value, **{str(place): item for place, item in items}}
+    return _Arguments({"$": "$", "key": key, "value": value, **{str(place): item for place, item in items}})
 
 
 def as_text(value: Any) -> str:

@@ -75,6 +75,8 @@ class Session:
 
     def _work(self, operation: Data, key: str, value: Any) -> Any:
         if operation["steps"]:
+            for name in {step[0] for step in value} - set(operation["steps"]):
+                raise Failed(f"system.yml has no step {name}")
             return [self._step(operation["steps"][step[0]], key, step) for step in value]
         if operation["each"]:
             return [self._statements(operation, key, item) for item in value.items()]

@@ -81,6 +81,7 @@ def test_a_new_system_needs_a_new_and_plain_name(project, change, name):
     ("old", "new", "title", "words"),
     [
         (", missing: [404]", "", "read a missing key", "it returns fail (status 404); expected ok"),
+        ("$value}", "$1}", "write", "fail (system.yml uses $1, but the value has no such part)"),
         (".value", ".data", "read what was written", "no JSON value at .data in the answer"),
         ("409", "412", "compare-and-set that does not match", "info (status 409); expected fail (mismatch)"),
         ("/keys/$key", "/keys", "read another key with a slash", "it returns 4; expected None"),
@@ -101,6 +102,7 @@ def test_the_trial_finds_a_client_that_takes_a_lost_answer_for_a_failure(trial):
     ("old", "new", "words"),
     [
         ("type: http", "type: grpc", ":12: client.type: given 'grpc'; allowed: amqp, http, redis, sql"),
+        ("mismatch", "mismach", "client.operations.cas: given 'mismach'; allowed: mismatch"),
         ("missing:", "mising:", "did you mean 'missing'"),
         ("$value}", "$val}", "client.operations.write: given '$val'"),
         ("value: .value, ", "", "client.operations.read.value: is required but missing"),
