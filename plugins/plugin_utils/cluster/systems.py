@@ -118,7 +118,7 @@ class System(BaseModel):
                 yield f"client.operations.{f}.{key}: is required but missing; it returns a value"
             for each in (each for each in workloads if f in each.mix):
                 for error in sorted(operation.errors - each.refusals):
-                    yield f"client.operations.{f}: {not_allowed(error, each.refusals)}, the workload's refusals"
+                    yield f"client.operations.{f}: {not_allowed(error, each.refusals)}"
 
 
 def client_source(name: str) -> str:
