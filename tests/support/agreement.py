@@ -50,7 +50,7 @@ def _bank(seed: int) -> tuple[str, str]:
 
 def _lists(seed: int) -> tuple[str, str]:
     operations = list_histories.small_history(seed)
-    return check("list_append", operations).detail.level, strongest_level(operations)
+    return check("list_append", operations).detail.reached, strongest_level(operations)
 
 
 def _events(seed: int) -> tuple[bool, bool]:

@@ -259,7 +259,15 @@ def check_isolation(
                 findings.append(_finding(key, group, worst))
     why_empty = "" if elements else "no element was read"
     return result_of(
-        NAME, len(groups), len(operations), findings, {}, why_empty, level=LEVELS[allowed], elements=elements
+        NAME,
+        len(groups),
+        len(operations),
+        findings,
+        {},
+        why_empty,
+        promised=level,
+        reached=LEVELS[allowed],
+        elements=elements,
     )
 
 

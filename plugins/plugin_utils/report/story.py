@@ -88,6 +88,8 @@ def _what(why: Explanation) -> str:
         for op in why.others
         if op.outcome == "ok" and op.complete_s and op.complete_s < first.invoke_s
     }
+    # An operation with another value explains more than the one that merely supplied this answer.
+    earlier = {at_s: op for at_s, op in earlier.items() if op.value != first.value} or earlier
     if not earlier:
         return f"{text}."
     last, delay = earlier[max(earlier)], _about(why.at_s - max(earlier))

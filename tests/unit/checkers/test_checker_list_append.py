@@ -28,7 +28,7 @@ from hypothesis import strategies as st
 def test_every_anomaly_is_found_by_its_name(name: str) -> None:
     level, lines = ANOMALIES[name]
     result = check_isolation(history(*lines))
-    assert (result.verdict, result.detail.level) == ("fail", level)
+    assert (result.verdict, result.detail.reached) == ("fail", level)
     assert result.reason.endswith(f" ({name.partition(',')[0]})"), result.reason
     assert result.anomalies[0].operations
     assert strongest_level(history(*lines)) == level
@@ -118,7 +118,7 @@ class Store:
 @pytest.mark.parametrize("level", LEVELS[1:])
 def test_a_store_is_recognized_by_its_anomalies(level: str) -> None:
     result = check_isolation(simulated(ListAppend(0, 1), Store(level).serve, 1, operations=1000))
-    assert result.detail.level == level, result.reason
+    assert result.detail.reached == level, result.reason
 
 
 @given(st.integers(0, 2**40), st.sampled_from(LEVELS[1:]), st.sampled_from([0.0, 0.1, 0.5]))
