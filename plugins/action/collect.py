@@ -10,6 +10,8 @@ import shutil
 import tempfile
 from pathlib import Path
 
+from ansible.utils.display import Display
+
 from ..module_utils.paths import packed_run, run_dir
 from ..plugin_utils.records.node_archive import MOST_BYTES, BadArchive, unpack
 from ..plugin_utils.records.run_folder import COLLECTED
@@ -44,6 +46,7 @@ class ActionModule(Step):
         except (BadArchive, OSError) as error:
             reason = f"{folder}: its records were not unpacked ({error}); they are still on the node"
             msg = f"{reason}: fix this, then run playbooks/report.yml with -e run={run}"
+            Display().warning(msg)  # the playbook goes on to judge the rest
             return {**result, "failed": True, "msg": msg}
         self._low_level_execute_command(f"rm {archive}; touch {run_dir(run) / 'collected'}")
         return {**result, "folder": str(folder)}
