@@ -26,6 +26,7 @@ requirements:
 
 import os
 import signal
+import sys
 from pathlib import Path
 
 from ansible import context
@@ -34,6 +35,7 @@ from ansible.plugins.callback import CallbackBase
 from ..plugin_utils.inputs.printable import Terminal
 from ..plugin_utils.run import main_process
 
+INTERRUPTED = 99
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # Phase of the run once a task with this module has started.
@@ -121,6 +123,7 @@ class CallbackModule(CallbackBase):
         handler = self.handlers[number]
         self.stopped = True
         self.release()
+        sys.unraisablehook = exit_as_interrupted
         if callable(handler):
             handler(number, frame)
 
@@ -138,6 +141,11 @@ class CallbackModule(CallbackBase):
             )
             lines.append(f"Judge it with: {playbook}.report -e run={folder.name}{elsewhere}")
         return "".join(f"\n{line}" for line in lines)
+
+
+def exit_as_interrupted(_unraisable):
+    """Python drops the interrupt during a fork. Ansible then ends because its workers are dead."""
+    main_process.exit_later(INTERRUPTED)
 
 
 def step_of(task):

@@ -19,11 +19,11 @@ requirements:
   - enabled in the configuration, as C(callbacks_enabled = foundation.testbed.verdict)
 """
 
-import sys
 
 from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.run.main_process import exit_later
 
 # A hostile node may return other values, such as 256, which the shell reads as 0.
 STATUSES = {str(int(status)): int(status) for status in ExitStatus}
@@ -49,12 +49,3 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_stats(self, stats):
         if self.status:
             exit_later(self.status)
-
-
-def exit_later(status):
-    """Replace the status of Ansible's own exit: raising one here would silence the callbacks after this one.
-
-    Ansible itself only has statuses for failed and unreachable, and ends with `sys.exit`.
-    """
-    leave = sys.exit
-    sys.exit = lambda _status=None: leave(status)

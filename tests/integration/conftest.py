@@ -89,4 +89,7 @@ def nodes(services):
 def whole(lab):
     """The lab; after the test, no node may have a firewall table of the testbed."""
     yield lab
-    assert {node: lab.tables(node) for node in NODES} == {node: [] for node in NODES}
+    left = {node: tables for node in NODES if (tables := lab.tables(node))}
+    if left:
+        lab.playbook("heal")  # or every later test would fail too
+    assert left == {}

@@ -75,3 +75,12 @@ def limit_memory() -> None:
         half = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2
         with contextlib.suppress(ValueError, OSError):  # macOS refuses it
             resource.setrlimit(resource.RLIMIT_DATA, (half, hard))
+
+
+def exit_later(status: int) -> None:
+    """Replace the status of Ansible's own exit: raising one in a callback would silence the later ones.
+
+    Ansible itself only has statuses for failed and unreachable, and ends with `sys.exit`.
+    """
+    leave = sys.exit
+    sys.exit = lambda _status=None: leave(status)  # type: ignore[assignment, unused-ignore]

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import re
 import signal
+import sys
 from types import SimpleNamespace
 
 import pytest
@@ -261,3 +262,8 @@ def test_a_new_run_is_not_interrupted_by_the_last_ones_interrupt(callback):
     signal.raise_signal(signal.SIGINT)
     begin(callback, "compile")
     assert not main_process.interrupted()
+
+
+@pytest.fixture(autouse=True)
+def _own_hook(monkeypatch):
+    monkeypatch.setattr(sys, "unraisablehook", sys.unraisablehook)
