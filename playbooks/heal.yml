@@ -12,13 +12,14 @@
             testbed_id: "{{ testbed_id }}"
             run: "{{ run | default(omit) }}"
           register: heal_power
+          when: testbed_id is defined
       rescue:
         - name: Continue with the nodes
           ansible.builtin.debug:
             msg: The nodes that are switched on are still healed.
 
 - name: Heal every enrolled node
-  hosts: nodes:observers
+  hosts: "{{ 'nodes:observers' if 'observers' in groups else 'all' }}"
   gather_facts: false
   tasks:
     - name: End every run and revert every fault
@@ -27,6 +28,7 @@
         testbed_id: "{{ testbed_id }}"
         run: "{{ run | default(omit) }}"
       register: heal_node
+      when: testbed_id is defined # a plain inventory may have other hosts too
       ignore_unreachable: true # the last play lists these hosts
 
 - name: Report what was not healed
@@ -34,7 +36,7 @@
   connection: local
   gather_facts: false
   vars:
-    heal_hosts: "{{ groups['nodes'] + groups['observers'] }}"
+    heal_hosts: "{{ groups['nodes'] + groups['observers'] if 'observers' in groups else groups['all'] }}"
     heal_silent: "{{ heal_hosts | map('extract', hostvars) | selectattr('heal_node.unreachable', 'defined') | map(attribute='inventory_hostname') }}"
   tasks:
     - name: Fail if a power program is still active, or a node may be off

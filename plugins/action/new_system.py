@@ -11,13 +11,15 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.project.new_system import new_files
+from ..plugin_utils.project.new_system import EXAMPLES_DIR, new_files
 
 NEXT = """
 It works as it is; search for FILL IN to make it yours. Next, as root:
   testbed up -i inventories/{0}
   testbed run -i inventories/{0} {0}_killed
-  testbed down -i inventories/{0}"""
+  testbed down -i inventories/{0}
+Or: ansible-playbook -i inventories/{0} foundation.testbed.site -e scenario={0}_killed
+The documentation is in {1}"""
 
 
 class ActionModule(ActionBase):
@@ -35,6 +37,6 @@ class ActionModule(ActionBase):
                 Path(name).parent.mkdir(parents=True, exist_ok=True)
                 Path(name).write_text(text, encoding="utf-8")
                 Display().display(f"wrote {name}")
-            Display().display(NEXT.format(options["name"]))
+            Display().display(NEXT.format(options["name"], EXAMPLES_DIR.with_name("docs")))
         diff = [{"before": "", "after": text, "after_header": name} for name, text in files.items()]
         return {**result, "changed": True, **({"diff": diff} if self._task.diff else {})}

@@ -167,13 +167,14 @@ nodes:
 
 from pathlib import Path
 
+from ansible import context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.description import parse_cluster
 from ..plugin_utils.cluster.hosts import expand, lab_vars, nested_groups, provider_lab_vars, provider_vars
 from ..plugin_utils.cluster.monitoring import monitoring_vars
-from ..plugin_utils.cluster.systems import all_systems, read_system, role_name
+from ..plugin_utils.cluster.systems import System, all_systems, read_system, role_name
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
@@ -196,7 +197,7 @@ class InventoryModule(BaseInventoryPlugin):
         folder = Path(path).resolve().parent
         try:
             cluster = parse_cluster(*read_source(Path(path)), set(all_systems()), folder)
-            systems = {name: read_system(name) for name in cluster.system_names()}
+            systems = {name: system_of(name, cluster.provider) for name in cluster.system_names()}
             hosts = expand(cluster, systems)
         except InputError as error:
             # After an AnsibleError, Ansible tries other plugins, whose errors would bury this one.
@@ -220,3 +221,16 @@ class InventoryModule(BaseInventoryPlugin):
             inventory.add_group(group)
             for one in inner:
                 inventory.add_child(group, one)
+
+
+def system_of(name, provider):
+    """Read a system. A mistake in it must not keep anyone from stopping faults, or from removing a lab."""
+    try:
+        return read_system(name)
+    except InputError as error:
+        stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
+        given = (Path(each).name.removesuffix(".yml") for each in context.CLIARGS.get("args") or [""])
+        if not stopping.issuperset(map(short_name, given)):
+            raise
+        Display().warning(str(error))
+        return System(title=name, units=[], workloads=[])

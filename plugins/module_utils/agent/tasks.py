@@ -50,7 +50,7 @@ def preflight(
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
     if CHECKSUM.read_text(encoding="utf-8") != agent_sha256:
         answer["blockers"].append(
-            "its agent or client is outdated: run `testbed up` or playbooks/provision.yml"
+            "its agent or a role has changed: run `testbed up`, or provision.yml and deploy.yml"
         )
     present = role_variables_here()
     if present != role_variables:
@@ -109,7 +109,9 @@ def healthy(check: bool, system: str, timeout_s: float) -> Answer:
     if health["healthy"]:
         return {"health": health}
     reason = health["error"] or "it reports that it is not healthy"
-    raise TaskFailed(f"{system} is not healthy after {timeout_s:g} s: {reason}", health=health)
+    raise TaskFailed(
+        f"{system} is not healthy after {timeout_s:g} s: {reason}; see `testbed logs NODE`", health=health
+    )
 
 
 def _wait_for_health(name: str, condition: Callable[[Answer], bool], timeout_s: float) -> Answer:

@@ -29,7 +29,11 @@ TRACEBACK_LINES = 12
 
 def errors_by_message(operations: Iterable[Operation]) -> list[ClientError]:
     """Return the most common errors of unanswered operations."""
-    counts = Counter((one.f, one.error) for one in operations if one.phase == "main" and not one.answered)
+    counts = Counter(
+        (one.f, one.error if one.complete_ns is not None else "still open at the end")
+        for one in operations
+        if one.phase == "main" and not one.answered
+    )
     return [
         ClientError(f=printable(f, 40), error=_message(error), count=count)
         for (f, error), count in counts.most_common(MOST_ERRORS)

@@ -57,7 +57,8 @@ def require_root(inventory: Path) -> None:
 def environment() -> dict[str, str]:
     """Return the environment for the Ansible that is installed with this command."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
-    return {**ENVIRONMENT, **os.environ, "PATH": path, "PWD": str(Path.cwd())}
+    quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
+    return {**ENVIRONMENT, **quiet, **os.environ, "PATH": path, "PWD": str(Path.cwd())}
 
 
 def play(
@@ -109,14 +110,17 @@ def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
     return [*command, own.get("ansible_host", node)], own
 
 
-def scenario_names(_context: click.Context, _argument: click.Parameter, start: str) -> list[str]:
-    """Complete the name of a scenario."""
-    names = {path.stem for home in (Path(), ROOT) for path in home.glob("scenarios/*.yml")}
-    return sorted(name for name in names if name.startswith(start))
+def names_in(folder: str) -> Callable[[click.Context, click.Parameter, str], list[str]]:
+    """Return a function that completes the names in a folder of the project, or else of the collection."""
+    home = Path(folder) if Path(folder).is_dir() else ROOT / folder
+    return lambda _context, _parameter, start: sorted(
+        path.stem for path in home.glob("*") if path.name.startswith(start)
+    )
 
 
 with_inventory = click.option(
-    "-i", "--inventory", type=click.Path(), envvar="TESTBED_INVENTORY", callback=find_inventory,
+    "-i", "--inventory", metavar="NAME", shell_complete=names_in("inventories"),
+    envvar="TESTBED_INVENTORY", callback=find_inventory,
     help="Its path, or its name in inventories/. Default: local, or the only one.",
 )  # fmt: skip
 
@@ -143,7 +147,7 @@ def new(**given: Any) -> None:
 
 
 @testbed.command("try")
-@click.argument("system")
+@click.argument("system", shell_complete=names_in("roles"))
 @click.argument("server", metavar="[HOST:PORT]", required=False)
 @as_playbook
 def try_client(**given: Any) -> None:
@@ -160,7 +164,7 @@ def up(**given: Any) -> None:
 
 
 @testbed.command()
-@click.argument("scenario", shell_complete=scenario_names)
+@click.argument("scenario", shell_complete=names_in("scenarios"))
 @click.option("--seed", type=click.IntRange(0), help="Replace the scenario's seed.")
 @click.option("--repeat", type=click.IntRange(1), help="Run this often, each time with the next seed.")
 @click.option("--check", is_flag=True, help="Only show the plan.")
@@ -187,7 +191,7 @@ def check(**given: Any) -> None:
 @with_inventory
 def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
     """Log in to a node, or run a command there. Put -- before a command with options."""
-    os.execvp("ssh", [*login(inventory, node)[0], *command])
+    os.execvp("ssh", [*login(inventory, node)[0], *(map(shlex.quote, command) if command[1:] else command)])
 
 
 @testbed.command()
@@ -200,6 +204,8 @@ def logs(inventory: Path, node: str | None) -> None:
         command, variables = login(inventory, node)
         units = (f"--unit={unit}" for unit in variables.get("testbed_units", ()))
         command.append(shlex.join(["journalctl", "--no-pager", "--lines=200", *units]))
+        for path in map(shlex.quote, variables.get("testbed_log_paths", ())):
+            command.append(f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +")
     done = subprocess.run(
         command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", check=False
     )
@@ -208,14 +214,15 @@ def logs(inventory: Path, node: str | None) -> None:
 
 
 @testbed.command("open")
-@click.argument("name", metavar="[RUN]", default="latest")
+@click.argument("name", metavar="[RUN]", default="latest", shell_complete=names_in("runs"))
 def open_report(name: str) -> None:
     """Open the report of the latest run, or of another one."""
     reports = {path.parent.name: path.resolve() for path in RUNS.glob("*/report.html")}
     if Path(name).name not in reports:
         raise click.ClickException(f"RUN: {not_allowed(name, sorted(reports)[-5:])}, the newest in {RUNS}/")
     click.echo(address := reports[Path(name).name].as_uri())
-    webbrowser.open(address)
+    if not webbrowser.open(address):
+        click.echo("No browser was found. The report is one file, which you can copy elsewhere.")
 
 
 @testbed.command()

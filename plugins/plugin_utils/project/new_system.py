@@ -42,4 +42,5 @@ def new_files(name: str, project: Path) -> dict[str, str]:
     for path in files:
         if (project / path).exists():
             raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])
-    return files if (project / "ansible.cfg").exists() else {**files, "ansible.cfg": ansible_cfg()}
+    settings = ansible_cfg().replace("[defaults]", f"[defaults]\ninventory = inventories/{name}")
+    return files if (project / "ansible.cfg").exists() else {**files, "ansible.cfg": settings}

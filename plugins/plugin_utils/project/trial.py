@@ -11,6 +11,7 @@ import tempfile
 import time
 from collections import Counter
 from collections.abc import AsyncIterator, Iterator
+from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -20,6 +21,7 @@ from ...module_utils.load.clients import Outcome, make_client
 from ...module_utils.load.engine import GRACE_S
 from ...module_utils.load.main import run_load
 from ...module_utils.workload import workload_class
+from ..cluster.clients import Sql
 from ..cluster.systems import client_source, read_system
 from ..inputs.fields import short_name
 from ..inputs.printable import printable
@@ -81,6 +83,11 @@ class Trial:
         try:
             self.module = ModuleType("client") if self.system.client else client_module(self.name)
             exec(client_source(name), vars(self.module))
+            if isinstance(self.system.client, Sql):  # it imports its library when it connects
+                import_module({"postgresql": "psycopg2", "mysql": "pymysql"}[self.system.client.server])
+        except ModuleNotFoundError as error:
+            hint = "; install the testbed again with: pip install '.[clients]'" if self.system.client else ""
+            raise InputError([f"the client of {name} needs the module {error.name}{hint}"]) from None
         except Exception as error:  # the user's code
             raise InputError(
                 [f"the client of {name} does not import: {type(error).__name__}: {error}"]

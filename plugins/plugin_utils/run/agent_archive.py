@@ -8,9 +8,10 @@ The providers' power program is packed the same way.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
-from ...module_utils.workload import role_folders
+from ...module_utils.workload import ADDED_ROLES, role_folders
 from ..cluster.systems import client_source
 from .python_archive import packed
 
@@ -35,7 +36,18 @@ def agent_files() -> dict[str, bytes]:
             files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
         if (role / "system.yml").exists() and not (role / "files/client.py").exists():
             files[f"roles/{name}/files/client.py"] = client_source(name).encode()
+    files |= {f"roles/{name}/checksum": _checksum(role) for name, role in ADDED_ROLES.items()}
     return _program(files, "agent.cli")
+
+
+def _checksum(role: Path) -> bytes:
+    """Return a hash of what a role deploys. It is part of the agent, so that no run judges old code."""
+    digest = sha256()
+    for part in ("defaults", "files", "handlers", "tasks", "templates", "vars"):
+        for path in sorted(role.glob(f"{part}/**/[!.]*")):
+            if path.is_file() and path.suffix != ".pyc":
+                digest.update(path.name.encode() + path.read_bytes())
+    return digest.digest()
 
 
 def _sources(packages: Iterable[str]) -> dict[str, bytes]:

@@ -126,7 +126,7 @@ class Watch:
     def _show(self, now_s: float, newest: Mapping[str, Any] | None) -> None:
         size = None if self.output.verbosity > 2 else self.size()  # from -vvv on, each ssh call prints too
         if size is None:
-            if now_s >= self._next_line_s:
+            if now_s >= self._next_line_s and not (newest and newest["phase"] == "done"):
                 self.output.display(f"  {progress_line(self.plan, now_s, newest)}")
                 self._next_line_s, self._drawn = now_s + self.interval_s - 0.5, 0
             return

@@ -25,3 +25,12 @@ def test_nodes_are_healed_also_where_none_can_be_switched_on(tmp_path, power_fai
     assert called == ["power_program", "heal"], done.stdout + done.stderr
     assert (done.returncode != 0) is power_fails, done.stdout
     assert ("Not switched on: it failed" in done.stdout) is power_fails
+
+
+def test_hosts_of_a_plain_inventory_are_healed_if_they_have_a_testbed_id(tmp_path):
+    command, fakes = (
+        ["ansible-playbook", ROOT / "playbooks/heal.yml"],
+        {"power_program": False, "heal": False},
+    )
+    done, called = run_ansible(tmp_path, "db1 testbed_id=t\nmail", command, fakes)
+    assert (done.returncode, called) == (0, ["heal"]), done.stdout + done.stderr

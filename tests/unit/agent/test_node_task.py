@@ -42,7 +42,7 @@ def test_a_task_is_done_on_a_host_of_the_testbed(answer, monkeypatch):
         "health": health,
     }
     failed = answer("healthy", testbed_id="mine", system="kv", timeout_s=0)
-    assert failed["msg"] == "kv is not healthy after 0 s: it reports that it is not healthy"
+    assert failed["msg"].startswith("kv is not healthy after 0 s: it reports that it is not healthy")
 
 
 @pytest.mark.parametrize("module", tasks.TASKS)

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible import constants, context
+from ansible_collections.foundation.testbed.plugins.inventory.cluster import system_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system, role_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import contract_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -90,3 +91,21 @@ def test_the_nodes_of_a_collections_system_are_in_the_group_of_its_short_name(pr
     command = [Path(sys.executable).with_name("ansible-inventory"), "-i", "cluster.yml", "--list"]
     done = subprocess.run(command, env=os.environ | settings, capture_output=True, check=True, timeout=600)
     assert json.loads(done.stdout)["kv"]["hosts"] == ["n1", "n2"]
+
+
+def test_a_broken_system_does_not_disable_the_emergency_stop(project, monkeypatch):
+    write(project, {"roles/kv/system.yml": "titel: KV"})
+    monkeypatch.setattr(context, "CLIARGS", {"args": ["foundation.testbed.heal", "playbooks/destroy.yml"]})
+    assert system_of("kv", "container")
+    with pytest.raises(InputError):
+        system_of("kv", "baremetal")  # releasing a host needs the system's paths
+
+
+def test_a_changed_role_is_not_run_before_it_is_deployed(project):
+    write_role(project / "roles/kv")
+    read_system("kv")
+    before = agent_files()
+    write(project, {"roles/kv/files/__pycache__/client.pyc": "", "roles/kv/tasks/.main.yml.swp": ""})
+    assert agent_files() == before
+    write(project, {"roles/kv/tasks/main.yml": ""})
+    assert agent_files() != before
