@@ -277,6 +277,13 @@ def undecided_of(topic: Topic, clock_error_ns: int) -> str:
     """Return why a topic without a fault is undecided; empty if it is decided."""
     for name, subscriber in topic.subscribers.items():
         owed = _owed(topic, subscriber, clock_error_ns)
+        if any(
+            topic.publications[event].phase == "final"
+            for event, _poll in subscriber.sequence
+            if event in topic.publications
+        ):
+            # Each generator marks the end with an event of its own; one of them is enough.
+            owed = {event: published for event, published in owed.items() if published.phase != "final"}
         # Without a fault, unacknowledged events come after all that this subscriber got, so ignore them.
         missing = [event for event, published in owed.items() if _acknowledged(published)]
         if missing or (owed and not subscriber.sequence):

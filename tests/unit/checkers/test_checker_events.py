@@ -235,3 +235,10 @@ def test_missing_operations_never_make_a_correct_log_fail(seed, events, doubtful
 def test_only_lost_and_unknown_events_are_explained_by_missing_operations(name):
     explained = name.startswith("lost") or name == "never published"
     assert (check(history(*BAD[name][0]), 0, gaps=True).verdict == "fail") != explained
+
+
+@pytest.mark.parametrize(("got", "verdict"), [([1, 2], "pass"), ([1], "unknown")])
+def test_a_subscriber_need_not_wait_for_the_last_event_of_another_generator(got, verdict):
+    last = [operation(10 + event, "publish", event, 3, 4, phase="final") for event in (2, 3)]
+    operations = history(("a", 0), (1, "ok", 1, 2), ("a", got, 3.1, "final"))
+    assert check([*operations, *last], 0, False).verdict == verdict
