@@ -11,6 +11,7 @@ import shutil
 import tarfile
 import zlib
 from pathlib import Path
+from typing import Any
 
 MOST_FILES, MOST_BYTES = 10_000, 4 * 2**30
 # The longest name of a file; tarfile reads it into memory.
@@ -39,15 +40,13 @@ class BadArchive(Exception):
 class _Header(tarfile.TarInfo):
     """A header in GNU's format; extensions that could fill the memory are refused."""
 
-    @classmethod
-    def frombuf(cls, buf: bytes | bytearray, encoding: str, errors: str) -> _Header:
-        """Read a header; raises BadArchive."""
-        header = super().frombuf(buf, encoding, errors)
-        if header.type not in (*PLAIN, *LEFT_OUT, *LONG_NAMES) or header.size < 0:
+    def _proc_member(self, packed: tarfile.TarFile) -> Any:
+        """Check a header before anything after it is read. Unlike `frombuf`, every Python calls this."""
+        if self.type not in (*PLAIN, *LEFT_OUT, *LONG_NAMES) or self.size < 0:
             raise BadArchive("it has headers that the testbed's nodes never write")
-        if header.type not in PLAIN and header.size > MOST_NAME_BYTES:
-            raise BadArchive(f"it has a name of {header.size} bytes")
-        return header
+        if self.type not in PLAIN and self.size > MOST_NAME_BYTES:
+            raise BadArchive(f"it has a name of {self.size} bytes")
+        return super()._proc_member(packed)  # type: ignore[misc]
 
 
 def unpack(archive: Path, folder: Path, most_files: int = MOST_FILES, most_bytes: int = MOST_BYTES) -> None:

@@ -94,8 +94,11 @@ def ask(monkeypatch, tmp_path, capsys):
     return run
 
 
-def test_a_lock_waits_for_a_run_that_is_being_started(ask, tmp_path):
+def test_a_lock_waits_for_a_run_that_is_being_started(ask, tmp_path, monkeypatch):
     """Otherwise the run would start after the hosts were healed, and nothing would stop it."""
+    monkeypatch.setattr(
+        "signal.signal", lambda *_handler: None
+    )  # ansible-core 2.22 sets one; a thread cannot
     locking = threading.Thread(target=ask)
     with claim.exclusively(tmp_path / "claim"):
         locking.start()

@@ -29,7 +29,7 @@ def test_a_signal_arrives_also_where_no_descriptor_of_a_process_is_to_be_had(chi
         raise OSError(number, os.strerror(number))
 
     if number is not None:
-        monkeypatch.setattr(os, "pidfd_open", refuse)
+        monkeypatch.setattr(os, "pidfd_open", refuse, raising=False)
     process = processes.read_process(child.pid)
     assert not processes.send(replace(process, start=process.start - 1), signal.SIGKILL)
     assert processes.lives(process)
