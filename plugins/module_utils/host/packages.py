@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Optional
 
 from .command import ask, do, last_words
@@ -102,5 +103,6 @@ def mend(ours: Iterable[str]) -> None:
     broken = sorted(present().broken & set(ours))
     if broken:
         do("dpkg", "--purge", "--force-remove-reinstreq", "--force-depends", *broken)
-    if do("dpkg", "--audit").strip():
+    # Between two packages, only its journal shows that dpkg was interrupted.
+    if do("dpkg", "--audit").strip() or any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
         do("dpkg", "--configure", "--pending")
