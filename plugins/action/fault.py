@@ -21,7 +21,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # Ansible has no types
         """Run the action for the task's fault type."""
         kind = str(self._task.action).rpartition(".")[2]
         if kind == "fault":
-            return {**super().run(tmp, task_vars), **run_on_node(self)}
+            return {**super().run(tmp, task_vars), **run_on_node(self, task_vars)}
         action = FaultAction if fault_class(kind).on_node else ProviderAction
         context = (self._connection, self._play_context, self._loader, self._templar, self._shared_loader_obj)
         return action(self._task, *context, kind=kind).run(tmp, task_vars)

@@ -18,13 +18,14 @@ class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
         try:
-            client = power_client(str(self._task.args.get("testbed_id", "")), task_vars)
+            testbed_id = self._task.args.get("testbed_id", task_vars.get("testbed_id", ""))
+            client = power_client(str(testbed_id), task_vars)
             faults = listed(client.ask("faults", node=task_vars["inventory_hostname"])["faults"])
         except LabError as error:
             return {**result, "failed": True, "msg": str(error)}
         if unreachable(faults):
             return {**result, "changed": False, "faults": faults}
-        result.update(run_on_node(self))
+        result.update(run_on_node(self, task_vars))
         if "faults" in result:
             result["faults"] = [*result["faults"], *faults]
         return result

@@ -13,4 +13,4 @@ class ActionModule(ActionBase):
     """Run the task in the node's agent."""
 
     def run(self, tmp=None, task_vars=None):
-        return {**super().run(tmp, task_vars), **run_on_node(self)}
+        return {**super().run(tmp, task_vars), **run_on_node(self, task_vars)}

@@ -14,15 +14,18 @@ description:
     fails, is not contacted.
   - Nothing is changed.
 extends_documentation_fragment: foundation.testbed.node_module
+options:
+  testbed_id:
+    description: Name of the testbed that the host must be enrolled in; by default the inventory's.
+    type: str
 """
 
 EXAMPLES = r"""
 - name: List the active faults of every node
   foundation.testbed.fault_info:
-    testbed_id: local
 
 # Ad hoc:
-# ansible nodes -i inventories/local -m foundation.testbed.fault_info -a testbed_id=local
+# ansible nodes -i inventories/local -m foundation.testbed.fault_info
 """
 
 RETURN = r"""

@@ -13,6 +13,9 @@ description:
     gone. On a node without faults nothing is changed.
 extends_documentation_fragment: foundation.testbed.node_module
 options:
+  testbed_id:
+    description: Name of the testbed that the host must be enrolled in; by default the inventory's.
+    type: str
   run:
     description: End only this run and revert only its faults; by default all runs.
     type: str
@@ -21,7 +24,6 @@ options:
 EXAMPLES = r"""
 - name: Heal every node
   foundation.testbed.heal:
-    testbed_id: local
 """
 
 RETURN = r"""
@@ -31,7 +33,7 @@ stopped:
   type: list
   elements: str
 reverted:
-  description: Faults of the undo journal that were reverted.
+  description: Faults that were reverted.
   returned: success
   type: list
   elements: str

@@ -116,7 +116,8 @@ def _begin(own: Answer, wait_s: float) -> Answer:
 
 def _evidence(entries: Mapping[str, Answer]) -> Answer:
     evidence = entries.get("evidence") or entries["record"]
-    return {key: value for key, value in evidence.items() if key not in ("wall_ns", "mono_ns", "event")}
+    internal = ("wall_ns", "mono_ns", "event", "node")
+    return {key: value for key, value in evidence.items() if key not in internal}
 
 
 def _first_entries(run: str, deadline: float) -> dict[str, Answer]:

@@ -56,13 +56,15 @@ def heal(run: Optional[str] = None) -> dict[str, Any]:
     failed, raises RuntimeError at the end.
     """
     problems, done = Problems(), {name: list[str]() for name in ("stopped", "reverted", "swept")}
+    with problems.of("the journal"):  # read first: a run that is stopped reverts its own faults
+        done["reverted"] = [entry["fault"] for entry in UndoJournal().entries(run)]
     with problems.of("the units of runs"):
         for unit in active_units(run or "*"):
             with problems.of(unit):
                 subprocess.run(["systemctl", "stop", unit], check=False, timeout=STOP_S, capture_output=True)
                 done["stopped"].append(unit)
     with problems.of("the journal"):
-        done["reverted"] = UndoJournal().revert(run)
+        UndoJournal().revert(run)
     if run is None:
         done["swept"] = sweep(problems)
     end_plans(problems, run or "*")

@@ -18,13 +18,15 @@ MODULES = f"{__name__.partition('.plugins.')[0]}.plugins.modules"
 SPECIFIED = ("type", "elements", "required", "default", "choices")
 
 
-def run_on_node(action: Any) -> dict[str, Any]:
+def run_on_node(action: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
     """Let the agent run an action plugin's task; returns the values that the module's documentation lists."""
     module = action._task.action.rpartition(".")[2]
     options = _documentation(module, "DOCUMENTATION").get("options", {})
     specification = {
         name: {key: option[key] for key in SPECIFIED if key in option} for name, option in options.items()
     }
+    if "testbed_id" in task_vars:
+        action._task.args.setdefault("testbed_id", task_vars["testbed_id"])
     _validation, arguments = action.validate_argument_spec(
         {"testbed_id": {"type": "str", "required": True}, **specification}
     )

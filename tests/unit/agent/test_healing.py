@@ -64,6 +64,13 @@ def test_heal_says_what_it_did_and_is_idempotent(journal, kind):
     assert heal.heal() == heal.to_heal() == {"stopped": [], "reverted": [], "swept": []}
 
 
+def test_heal_names_a_fault_that_its_own_run_reverted_when_stopped(journal, kind, monkeypatch):
+    journal.add("r", "a", "pretended", {"trace": "a"})
+    monkeypatch.setattr(heal, "active_units", lambda _run: ["unit"])
+    monkeypatch.setattr(heal.subprocess, "run", lambda *_command, **_options: journal.revert())
+    assert heal.heal("r") == {"stopped": ["unit"], "reverted": ["a"], "swept": []}
+
+
 def test_healing_one_run_leaves_every_other_alone(journal, kind, tmp_path):
     (tmp_path / "runs").mkdir()
     for run in ("refused", "other"):

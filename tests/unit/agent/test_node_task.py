@@ -69,11 +69,11 @@ def controller(module, stdout, **arguments):
         return {"stdout": stdout, "stderr": "", "rc": 0}
 
     action = SimpleNamespace(
-        _task=SimpleNamespace(action=f"foundation.testbed.{module}", check_mode=False),
+        _task=SimpleNamespace(action=f"foundation.testbed.{module}", check_mode=False, args=arguments),
         validate_argument_spec=lambda specification: (None, {**dict.fromkeys(specification), **arguments}),
         _low_level_execute_command=execute,
     )
-    return run_on_node(action), commands
+    return run_on_node(action, {"testbed_id": "inventory"}), commands
 
 
 def test_only_what_is_documented_comes_back_from_a_node():
@@ -82,6 +82,11 @@ def test_only_what_is_documented_comes_back_from_a_node():
     assert returned == {"changed": True, "stopped": ["a"]}
     assert command == "/usr/bin/python3 /usr/local/lib/foundation-testbed/agent task"
     assert task == {"module": "heal", "check": False, "arguments": {"testbed_id": "t"}}
+
+
+def test_the_testbed_is_that_of_the_inventory_by_default():
+    _returned, ((_command, task),) = controller("heal", "{}")
+    assert task["arguments"] == {"testbed_id": "inventory"}
 
 
 @pytest.mark.parametrize("stdout", ["", "}{ \x1b[2J", "7", "[" * 100_000])

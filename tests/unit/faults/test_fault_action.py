@@ -132,6 +132,6 @@ def test_whatever_is_said_is_a_fault_or_lines_that_name_the_module(args):
 def test_the_nodes_own_module_works_by_itself(monkeypatch):
     """Regression: the action for all fault types treated this module as one of them, due to its name."""
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_: {})
-    monkeypatch.setattr(fault_plugin, "run_on_node", lambda action: dict(action._task.args))
+    monkeypatch.setattr(fault_plugin, "run_on_node", lambda action, _variables: dict(action._task.args))
     task = SimpleNamespace(action="foundation.testbed.fault", args=MODULE, async_val=0)
     assert fault_plugin.ActionModule(task, *[SimpleNamespace(_shell=None)] * 5).run(task_vars={}) == MODULE

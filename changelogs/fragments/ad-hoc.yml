@@ -1,0 +1,5 @@
+---
+minor_changes:
+  - heal, fault_info - ``testbed_id`` defaults to that of the inventory.
+bugfixes:
+  - heal - ``reverted`` also lists the faults of runs that were still active.
