@@ -69,13 +69,13 @@ def _run_all(child, chosen, runs_dir, playbook):
     for number, (title, path, variables) in enumerate(chosen.runs, 1):
         if child.stopped:
             break
-        Display().banner(f"SCENARIO {number} of {len(chosen.runs)}: {title}")
+        Display().display(f"\nRun {number} of {len(chosen.runs)}: {title}")
         before = run_folder.all_runs(runs_dir)
         status = child.run(_arguments(playbook, scenario=str(path), **variables), chosen.limit_s(path))
         made = run_folder.all_runs(runs_dir) - before
         runs.append(outcome.outcome_of(made, title, status))
         if made and not (outcome.ended_by_itself(status) or child.stopped):
-            Display().banner(f"HEAL: {outcome.how_it_ended(status)}")
+            Display().display(f"Healing: {outcome.how_it_ended(status)}")
             child.run(_arguments(playbook.with_name("heal.yml"), run=max(made).name), suite.OVERHEAD_S)
             # The system may still have the scenario's options, with which the next one could not run.
             child.run(_arguments(playbook.with_name("deploy.yml")), suite.OVERHEAD_S)
@@ -139,7 +139,7 @@ def _end(process, limit_s):
 
 def _finish(runs_dir, chosen, runs, stopped):
     """Write the suite's record and summary; returns the fields of the task's result."""
-    folder = run_folder.free_folder(runs_dir, run_folder.run_name("all", datetime.now(UTC)))
+    folder = run_folder.free_folder(runs_dir, run_folder.run_name("suite", datetime.now(UTC)))
     record = suite.as_record(folder.name, chosen, runs, stopped)
     write_json(folder / "suite.json", record)
     write_text(folder / "suite.md", suite.markdown(record))

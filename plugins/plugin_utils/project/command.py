@@ -88,14 +88,25 @@ def play(
     os.execvpe(command[0], command, environment() | quiet)
 
 
-def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
-    """Return the ssh command for a host, and its variables."""
-    require_root(inventory)
+def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
+    """Return the variables of each host."""
     listing = ["ansible-inventory", "-i", str(inventory), "--list"]
     done = subprocess.run(listing, env=environment(), stdout=subprocess.PIPE, check=False)
     if done.returncode != 0:
         sys.exit(done.returncode)
-    hosts = json.loads(done.stdout)["_meta"]["hostvars"]
+    return dict(json.loads(done.stdout)["_meta"]["hostvars"])
+
+
+def node_names(context: click.Context, _parameter: click.Parameter, start: str) -> list[str]:
+    """Complete the name of a host."""
+    inventory = context.params.get("inventory")
+    return [name for name in hosts_of(inventory) if name.startswith(start)] if inventory else []
+
+
+def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
+    """Return the ssh command for a host, and its variables."""
+    require_root(inventory)
+    hosts = hosts_of(inventory)
     if node not in hosts:
         raise click.ClickException(f"NODE: {not_allowed(node, hosts)}")
     own, command = hosts[node], ["ssh"]
@@ -186,7 +197,7 @@ def check(**given: Any) -> None:
 
 
 @testbed.command(context_settings={"ignore_unknown_options": True})
-@click.argument("node")
+@click.argument("node", shell_complete=node_names)
 @click.argument("command", nargs=-1)
 @with_inventory
 def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
@@ -195,7 +206,7 @@ def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
 
 
 @testbed.command()
-@click.argument("node", required=False)
+@click.argument("node", shell_complete=node_names, required=False)
 @with_inventory
 def logs(inventory: Path, node: str | None) -> None:
     """Show the end of a node's system log, or else of Ansible's log."""

@@ -16,7 +16,7 @@ SUITE = HERE / "scenarios" / "suite"
 @pytest.mark.safety
 def test_a_suite_goes_on_after_an_unknown_verdict_and_ends_with_the_worst(whole):
     outcome = whole.playbook("run", "-e", "scenario=all", "-e", f"scenarios_dir={SUITE}")
-    (folder,) = whole.runs_dir.glob("*-all")
+    (folder,) = whole.runs_dir.glob("*-suite")
     suite = record(folder, "suite.json")
     assert (outcome.status, suite["verdict"]) == (11, "unknown"), outcome.output[-3000:]
     runs = {run["scenario"]: run for run in suite["runs"]}

@@ -70,6 +70,11 @@ def test_a_command_starts_a_playbook_or_says_why_not(testbed, line, words):
     assert words in testbed(line)
 
 
+def test_the_shell_completes_the_names_of_nodes(project):
+    typed = {"_TESTBED_COMPLETE": "bash_complete", "COMP_WORDS": "testbed ssh obs", "COMP_CWORD": "2"}
+    assert CliRunner().invoke(command.testbed, env=typed).output == "plain,observer1\n"
+
+
 def test_other_projects_get_the_settings_that_this_one_is_tested_with():
     own = configparser.ConfigParser()
     own.read(ROOT / "ansible.cfg")

@@ -121,7 +121,7 @@ def test_what_was_not_run_any_more_is_unknown():
     """A suite that was stopped never passes."""
     chosen = Choice([Path("a.yml"), Path("b.yml")], {"four": "for 4 nodes; the cluster has 3"})
     record = as_record(
-        "20261124T120000Z-all", chosen, [Run("a", "pass", "20261124T120001Z-a", 0, 61.2)], True
+        "20261124T120000Z-suite", chosen, [Run("a", "pass", "20261124T120001Z-a", 0, 61.2)], True
     )
     assert (record["verdict"], record["stopped"]) == ("unknown", True)
     assert [run["verdict"] for run in record["runs"]] == ["pass", "unknown"]
