@@ -38,3 +38,8 @@ def plain(value: Any) -> str:
     if isinstance(value, Mapping):
         return ", ".join(f"{key} {plain(inner)}" for key, inner in value.items())
     return "+".join(map(plain, value)) if isinstance(value, (list, tuple)) else f"{value}"
+
+
+def rounded(value: float, sign: str = "") -> str:
+    """Return a number with four significant digits, such as 20130 rather than 2.013e+04."""
+    return f"{float(f'{value:.4g}'):{sign}.12g}"

@@ -12,6 +12,7 @@ import math
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
+from ...module_utils.words import rounded
 from ...module_utils.workload import all_workloads
 from ..records.plan import PlannedCriterion
 from ..records.results import JudgedCriterion, Verdict
@@ -82,13 +83,13 @@ GENERAL: dict[str, Criterion] = {
         Criterion(
             "throughput",
             "Answered requests per second, over the whole duration.",
-            "1/s", ">=", measures.throughput,
+            "ops/s", ">=", measures.throughput,
         ),
         Criterion(
             "highest_rate",
             "Highest rate at which the criterion of `find_limit` held, before it broke in two steps in a "
             "row.",
-            "1/s", ">=", limit.highest_rate,
+            "ops/s", ">=", limit.highest_rate,
         ),
         Criterion(
             "memory_usage",
@@ -176,7 +177,7 @@ def _judged(wanted: PlannedCriterion, unit: str, measured: Measurement) -> Judge
         verdict = "fail"
         suffix = "" if unit in ("", "ratio") else f" {unit}"
         bound = f"{BOUNDS[wanted.comparison]}{wanted.threshold:g}{suffix}"
-        reason = f"{name} {value:.4g}{suffix}, allowed {bound}."
+        reason = f"{name} {rounded(value)}{suffix}, allowed {bound}."
         reason += f" {measured.example}" if measured.example else ""
     elif measured.doubt:
         verdict, value, reason = "unknown", None, measured.doubt

@@ -37,7 +37,7 @@ def load_steps(evidence: Evidence) -> list[LoadStep]:
 
 
 def highest_rate(evidence: Evidence) -> Measurement:
-    """Highest rate at which the criterion held, before it broke in two steps in a row; 1/s."""
+    """Highest rate at which the criterion held, before it broke in two steps in a row; ops/s."""
     if evidence.plan.find_limit is None:
         return Measurement(None, "The load has no find_limit.")
     steps = load_steps(evidence)

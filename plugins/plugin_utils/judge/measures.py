@@ -12,6 +12,7 @@ from typing import Any
 
 import numpy as np
 
+from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.columns import Bools, Columns, Floats, quantile_ms
 from ..records.plan import Plan
@@ -159,7 +160,7 @@ def partition_detection_time(evidence: Evidence) -> Measurement:
                 return Measurement(None, f"{node} did not report its health throughout fault {fault.id}.")
             if math.isinf(after_s):
                 after_s = to_s - from_s
-                until = f"until fault {fault.id} ended, after {after_s:.4g} s"
+                until = f"until fault {fault.id} ended, after {rounded(after_s)} s"
                 doubt = f"{node} reported that it was healthy {until}."
             worst = max(worst, after_s)
     return Measurement(worst, doubt=doubt)
@@ -178,7 +179,9 @@ def p95_response_time(evidence: Evidence) -> Measurement:
         return _no_operations("was answered")
     least = quantile_ms(latency_s, 0.95)
     exact = least == quantile_ms(np.where(timed_out, np.inf, latency_s), 0.95)
-    doubt = f"The response time is at least {least:.4g} ms, as {int(timed_out.sum())} operations timed out."
+    doubt = (
+        f"The response time is at least {rounded(least)} ms, as {int(timed_out.sum())} operations timed out."
+    )
     return Measurement(least, doubt="" if exact else doubt)
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Iterator, Sequence
 
+from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
 from .words import amount, caught
@@ -34,7 +35,7 @@ def verdict_table(results: Results) -> str:
 
 def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
     for item in results.criteria:
-        actual = "-" if item.actual is None else f"{item.actual:.4g}"
+        actual = "-" if item.actual is None else rounded(item.actual)
         yield item.name, f"{item.comparison} {item.threshold}", actual, item.unit, item.verdict
     for check in results.checks:
         keys = f"of {check.detail.keys} keys"

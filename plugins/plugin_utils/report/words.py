@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ...module_utils.words import DECIMAL, duration, size
+from ...module_utils.words import DECIMAL, duration, rounded, size
 from ..records.plan import PlannedSteadyState
 from ..records.results import Detection, JudgedCriterion, JudgedSteadyState, SteadyStates
 
@@ -27,10 +27,10 @@ def amount(value: Any, unit: str) -> str:
     if not is_number(value):
         return NOTHING
     if unit == "ratio":
-        return f"{value * 100:.4g} %"
+        return f"{rounded(value * 100)} %"
     if unit in ("bytes", "bytes/s"):
         return size(value, DECIMAL, 1000.0) + unit.removeprefix("bytes")
-    return f"{value:.4g} {unit}".strip()
+    return f"{rounded(value)} {unit}".strip()
 
 
 def threshold(criterion: JudgedCriterion) -> str:
@@ -45,7 +45,7 @@ def margin(criterion: JudgedCriterion) -> str:
         return NOTHING
     actual, asked, unit = criterion.actual, criterion.threshold, criterion.unit
     gap = asked - actual if criterion.comparison.startswith("<") else actual - asked
-    words = amount(gap, unit) if unit.startswith("bytes") else f"{gap:+.4g} {unit}"
+    words = amount(gap, unit) if unit.startswith("bytes") else f"{rounded(gap, '+')} {unit}"
     words = f"{gap * 100:+.3g} points" if unit == "ratio" else words
     return words.strip().replace("-", "\N{MINUS SIGN}")
 
@@ -102,7 +102,7 @@ def _figure(name: str, value: Any) -> str:
     if not is_number(value):
         return f"{value}"
     if name.endswith("_ms"):
-        return f"{value:.4g} ms"
+        return f"{rounded(value)} ms"
     if name.endswith("_s") and not name.endswith("per_s"):
         return duration(round(value, 3))
     return f"{value:.6g}" if isinstance(value, float) else f"{value}"
