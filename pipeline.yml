@@ -24,8 +24,9 @@ stages:
     time_limit: 900s
     required: [main, release]
     cluster: inventories/ci
-    scenarios: [agent_coordination_burst, normal_business_operations]
-    variables: {time_scale: 0.5}
+    # the other two patterns need more than a CI runner's two cores
+    scenarios: [normal_business_operations, steady_state_coordination]
+    variables: {time_scale: 0.3}
 
   - name: Chaos Engineering Tests
     time_limit: 1800s
