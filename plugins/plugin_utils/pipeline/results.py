@@ -48,6 +48,7 @@ class StageResult(BaseModel):
     run: str = ""
     outcome: Outcome = "not run"
     reason: str = ""
+    interrupted: bool = False
     started_s: float = 0.0
     wall_s: float = 0.0
     steps: list[StepResult] = []
@@ -55,7 +56,7 @@ class StageResult(BaseModel):
     @property
     def stops(self) -> bool:
         """Whether no further stage may start after this one."""
-        return self.required and self.outcome != "pass"
+        return (self.required or self.interrupted) and self.outcome != "pass"
 
 
 class PipelineResult(BaseModel):
@@ -73,9 +74,10 @@ class PipelineResult(BaseModel):
 
     @property
     def verdict(self) -> Verdict:
-        """The worst verdict of the required stages."""
+        """The worst verdict of the stages that stop it; never a pass if a cluster is left over."""
         words = {"timeout": "fail", "not run": "unknown"}
-        verdicts = [words.get(stage.outcome, stage.outcome) for stage in self.stages if stage.required]
+        verdicts = [words.get(stage.outcome, stage.outcome) for stage in self.stages if stage.stops]
+        verdicts += ["unknown"] if self.left_over else []
         return next((word for word in ("fail", "unknown") if word in verdicts), "pass")
 
     @property
@@ -114,12 +116,13 @@ def sentence(result: PipelineResult) -> str:
     """Describe the result of a pipeline in one or two sentences."""
     passed = sum(stage.outcome == "pass" for stage in result.stages)
     counted = f"{passed} of {len(result.stages)} stages passed."
+    counted += "".join(f" The cluster {cluster} could not be removed." for cluster in result.left_over)
     stage = result.stopped_at
     if stage:
         return f"{stage.name} {_words(stage)}. {counted}"
     failed = [stage.name for stage in result.stages if stage.outcome not in ("pass", "not run")]
     if failed:
-        return f"{counted} {listed(failed)} did not, but {'is' if len(failed) == 1 else 'are'} optional."
+        return f"{counted} {listed(failed)} did not pass, but {'is' if len(failed) == 1 else 'are'} optional."
     return counted
 
 

@@ -56,12 +56,9 @@ class PipelineRun:
     def run(self, groups: Sequence[Sequence[Job]]) -> None:
         """Run groups of stages, one after another, until a required stage does not pass."""
         self._remove_left_over()
+        publish(self.folder, self.result)
         for group in groups:
-            results = {stage.name: stage for stage in self._run_group(group)}
-            self.result.stages = [results.get(stage.name, stage) for stage in self.result.stages]
-            self.result.wall_s = self._now_s()
-            publish(self.folder, self.result)
-            if self._interrupted() or any(stage.stops for stage in results.values()):
+            if any(stage.stops for stage in self._run_group(group)) or self._interrupted():
                 break
         self.result.left_over = self._remove_left_over()
         publish(self.folder, self.result)
@@ -105,7 +102,7 @@ class PipelineRun:
             )
 
     def _result(self, job: Job, status: int, started_s: float) -> StageResult:
-        """Read and show the result of a stage that has ended."""
+        """Read, save and show the result of a stage that has ended."""
         file = self.folder / job.folder / RESULT
         stage = next(stage for stage in self.result.stages if stage.name == job.name)
         if file.exists():
@@ -114,6 +111,10 @@ class PipelineRun:
             stage.outcome, stage.reason = "unknown", f"Its own process ended with status {status}."
         stage.run, stage.started_s = self.result.run, started_s
         stage.wall_s = round(self._now_s() - started_s, 1)
+        stage.interrupted = self._interrupted()
+        self.result.stages = [stage if one.name == job.name else one for one in self.result.stages]
+        self.result.wall_s = self._now_s()
+        publish(self.folder, self.result)
         output = [f"  {line}" for step in stage.steps for line in step.output]
         result = f"{job.name}: {stage.outcome} after {took(stage.wall_s)}. {stage.reason}"
         self._say("\n".join([*output, result.strip()]))

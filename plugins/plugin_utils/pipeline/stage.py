@@ -138,9 +138,11 @@ class StageRun:
 
 def verdict_of(kind: str, status: int, ended: bool) -> Verdict:
     """Return what the exit status of a step means; `ended` if the step was told to end."""
+    if ended:
+        return "unknown"
     if status == 0:
         return "pass"
-    return "fail" if FAILED.get(kind, status) == status and not ended else "unknown"
+    return "fail" if FAILED.get(kind, status) == status else "unknown"
 
 
 def last_lines(log: Path, start: int) -> list[str]:

@@ -151,7 +151,7 @@ def test_a_step_that_could_not_run_is_unknown(kind, status, ended, verdict):
         ([stage("pass"), stage("not run", "b")], "unknown", "1 of 2 stages passed.", "b"),
         (
             [stage("pass"), stage("fail", "b", required=False)],
-            "pass", "1 of 2 stages passed. b did not, but is optional.", "",
+            "pass", "1 of 2 stages passed. b did not pass, but is optional.", "",
         ),
     ],
 )  # fmt: skip

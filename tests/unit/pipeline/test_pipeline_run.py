@@ -14,8 +14,12 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.action.pipeline import ActionModule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline import clusters, processes, stage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.job import Job, Step
-from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.results import PipelineResult
+from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.results import (
+    PipelineResult,
+    sentence,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.run import PipelineRun
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import main_process
 
 
 @pytest.fixture(autouse=True)
@@ -39,12 +43,10 @@ def test_all_commands_run_even_if_one_fails(tmp_path):
 
 
 def test_a_stage_past_its_limit_ends_its_command_as_ctrl_c_does(tmp_path):
-    script = "trap 'touch cleaned; exit' INT; touch started; sleep 60 & wait"
+    script = "trap 'touch cleaned; exit 0' INT; touch started; sleep 60 & wait"
     home = f"cd {tmp_path}; {script}"
-    result = run_stage(
-        tmp_path, job(["sh", "-c", home], ["true"]), lambda: "timeout" * (tmp_path / "started").exists()
-    )
-    assert (result.outcome, len(result.steps)) == ("timeout", 1)
+    result = run_stage(tmp_path, job(["sh", "-c", home]), lambda: "timeout" * (tmp_path / "started").exists())
+    assert (result.outcome, result.steps[0].verdict) == ("timeout", "unknown")
     assert (tmp_path / "cleaned").exists()
 
 
@@ -154,6 +156,28 @@ def test_a_failing_required_stage_stops_the_pipeline(pipeline, tmp_path):
         path.name for path in folder.iterdir()
     }
     assert (tmp_path / "page.md").read_text().count("## ") == 1
+
+
+def test_a_pipeline_that_is_interrupted_in_an_optional_stage_does_not_pass(pipeline, tmp_path, monkeypatch):
+    monkeypatch.setattr(main_process, "interrupted", (tmp_path / "started").exists)
+    commands = ["sh -c 'touch started; exec sleep 600'"]
+    result = pipeline([{"name": "Load", "time_limit": "10m", "required": False, "commands": commands}])
+    assert (result["verdict"], result["msg"]) == ("unknown", "Load is inconclusive. 0 of 1 stages passed.")
+
+
+def test_a_pipeline_that_leaves_a_cluster_does_not_pass():
+    result = PipelineResult(run="r", title="T", context="main", started_at="", stages=[], left_over=["/ci"])
+    assert result.verdict == "unknown" and "could not be removed" in sentence(result)
+
+
+def test_a_result_is_saved_while_a_parallel_stage_still_runs(pipeline):
+    """Otherwise a pipeline that is killed now would be resumed with the results of an older run."""
+    each = {"time_limit": "2m", "parallel": True}
+    wait = "sh -c 'until grep -qs outcome.*pass runs/*/pipeline.json; do sleep 0.1; done'"
+    result = pipeline(
+        [{**each, "name": "A", "commands": ["true"]}, {**each, "name": "B", "commands": [wait]}]
+    )
+    assert result["verdict"] == "pass"
 
 
 def test_a_mistake_is_refused_before_anything_starts(pipeline, tmp_path):
