@@ -13,3 +13,12 @@
       ansible.builtin.include_role:
         name: "foundation.testbed.lab_{{ testbed_provider }}"
         tasks_from: absent.yml
+
+    - name: Remove a pipeline's record of them, or it would remove the next cluster of this name
+      ansible.builtin.file:
+        path: "{{ lookup('ansible.builtin.env', 'XDG_STATE_HOME') or '~/.local/state' }}/foundation-testbed/pipeline/{{ testbed_id }}.json"
+        state: absent
+      delegate_to: localhost
+      vars:
+        ansible_become: false
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -135,4 +135,7 @@ def _command(options):
     """Return the command that runs the pipeline again from its first stage."""
     playbooks, file = context.CLIARGS.get("args"), os.path.relpath(options["pipeline"])
     given = "" if file == "pipeline.yml" else f" -e pipeline={file}"
+    given += "" if options["limit_scale"] == 1 else f" -e limit_scale={options['limit_scale']:g}"
+    runs = os.path.relpath(options["runs_dir"])
+    given += "" if runs == "runs" else f" -e testbed_runs_dir={runs}"
     return f"ansible-playbook {' '.join(playbooks or ())} -e context={options['context']}{given}"

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import os
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,7 +16,7 @@ from .job import Job
 
 
 def record_of(testbed_id: str) -> Path:
-    """Return the path of a cluster's record. It is not in the checkout, which CI may clean."""
+    """Return the path of a cluster's record, which destroy.yml removes; CI may clean the checkout."""
     home = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state"
     return Path(home) / "foundation-testbed/pipeline" / f"{testbed_id}.json"
 
@@ -27,9 +29,23 @@ def record(job: Job) -> None:
     write_text(path, job.model_copy(update={"owner": owner, "steps": []}).model_dump_json())
 
 
+@contextlib.contextmanager
+def owned(job: Job) -> Iterator[None]:
+    """Record a job's cluster, and keep stages that started at the same moment away from it."""
+    path = record_of(job.testbed_id).with_suffix(".lock")
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        record(job)
+        yield
+
+
 def recorded() -> Iterator[tuple[Job, bool]]:
     """Yield the job of every recorded cluster, and whether the process that will remove it is running."""
     for path in sorted(record_of("x").parent.glob("*.json")):
-        job = Job.model_validate_json(path.read_text(encoding="utf-8"))
+        try:
+            job = Job.model_validate_json(path.read_text(encoding="utf-8"))
+        except FileNotFoundError:  # its cluster has just been removed
+            continue
         process = read_process(job.owner[0]) if job.owner else None
         yield job, process is not None and process.key == job.owner

@@ -61,12 +61,12 @@ class StageRun:
         """Run the stage, and remove its cluster whatever happens."""
         if not self.job.cluster:
             return judged(self.result, self._run_steps())
-        clusters.record(self.job)
-        try:
-            problem = self._create_cluster() if self.job.steps else ""
-            ended = self.clock.ended() if problem else self._run_steps()
-        finally:
-            self._remove_cluster()
+        with clusters.owned(self.job):
+            try:
+                problem = self._create_cluster() if self.job.steps else ""
+                ended = self.clock.ended() if problem else self._run_steps()
+            finally:
+                self._remove_cluster()
         return judged(self.result, ended, problem)
 
     def _create_cluster(self) -> str:
@@ -78,11 +78,11 @@ class StageRun:
         return ""
 
     def _remove_cluster(self) -> None:
-        """Remove the cluster; if that fails, its record stays and the pipeline tries again."""
+        """Remove the cluster and its record; if any part fails, the pipeline tries again."""
         end_playbooks(self.job.cluster)
         last_s = time.monotonic() + REMOVAL_S
-        if self._play("destroy", lambda: time.monotonic() > last_s) == 0:
-            clusters.record_of(self.job.testbed_id).unlink(missing_ok=True)
+        if self._play("destroy", lambda: time.monotonic() > last_s) != 0:
+            clusters.record(self.job)
 
     def _play(self, playbook: str, due: Callable[[], object], **variables: Any) -> int:
         print(f"\n==== {playbook}.yml", flush=True)

@@ -49,6 +49,7 @@ def test_each_stage_fails_for_its_own_reason_and_only_a_required_one_stops_the_r
 
     assert outcome.status == 10, outcome.output[-3000:]
     (folder,) = lab.runs_dir.glob("*-pipeline")
+    assert record(folder, "pipeline.json")["left_over"] == []
     slow, stale, _publish = stages = record(folder, "pipeline.json")["stages"]
     assert [stage["outcome"] for stage in stages] == ["fail", "fail", "not run"]
     missed = [criterion["name"] for step in slow["steps"] for criterion in step["missed"]]

@@ -82,6 +82,8 @@ def test_a_cluster_is_removed_whatever_happens(tmp_path, monkeypatch, statuses, 
     def play(playbook, _inventory, _variables, _due):
         calls.append(playbook.stem)
         assert clusters.record_of("ci").exists()
+        if playbook.stem == "destroy":
+            clusters.record_of("ci").unlink()
         return statuses.get(playbook.stem, 0)
 
     monkeypatch.setattr(stage, "run_playbook", play)
