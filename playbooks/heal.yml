@@ -39,6 +39,13 @@
     heal_hosts: "{{ groups['nodes'] + groups['observers'] if 'observers' in groups else groups['all'] }}"
     heal_silent: "{{ heal_hosts | map('extract', hostvars) | selectattr('heal_node.unreachable', 'defined') | map(attribute='inventory_hostname') }}"
   tasks:
+    - name: Fail if no host belongs to a testbed
+      ansible.builtin.fail:
+        msg: "testbed_id: is required but missing; set it in the inventory, or add -e testbed_id=NAME"
+      when: heal_hosts | map('extract', hostvars) | selectattr('testbed_id', 'defined') | length == 0
+      vars:
+        testbed_exit: 12 # ExitStatus.BAD_INPUT
+
     - name: Fail if a power program is still active, or a node may be off
       ansible.builtin.fail:
         msg: "Not switched on: {{ heal_power.msg }}"

@@ -34,3 +34,9 @@ def test_hosts_of_a_plain_inventory_are_healed_if_they_have_a_testbed_id(tmp_pat
     )
     done, called = run_ansible(tmp_path, "db1 testbed_id=t\nmail", command, fakes)
     assert (done.returncode, called) == (0, ["heal"]), done.stdout + done.stderr
+
+
+def test_healing_fails_if_no_host_has_a_testbed_id(tmp_path):
+    command = ["ansible-playbook", ROOT / "playbooks/heal.yml"]
+    done, _called = run_ansible(tmp_path, "db1", command, {"power_program": False, "heal": False})
+    assert done.returncode != 0 and "testbed_id: is required" in done.stdout
