@@ -97,7 +97,7 @@
       ignore_errors: true # noqa: ignore-errors (the verdict says what is missing)
 
 - name: Restore the system's configuration
-  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('restore') }}"
   gather_facts: false
   tasks:
     - name: Deploy it without the scenario's options

@@ -21,14 +21,18 @@ def hosts_to(folder: Path, step: str) -> list[str]:
     merged = (folder / "ledger.jsonl").exists() and not (folder / "nodes").exists()
     missing = [] if merged or "start_wall_ns" not in record else run_folder.missing_hosts(folder)
     with_progress = [*(observer.name for observer in plan.observers), *(part.host for part in plan.load)]
+    configured = plan.members if plan.role_variables else []
+    uncollected = [host for host in missing if host not in record.get("declined", [])]
     return {
         "control": ["localhost"],
-        "configure": plan.members if plan.role_variables else [],
+        "configure": configured,
         "equip": [part.host for part in plan.load if part.locustfile],
         "prepare": plan.hosts,
         "watch": [] if ends_early else list(dict.fromkeys(with_progress)),
         "switch": ["localhost"] if any(fault.power for fault in plan.faults) else [],
         "heal": plan.hosts if ends_early else [],
         "recover": plan.hosts if plan.steady_state and not ends_early else [],
-        "collect": [host for host in missing if host not in record.get("declined", [])],
+        "collect": uncollected,
+        # Ansible would end the playbook, without a verdict, if all hosts of the play were down.
+        "restore": [] if set(configured) <= set(uncollected) else configured,
     }[step]

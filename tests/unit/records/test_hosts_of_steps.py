@@ -52,6 +52,17 @@ def test_records_are_collected_only_once(folder):
     assert hosts_to(folder, "collect") == ["n1", "o1"]
 
 
+def test_a_system_is_not_restored_if_all_its_nodes_are_down(folder):
+    (folder / "run.json").write_text(json.dumps({"start_wall_ns": 1}))
+    written = json.loads((folder / "plan.json").read_text())
+    written["monitor"]["endpoints"] = {"n1": "a", "n2": "b"}
+    (folder / "plan.json").write_text(json.dumps({**written, "role_variables": {"etcd_x": 1}}))
+    assert hosts_to(folder, "restore") == []
+    (folder / "nodes/n2").mkdir(parents=True)
+    (folder / "nodes/n2/collected").touch()
+    assert hosts_to(folder, "restore") == ["n1", "n2"]
+
+
 def test_a_run_is_judged_again_while_its_only_missing_host_is_down(tmp_path):
     run = tmp_path / "r"
     write_run(run, Shape())
