@@ -17,3 +17,10 @@
 
     - name: Remove the options of earlier scenarios
       ansible.builtin.import_tasks: tasks/forget_options.yml
+
+    - name: Record which version is deployed, so that no run judges old code
+      ansible.builtin.copy:
+        src: /usr/local/lib/foundation-testbed/agent/checksum
+        remote_src: true
+        dest: /var/lib/foundation-testbed/deployed
+        mode: "0644"

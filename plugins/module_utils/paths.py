@@ -18,6 +18,8 @@ RUNS = STATE / "runs"
 UNDO = STATE / "undo"
 # The role variables that a scenario set for the deployed system.
 ROLE_VARIABLES = STATE / "role_variables.json"
+# The checksum of the agent at the end of the last deploy.yml.
+DEPLOYED = STATE / "deployed"
 VOLATILE_UNDO = Path("/run/foundation-testbed/undo")
 
 # Not the default ports, so that a host can also run its own exporter and Prometheus.

@@ -13,7 +13,7 @@ from typing import Any, Callable, Optional
 from ..linux.tools import add_system_tools
 from ..load import locust
 from ..monitor import prometheus as metrics
-from ..paths import CHECKSUM, ROLE_VARIABLES, run_dir
+from ..paths import CHECKSUM, DEPLOYED, ROLE_VARIABLES, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import heal as healing
@@ -48,7 +48,9 @@ def preflight(
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
-    if CHECKSUM.read_text(encoding="utf-8") != agent_sha256:
+    # It may be missing or empty after a power cut.
+    deployed = DEPLOYED.read_text(encoding="utf-8") if systems and DEPLOYED.exists() else ""
+    if CHECKSUM.read_text(encoding="utf-8") != agent_sha256 or deployed not in ("", agent_sha256):
         answer["blockers"].append(
             "its agent or a role has changed: run `testbed up`, or provision.yml and deploy.yml"
         )

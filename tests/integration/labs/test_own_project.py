@@ -46,7 +46,11 @@ def test_a_new_system_passes_quietly_and_fails_once_it_forgets(tmp_path):
         assert len((output + call(tmp_path, "run", "ishop_killed")).splitlines()) <= 40
         assert "listening on port" in call(tmp_path, "logs", "n1")
         tasks = tmp_path / "roles/ishop/tasks/main.yml"
-        tasks.write_text(tasks.read_text().replace(" /var/lib/ishop/data", ""))
+        forgetful = tasks.read_text().replace(" /var/lib/ishop/data", "")
+        tasks.write_text("[ansible.builtin.fail: {}]")
+        call(tmp_path, "up", status=2)
+        assert "a role has changed" in call(tmp_path, "run", "ishop_killed", status=2)
+        tasks.write_text(forgetful)
         call(tmp_path, "up")
         assert "ishop_killed, seed 2  fail" in call(
             tmp_path, "run", "ishop_killed", "--repeat", "2", status=10
