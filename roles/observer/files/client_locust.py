@@ -90,6 +90,8 @@ class Generator:
                 while not self.testbed_stopped:  # a user that ends, say after a failed login, starts again
                     with contextlib.suppress(Exception):  # recorded by on_error
                         super().run()
+                        if not self.testbed_stopped:
+                            self.wait()
                     gevent.sleep(0 if self.testbed_stopped else TICK_S)
 
             def stop(self, force: bool = False) -> Any:

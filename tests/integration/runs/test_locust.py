@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import gzip
 import shutil
 
 import pytest
@@ -59,3 +60,19 @@ def test_a_locustfile_that_quits_early_does_not_pass(lab, tmp_path):
     quitting = "\nclass Boss(HttpUser):\n    tasks = [lambda user: user.environment.runner.quit()]\n"
     outcome, results = run_with(lab, tmp_path, USERS + quitting)
     assert outcome.status == 11 and "Generator observer1-0 did not finish." in results["reasons"]
+
+
+def test_a_user_that_stops_waits_before_it_starts_again(lab, tmp_path):
+    visitor = """
+import locust
+class Visitor(HttpUser):
+    wait_time = locust.constant(999)
+    @locust.task
+    def visit(self):
+        self.client.get("/version")
+        raise locust.exception.StopUser
+"""
+    outcome, results = run_with(lab, tmp_path, USERS + visitor)
+    assert outcome.status == 0, results["reasons"]
+    history = gzip.decompress((lab.newest() / "history.jsonl.gz").read_bytes())
+    assert history.count(b"GET /version") == 4  # two users, each with a request and its answer
