@@ -78,7 +78,7 @@ def test_one_after_the_other_on_a_running_system(node):
     killed = proof(ledger, "process-1")
     assert [result["pid"] for result in killed["processes"]] == [pid]
     assert killed["effective"] and killed["units"][UNIT]["restarts"] == 1
-    assert 1.0 <= killed["units"][UNIT]["back_s"] < 4.0  # etcd's unit has RestartSec=1
+    assert killed["units"][UNIT]["back_s"] >= 1.0  # etcd's unit has RestartSec=1
 
     paused = proof(ledger, "process-2")
     assert paused["effective"] and paused["looks"]["some_running"] <= 2

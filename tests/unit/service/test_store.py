@@ -80,7 +80,7 @@ def test_what_waited_too_long_was_certainly_not_sent():
         late = await outcome(store.do(create("k", "2")))
         return await first, late, len(etcd.asked)
 
-    assert with_store(scenario, timeout_s=0.02, delay_s=0.1) == ("done", "Refused", 1)
+    assert with_store(scenario, timeout_s=1, delay_s=1.1) == ("done", "Refused", 1)
 
 
 def test_without_a_majority_nothing_is_sent_and_a_proof_lets_it_through_again():
