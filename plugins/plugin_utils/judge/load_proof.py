@@ -51,11 +51,16 @@ def load_problems(plan: Plan, records: RunRecords, columns: Columns) -> list[str
     if not plan.active_load:
         return ["The plan has no load, so the system was not tested."]
     own = _by_generator(records)
+    if lost := [part for part in plan.active_load if part.generator not in own]:
+        return [
+            f"Generator {part.generator} left no record: it was killed, or {part.host} could not be reached."
+            for part in lost
+        ]
     problems = [*_too_little(plan, columns), *history_gaps(plan, records)]
     if plan.find_limit is None:  # a search for the limit judges each step
         problems += overloaded(plan, records)
     for part in plan.active_load:
-        problems += _generator_problems(part.generator, own.get(part.generator))
+        problems += _generator_problems(part.generator, own[part.generator])
     return problems
 
 
@@ -157,10 +162,8 @@ def _too_little(plan: Plan, columns: Columns) -> list[str]:
     return problems
 
 
-def _generator_problems(name: str, own: Entry | None) -> list[str]:
+def _generator_problems(name: str, own: Entry) -> list[str]:
     """Return the problems in one generator's own record."""
-    if own is None:
-        return [f"Generator {name} left no record; it was killed or never ran."]
     problems = []
     if own.get("finished") is not True:
         problems.append(f"Generator {name} did not finish.")

@@ -22,7 +22,8 @@ def reasons_after(lab, command):
 
 def test_a_killed_generator_is_named(lab):
     reasons = reasons_after(lab, "pkill -KILL -f 'agent load .* observer1-[1]$'")
-    assert "observer1-1" in reasons and "observer1-0" not in reasons
+    assert reasons.startswith("Generator observer1-1 left no record")
+    assert "observer1-0" not in reasons and "Too little load" not in reasons
 
 
 def test_an_observer_that_is_switched_off_is_named(lab):
