@@ -30,8 +30,6 @@ from support import left_on_machine, traces_on_machine  # noqa: E402
 LOGS = ROOT / ".cache" / "tests"
 PASSED = LOGS / "passed.json"
 NEVER_RETRIED = ("lint", "unit", "browser", "bench-faults")
-# These parts need no lab; they use the processor time that the labs leave.
-IN_THE_BACKGROUND = ("lint", "unit", "browser")
 SLOWEST = 10
 LINES_OF_FAILED = 150
 LINES_OF_RETRIED = 30
@@ -137,8 +135,6 @@ class Suite:
                 ["make", "--no-print-directory", part, f"PYTEST_ARGS={' '.join(arguments)}"],
                 cwd=ROOT, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
             )  # fmt: skip
-            if part in IN_THE_BACKGROUND:
-                put_last(process.pid)
             self.running.add(process)
             status = process.wait()
             self.running.discard(process)
@@ -153,14 +149,6 @@ def keep_files_of_first_try(part: str) -> None:
     if records.exists():
         shutil.rmtree(records.with_suffix(".first"), ignore_errors=True)
         records.rename(records.with_suffix(".first"))
-
-
-def put_last(leader: int) -> None:
-    """Give a session the lowest priority, both for its processes and for its autogroup, if there is one."""
-    os.setpriority(os.PRIO_PGRP, leader, 19)
-    group = Path(f"/proc/{leader}/autogroup")
-    if group.exists():
-        group.write_text("19", encoding="utf-8")
 
 
 def end_of_log(part: str, lines: int) -> list[str]:
