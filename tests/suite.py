@@ -18,8 +18,8 @@ import signal
 import subprocess
 import sys
 import time
-from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from concurrent.futures import ThreadPoolExecutor, wait
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -28,8 +28,8 @@ sys.path.insert(0, str(ROOT / "tests" / "integration"))
 from support import left_on_machine, traces_on_machine  # noqa: E402
 
 LOGS = ROOT / ".cache" / "tests"
-PASSED = LOGS / "passed.json"
 NEVER_RETRIED = ("lint", "unit", "browser", "bench-faults")
+JOBS = 2
 SLOWEST = 10
 LINES_OF_FAILED = 150
 LINES_OF_RETRIED = 30
@@ -93,11 +93,22 @@ def worth_a_retry(result: Result) -> bool:
 
 
 class Suite:
-    """Parts that run at the same time."""
+    """Runs parts, and remembers which have passed on this state of the checkout."""
 
-    def __init__(self) -> None:
+    def __init__(self, state: str, resume: bool) -> None:
+        self.state, self.resume = state, resume
         self.running: set[subprocess.Popen[bytes]] = set()
         self.interrupted = False
+
+    def run_all(self, parts: list[str], jobs: int) -> list[Result]:
+        """Run parts, so many at a time."""
+        with ThreadPoolExecutor(jobs) as pool:
+            waiting = [pool.submit(self._run_or_recall, part) for part in parts]
+            try:
+                wait(waiting)
+            except KeyboardInterrupt:
+                self.interrupt()
+        return [each.result() for each in waiting]
 
     def run(self, part: str) -> Result:
         """Run a part; if its failures may be chance, run the failed tests once more."""
@@ -123,6 +134,17 @@ class Suite:
         for process in self.running:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGINT)
+
+    def _run_or_recall(self, part: str) -> Result:
+        record = LOGS / f"{part}.passed.json"
+        earlier = json.loads(record.read_bytes()).get(self.state) if self.resume and record.exists() else None
+        if earlier:
+            print(f"{part}: passed before, on the same files", flush=True)
+            return Result(**earlier | {"tests": [Test(**test) for test in earlier["tests"]]})
+        result = self.run(part)
+        if self.resume and result.passed:
+            record.write_text(json.dumps({self.state: asdict(result)}), encoding="utf-8")
+        return result
 
     def _run_once(self, part: str, *arguments: str) -> Result:
         began = time.monotonic()
@@ -196,30 +218,17 @@ def main() -> int:
     """Run the parts given on the command line."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="+", metavar="PART", help="targets of the Makefile, the longest first")
-    parser.add_argument("--jobs", type=int, default=2, help="how many run at the same time")
+    parser.add_argument("--then", nargs="+", default=[], metavar="PART", help="parts that must run alone")
     parser.add_argument("--resume", action="store_true", help="leave out what has passed on this very state")
     asked = parser.parse_args()
     LOGS.mkdir(parents=True, exist_ok=True)
-    state = fingerprint()
-    earlier = json.loads(PASSED.read_text(encoding="utf-8")) if PASSED.exists() else {}
-    done = {part for part, at in earlier.items() if at == state} if asked.resume else set()
-    for part in sorted(done & set(asked.parts)):
-        print(f"{part}: passed before, on the same files")
-    suite, began, before = Suite(), time.monotonic(), traces_on_machine()
+    suite, began, before = Suite(fingerprint(), asked.resume), time.monotonic(), traces_on_machine()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    with ThreadPoolExecutor(asked.jobs) as pool:
-        waiting = [pool.submit(suite.run, part) for part in asked.parts if part not in done]
-        try:
-            results = [each.result() for each in waiting]
-        except KeyboardInterrupt:
-            suite.interrupt()
-            results = [each.result() for each in waiting]
+    results = suite.run_all(asked.parts, JOBS) + suite.run_all(asked.then, 1)
     for result in results:
         if not result.passed:
             lines = end_of_log(result.part, LINES_OF_FAILED)
             print(f"\n==== {result.part}: the end of its log in {LOGS}", *lines, sep="\n")
-    earlier |= {result.part: state for result in results if result.passed}
-    PASSED.write_text(json.dumps(earlier), encoding="utf-8")
     left = left_on_machine(before)
     if left:
         results.append(Result("cleanup", False, 0.0, []))

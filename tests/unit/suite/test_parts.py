@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible_collections.foundation.testbed.tests import suite
 from ansible_collections.foundation.testbed.tests.suite import Result, read_tests, summary, worth_a_retry
 
 
@@ -51,3 +52,19 @@ def test_the_summary_names_what_needed_a_retry():
     retried = result(phase("a", "call"), passed=True)
     retried.retried = ["a"]
     assert "needed a retry (fix or remove these):\n  a" in summary([retried], 60)
+
+
+def test_resuming_repeats_only_what_has_not_passed_on_the_same_files(tmp_path, monkeypatch):
+    started = []
+
+    def run(_suite, part):
+        started.append(part)
+        return result(phase("a", "call"), part=part, passed=part == "good")
+
+    monkeypatch.setattr(suite, "LOGS", tmp_path)
+    monkeypatch.setattr(suite.Suite, "run", run)
+    first, resumed, _changed = (
+        suite.Suite(state, resume=True).run_all(["good", "bad"], 1) for state in ("old", "old", "new")
+    )
+    assert resumed == first
+    assert started == ["good", "bad", "bad", "good", "bad"]
