@@ -2,3 +2,5 @@
 minor_changes:
   - The ``testbed`` command completes the names of nodes.
   - The folder of several runs is now named ``<time>-suite`` instead of ``<time>-all``.
+bugfixes:
+  - A mistake in ``system.yml`` no longer blocks ``testbed ssh`` and ``testbed logs``.

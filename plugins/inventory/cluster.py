@@ -165,6 +165,7 @@ nodes:
       memory: 256M
 """
 
+import os
 from pathlib import Path
 
 from ansible import context
@@ -180,6 +181,7 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.project.settings import HOSTS_ONLY
 
 
 class InventoryModule(BaseInventoryPlugin):
@@ -224,13 +226,13 @@ class InventoryModule(BaseInventoryPlugin):
 
 
 def system_of(name, provider):
-    """Read a system. A mistake in it must not keep anyone from stopping faults, or from removing a lab."""
+    """Read a system. A mistake in it must not block a login, the end of faults or the removal of a lab."""
     try:
         return read_system(name)
     except InputError as error:
         stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
         given = (Path(each).name.removesuffix(".yml") for each in context.CLIARGS.get("args") or [""])
-        if not stopping.issuperset(map(short_name, given)):
+        if HOSTS_ONLY not in os.environ and not stopping.issuperset(map(short_name, given)):
             raise
         Display().warning(str(error))
         return System(title=name, units=[], workloads=[])

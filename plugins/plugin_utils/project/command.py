@@ -20,7 +20,7 @@ import click
 from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
-from .settings import ENVIRONMENT
+from .settings import ENVIRONMENT, HOSTS_ONLY
 
 ROOT = Path(__file__).parents[3]
 RUNS = Path("runs")
@@ -91,7 +91,7 @@ def play(
 def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
     """Return the variables of each host."""
     listing = ["ansible-inventory", "-i", str(inventory), "--list"]
-    done = subprocess.run(listing, env=environment(), stdout=subprocess.PIPE, check=False)
+    done = subprocess.run(listing, env=environment() | {HOSTS_ONLY: "1"}, stdout=subprocess.PIPE, check=False)
     if done.returncode != 0:
         sys.exit(done.returncode)
     return dict(json.loads(done.stdout)["_meta"]["hostvars"])

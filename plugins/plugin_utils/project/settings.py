@@ -20,6 +20,8 @@ SETTINGS = (
     ("inventory", "any_unparsed_is_failed", "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED", "true"),
 )
 ENVIRONMENT = {variable: value for _section, _key, variable, value in SETTINGS}
+# Set in the environment by commands that need the hosts, but not their systems.
+HOSTS_ONLY = "TESTBED_HOSTS_ONLY"
 
 
 def ansible_cfg() -> str:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import configparser
 import json
 import os
+import shutil
 import subprocess
 import sys
 import zipfile
@@ -73,6 +74,12 @@ def test_a_command_starts_a_playbook_or_says_why_not(testbed, line, words):
 def test_the_shell_completes_the_names_of_nodes(project):
     typed = {"_TESTBED_COMPLETE": "bash_complete", "COMP_WORDS": "testbed ssh obs", "COMP_CWORD": "2"}
     assert CliRunner().invoke(command.testbed, env=typed).output == "plain,observer1\n"
+
+
+def test_a_broken_system_keeps_nobody_from_logging_in(project):
+    shutil.copytree(ROOT / "examples", project, dirs_exist_ok=True)
+    (project / "roles/kv/system.yml").write_text("titel: KV")
+    assert "n1" in command.hosts_of(project / "inventories/kv")
 
 
 def test_other_projects_get_the_settings_that_this_one_is_tested_with():
