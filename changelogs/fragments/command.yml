@@ -4,3 +4,4 @@ minor_changes:
   - The folder of several runs is now named ``<time>-suite`` instead of ``<time>-all``.
 bugfixes:
   - A mistake in ``system.yml`` no longer blocks ``testbed ssh`` and ``testbed logs``.
+  - The error for an unknown scenario lists the project's own scenarios, not all shipped ones.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from difflib import get_close_matches
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -126,7 +127,9 @@ def find_scenario(name: str, folder: Path | None = None) -> Path:
     folders = [folder] if folder else [SCENARIOS_DIR, own_scenarios()]
     files = {file.stem: file for each in folders for file in sorted(each.glob("*.yml")) if file.stem != ALL}
     if name not in files:
-        allowed = f"{not_allowed(name, files)}; or the path of a .yml, plan.json or experiment's file"
+        nearby = [each for each, file in files.items() if file.parent == folders[-1]]
+        listed = {*nearby, *get_close_matches(name, files, n=1)} if nearby else files
+        allowed = f"{not_allowed(name, listed)}; or the path of a .yml, plan.json or experiment's file"
         raise InputError([f"scenario: {allowed}"])
     return files[name]
 

@@ -38,7 +38,7 @@ def test_the_wheel_alone_goes_from_an_empty_folder_to_a_plan(project, tmp_path_f
     assert "seed 8, 15 s on 2 nodes" in planned.stdout and "PLAY" not in planned.stdout
     refused = testbed("run", "shop_kiled", "--check")
     (error,) = refused.stderr.splitlines()
-    assert refused.returncode == 12 and "did you mean 'shop_killed'" in error
+    assert refused.returncode == 12 and "allowed: shop_killed (did you mean 'shop_killed'" in error
     assert "shop_kiled" in testbed("logs").stdout
 
 
