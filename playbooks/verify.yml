@@ -11,3 +11,13 @@
         systems: "{{ testbed_systems }}"
         inventory: "{{ ansible_inventory_sources }}"
         junit_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+
+- name: Report the result
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  tasks:
+    - name: Say that scenarios can run
+      ansible.builtin.debug:
+        msg: "The cluster {{ testbed_id }} is ready for a run."
+      when: not ansible_check_mode
