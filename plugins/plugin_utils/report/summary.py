@@ -13,8 +13,8 @@ from ..records.results import Results
 from .words import amount, caught
 
 MAX_LINES = 30
-WIDTH = 110
-REASONS = 6
+WIDTH = 80
+REASONS = 4
 ERRORS = 4
 TRACEBACK_LINES = 6
 DETECTIONS = 3
@@ -52,7 +52,7 @@ def _reasons(reasons: Sequence[str]) -> list[str]:
     lines = []
     for reason in first:
         wrapped = textwrap.wrap(
-            " ".join(printable(reason, 1000).split()), WIDTH - 2, max_lines=2, placeholder=" …"
+            " ".join(printable(reason, 1000).split()), WIDTH - 2, max_lines=3, placeholder=" …"
         )
         lines += [f"{'  ' if place else '- '}{line}" for place, line in enumerate(wrapped)]
     return lines
