@@ -9,8 +9,11 @@ PIPELINE ?= pipeline.yml
 PYTEST_ARGS ?=
 BENCH ?=
 ARGS ?=
+PYTHON ?= python3
+CORE ?= 2.19
+VENV := .venv
 
-export PATH := $(CURDIR)/.venv/bin:$(PATH)
+export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.collections
 # Tests start Python thousands of times.
 unexport PYTHONDONTWRITEBYTECODE
@@ -19,7 +22,7 @@ TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansi
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
 
-.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow machines molecule molecule-all lint docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev
+.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -77,6 +80,13 @@ lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
 	MYPYPATH=.collections mypy
 	ansible-lint --offline
 	bin/sanity
+
+versions: ## Syntax and unit tests with PYTHON=python3.14 CORE=2.22; then try make demo VENV=.cache/venv
+	$(PYTHON) -m venv --clear .cache/venv
+	cat requirements/{run,clients,dev}.txt | grep -Ev '^(-r|ansible-core)' > .cache/venv/requirements.txt
+	.cache/venv/bin/pip install -qq --no-compile 'ansible-core==$(CORE).*' -r .cache/venv/requirements.txt
+	.cache/venv/bin/ansible-playbook -i $(INVENTORY) --syntax-check playbooks/*.yml
+	$(MAKE) unit VENV=.cache/venv
 
 docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue
