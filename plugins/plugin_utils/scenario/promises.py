@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Any, Literal
 
-from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
+from pydantic import AfterValidator, Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
 
 from ...module_utils.values import DURATION_PATTERN, not_allowed, parse_duration, quoted
 from ..inputs.fields import Duration, Figure, Query, Strict, figure, given_keys, one_of
@@ -85,23 +85,32 @@ CRITERIA_SCHEMA = {
     },
 }
 Criterion = Annotated[float | str | QueryCriterion, PlainValidator(_criterion)]
-Criteria = Annotated[dict[str, Criterion], Field(min_length=1), WithJsonSchema(CRITERIA_SCHEMA)]
 
 
-def criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> Iterator[str]:
+def _checked(criteria: dict[str, Criterion]) -> dict[str, Criterion]:
+    if problems := list(_criteria_problems(criteria)):
+        raise Mistakes(problems)
+    return criteria
+
+
+Criteria = Annotated[
+    dict[str, Criterion], Field(min_length=1), AfterValidator(_checked), WithJsonSchema(CRITERIA_SCHEMA)
+]
+
+
+def _criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> Iterator[str]:
     """Yield unknown criteria, and thresholds that do not fit their criterion."""
     for name, given in criteria.items():
-        key = f"success_criteria.{name}"
         if name in all_criteria():
             try:
                 threshold(name, given)
             except ValueError as error:
-                yield f"{key}: {error}"
+                yield f"{name}: {error}"
         elif not isinstance(given, QueryCriterion):
             allowed = not_allowed(name, all_criteria())
-            yield f"{key}: {allowed}; or any name, with a mapping of promql and a bound"
+            yield f"{name}: {allowed}; or any name, with a mapping of promql and a bound"
         elif not name.isprintable() or not 0 < len(name) <= 60:
-            yield f"success_criteria: given {quoted(name)}; allowed: names of 1 to 60 printable characters"
+            yield f"given {quoted(name)}; allowed: names of 1 to 60 printable characters"
 
 
 def threshold(name: str, given: float | str | QueryCriterion) -> float:

@@ -17,7 +17,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
 from .conditions import Broken, Condition
 from .locustfile import read_locustfile
-from .promises import AbortCondition, Criteria, SteadyState, criteria_problems
+from .promises import AbortCondition, Criteria, SteadyState
 from .schedule import schedule_problems
 from .short_forms import translated
 from .workload import Workload
@@ -88,7 +88,6 @@ class Scenario(Strict):
         problems = [
             *schedule_problems(self.conditions, self.duration),
             *self.workload.stage_problems(self.duration),
-            *criteria_problems(self.success_criteria),
         ]
         if problems:
             raise Mistakes(problems)

@@ -151,3 +151,10 @@ def test_placeholders_are_replaced_once_and_keep_their_type_when_alone(key, valu
 def test_every_example_is_described_right(project, monkeypatch, name):
     monkeypatch.chdir(EXAMPLES_DIR)
     assert read_system(name).client_packages
+
+
+def test_all_typos_of_a_scenario_are_reported_at_once(change):
+    path = find_scenario(f"{NAME}_killed")
+    path.write_text(path.read_text().replace("rate:", "rat:").replace("consistency", "consistancy"))
+    with pytest.raises(InputError, match=r":6: workload.rat: .*\n.*:10: success_criteria.data_consistancy: "):
+        load_scenario(path)
