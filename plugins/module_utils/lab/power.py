@@ -49,7 +49,7 @@ from .switches import FILE, staged_switch, write_switches
 
 KINDS: dict[str, type[ProviderFault[Any]]] = {kind.kind: kind for kind in (PowerFault, DiskFault)}
 # Seconds for a program to start, and to stop when told to.
-START_S, STOP_S = 10.0, 15.0
+START_S, STOP_S = 60.0, 60.0
 # The lock is held until both the keeper and the process that it started are dead.
 KEEP = """# Starts the power program again until its job is done.
 cd /

@@ -31,7 +31,6 @@ SLOW_MACHINE_S = 60.0
 def folder(tmp_path, monkeypatch):
     """The folder of a program whose only fault starts in an hour."""
     monkeypatch.setattr(power, "systemd_is_init", lambda: False)
-    monkeypatch.setattr(power, "START_S", SLOW_MACHINE_S)
     fault = {"id": "f", "type": "power", "node": "n1", "action": "crash", "start_s": 3600.0, "end_s": 3610.0}
     job = {
         "run": "r",
