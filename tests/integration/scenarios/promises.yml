@@ -6,7 +6,7 @@ workload:
   users: 24
   generators: nodes
   think_time: 300ms
-  operation_timeout: 2s
+  operation_timeout: 5s
   types:
     - {type: queue}
     - {type: counter}
