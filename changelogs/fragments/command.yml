@@ -5,3 +5,4 @@ minor_changes:
 bugfixes:
   - A mistake in ``system.yml`` no longer blocks ``testbed ssh`` and ``testbed logs``.
   - The error for an unknown scenario lists the project's own scenarios, not all shipped ones.
+  - A lab can be created inside a network namespace, such as that of a privileged container.

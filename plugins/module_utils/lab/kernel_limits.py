@@ -20,7 +20,8 @@ NEIGHBOURS = "sys/net/ipv4/neigh/default/gc_thresh3"
 def require(hosts: int, more: int, proc: Path = Path("/proc")) -> None:
     """Raise LabError if `more` new nodes could not boot, or `hosts` could not all reach each other."""
     problem = watches_problem(more, watches_in_use(proc), int((proc / WATCHES).read_text()))
-    problem = problem or neighbours_problem(hosts, int((proc / NEIGHBOURS).read_text()))
+    with contextlib.suppress(FileNotFoundError):  # only the first network namespace shows this limit
+        problem = problem or neighbours_problem(hosts, int((proc / NEIGHBOURS).read_text()))
     if problem:
         raise LabError(problem)
 

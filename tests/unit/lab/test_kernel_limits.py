@@ -58,3 +58,8 @@ def test_both_are_asked(tmp_path):
     limits.require(31, 1, kernel(tmp_path / "enough", 128, 1024))
     with pytest.raises(LabError, match=r"gc_thresh3=1056"):
         limits.require(32, 1, kernel(tmp_path / "few", 128, 1024))
+
+
+def test_a_lab_may_start_inside_a_container_that_cannot_see_the_limit_of_neighbours(tmp_path):
+    (kernel(tmp_path, 128, 1024) / limits.NEIGHBOURS).unlink()
+    limits.require(3, 3, tmp_path)
