@@ -332,7 +332,8 @@ class DiskFill(Fault):
             except OSError as error:
                 if error.errno != errno.ENOSPC:
                     raise
-                os.ftruncate(descriptor, size)  # a refused step may still have allocated blocks
+                size = os.fstat(descriptor).st_size  # ext4 adds what a refused step got to the file
+                os.ftruncate(descriptor, size)  # others leave it beyond the end
                 step //= 2
 
     def _hold_inodes(self, deadline: float) -> None:

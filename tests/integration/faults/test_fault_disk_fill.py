@@ -70,10 +70,8 @@ def test_a_partition_goes_on_while_no_byte_is_left(node):
     staged = stage(
         node, NODE, [fill(1, 9, 100), {"type": "partition", "start_s": 4, "end_s": 7, "node": cut}]
     )
-    staged.wait_for(5)
-    assert "No space left" in node.on(
-        NODE, f"head -c 8192 /dev/zero 2>&1 > {DATA}/more", check=False
-    ) + node.on(NODE, f"dd if=/dev/zero of={DATA}/more bs=8192 count=1 conv=fsync 2>&1", check=False)
+    write = f"dd if=/dev/zero of={DATA}/more bs=8192 count=1 oflag=append conv=notrunc,fsync 2>&1"
+    wait_until(lambda: "No space left" in node.on(NODE, write, check=False), "a write is refused")
     ledger = staged.finish()
     assert node.tables(NODE) == []
     node.on(NODE, f"rm -f {DATA}/more; systemctl start etcd")

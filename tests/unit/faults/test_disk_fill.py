@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import random
 from pathlib import Path
@@ -191,3 +192,16 @@ def test_a_target_that_is_exceeded_already_is_refused(monkeypatch, tmp_path, tar
     for resource in ("space", "inodes"):
         reasons = FAULT.capable({"resource": resource, "target": target, "path": "/x"})
         assert len(reasons) == bool(words) and words in "".join(reasons)
+
+
+def test_space_from_a_refused_step_is_kept(fault, monkeypatch):
+    """A slow node has no time for smaller steps, and starts with the largest one again."""
+
+    def take_the_rest(descriptor, _offset, _length):
+        os.ftruncate(descriptor, 2**20)
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr(os, "posix_fallocate", take_the_rest)
+    held = fault("space", 100)
+    held.apply()
+    assert held.evidence()["percent"] == 100
