@@ -147,9 +147,9 @@ def test_a_killed_agent_leaves_nothing(node):
 
 
 def test_a_holder_that_somebody_ends_is_not_present(node):
-    staged = stage(node, NODE, [pressure(1, 6, "memory", target=60)])
-    staged.wait_for(3)
+    staged = stage(node, NODE, [pressure(1, 12, "memory", target=60)])
+    wait_until(lambda: any(entry["effective"] for entry in staged.ledger("evidence")), "the memory is taken")
     node.on(NODE, f"{MARKED} | cut -d/ -f3 | xargs kill -9")
     seen = [entry for entry in staged.finish() if entry["event"] == "evidence"]
-    assert seen[0]["present"] and seen[0]["effective"]
+    assert seen[0]["present"]
     assert not seen[-1]["present"] and not seen[-1]["effective"]
