@@ -44,6 +44,7 @@ class Nodes:
     def __init__(self, lab: Lab):
         self.lab, self.cluster = lab, leases.cluster_of(lab)
         self.limits = ContainerSwitch(paths_of(lab, BROKEN[0]), BROKEN[0]).note()
+        self.results: dict[str, list[str]] = {}
         self.free: queue.Queue[str] = queue.Queue()
         for node in BROKEN:
             leases.prepare(lab, node)
@@ -82,6 +83,7 @@ class Nodes:
         began = time.monotonic()
         with ThreadPoolExecutor(len(BROKEN)) as pool:
             result = dict(zip(wanted, pool.map(self.try_one, wanted, wanted.values()), strict=True))
+        self.results |= result
         clean = sum(not left for left in result.values())
         print(f"{clean} of {len(result)} left nothing ({time.monotonic() - began:.0f} s)")
         for name, left in result.items():
@@ -142,9 +144,13 @@ def standing_lab() -> Iterator[Lab]:
 
 
 def main() -> None:
-    """Try everything on a new lab."""
+    """Try everything on a new lab, and fail unless every attempt left nothing."""
     with standing_lab() as lab:
         nodes = Nodes(lab)
         matrix(nodes)
         print(f"{MIXES} random mixes:", flush=True)
         mixes(nodes)
+    if not nodes.results:
+        raise SystemExit(f"ONLY: given {ONLY.pattern!r}; allowed: a pattern that matches an attempt")
+    if failed := [name for name, left in nodes.results.items() if left]:
+        raise SystemExit(f"failed: {'; '.join(failed)}")
