@@ -28,7 +28,8 @@ sys.path.insert(0, str(ROOT / "tests" / "integration"))
 from support import left_on_machine, traces_on_machine  # noqa: E402
 
 LOGS = ROOT / ".cache" / "tests"
-NEVER_RETRIED = ("lint", "unit", "browser", "bench-faults")
+# Molecule and bench-faults use labs too, but check verdicts and cleanup.
+RETRIED = ("nodes", "slow", "machines")
 JOBS = 2
 SLOWEST = 10
 LINES_OF_FAILED = 150
@@ -87,7 +88,7 @@ def read_tests(lines: list[str]) -> list[Test]:
 
 def worth_a_retry(result: Result) -> bool:
     """Whether a part may pass on a second try: it uses labs, and each failure may be chance."""
-    if result.passed or result.part in NEVER_RETRIED:
+    if not result.failed or result.part not in RETRIED:
         return False
     return all(test.may_be_retried for test in result.failed)
 
@@ -114,7 +115,7 @@ class Suite:
         """Run a part; if its failures may be chance, run the failed tests once more."""
         result = self._run_once(part)
         if not self.interrupted and worth_a_retry(result):
-            names = [test.name for test in result.failed] or [part]
+            names = [test.name for test in result.failed]
             print(
                 f"{part}: retrying {', '.join(names)}",
                 *end_of_log(part, LINES_OF_RETRIED),

@@ -16,7 +16,7 @@ def phase(name, when, outcome="passed", **keywords):
     return json.dumps({**entry, "keywords": keywords})
 
 
-def result(*lines, part="faults", passed=False):
+def result(*lines, part="nodes", passed=False):
     return Result(part, passed, 3.0, read_tests(list(lines)))
 
 
@@ -39,8 +39,13 @@ def test_only_chance_is_retried(line, retried):
     assert not worth_a_retry(result(line, phase("b", "teardown", "failed")))
 
 
-def test_a_failure_without_a_lab_is_never_retried():
-    assert not worth_a_retry(result(phase("a", "call", "failed"), part="unit"))
+@pytest.mark.parametrize("part", ["unit", "molecule", "molecule-all", "bench-faults"])
+def test_a_part_without_a_lab_or_one_that_guards_safety_is_never_retried(part):
+    assert not worth_a_retry(result(phase("a", "call", "failed"), part=part))
+
+
+def test_a_failure_that_no_test_accounts_for_is_never_retried():
+    assert not worth_a_retry(result(phase("a", "call")))
 
 
 def test_a_part_that_failed_without_a_failed_test_counts_as_a_failure():
