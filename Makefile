@@ -21,6 +21,8 @@ export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
+# Ctrl-C ends molecule before it cleans up.
+MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
 .PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev
 
@@ -69,10 +71,10 @@ machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM)
 	$(PYTEST) --timeout=900 tests/integration/machines
 
 molecule: setup-dev ## molecule test
-	molecule test || { molecule destroy; exit 1; } # Ctrl-C ends molecule before it cleans up
+	$(call MOLECULE,default)
 
 molecule-all: setup-dev ## molecule test of every scenario, in sequence
-	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard extensions/molecule/*/molecule.yml))); do molecule test -s $$scenario || exit; done
+	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard extensions/molecule/*/molecule.yml))); do $(call MOLECULE,$$scenario); done
 
 lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
 	ruff check .
