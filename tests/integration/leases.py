@@ -24,6 +24,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.fault import Cl
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import power
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import cut_entries
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.faults import fault_results
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from fault_lab import Staged, differences, install_agent, put, stage, state_of
@@ -346,7 +347,7 @@ def _wrong(staged: Either, way: str) -> list[str]:
                 problems.append(f"{entry['id']}: not gone: {gone}")
             continue
         programs = {staged.node: entry["node"]} if agents else {}
-        planned = {key: value for key, value in entry.items() if key != "node"}
+        planned = {key: value for key, value in entry.items() if key in PlannedFault.model_fields}
         planned |= {"targets": [staged.node], "nodes": programs}
         reason = judged(planned, own, staged.program["start_wall_ns"])
         problems += [reason] if reason else []

@@ -34,7 +34,12 @@ EVERY_KIND = [
 
 @pytest.mark.parametrize(
     ("way", "names"),
-    [("holder killed", EVERY_KIND), ("reboot", EVERY_KIND), ("ssh cut", ["partition: halves"])],
+    [
+        ("holder killed", EVERY_KIND),
+        ("reboot", EVERY_KIND),
+        ("ssh cut", ["partition: halves"]),
+        ("holder killed", ["power: off"]),
+    ],
 )
 def test_whatever_dies_no_fault_outlives_its_plan(lab, cluster, way, names):
     assert leases.try_way(lab, "n1", way, [EXAMPLES[name] for name in names], cluster) == []
