@@ -12,6 +12,7 @@ from fault_lab import differences, install_agent, stage, state_of
 pytestmark = pytest.mark.lab
 
 
+@pytest.mark.safety
 def test_a_container_is_refused_and_the_hosts_clock_left_alone(lab):
     install_agent(lab, "n3")
     before, offset_s = state_of(lab, "n3"), time.time() - time.monotonic()

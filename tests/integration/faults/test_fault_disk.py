@@ -48,6 +48,7 @@ def gone(folder, node, fault):
     return entry
 
 
+@pytest.mark.safety
 def test_a_slow_disk_is_slow_for_its_node_alone_whoever_dies(lab, paths, tmp_path):
     """Only the target's fsyncs get slow; killing the program that holds the fault changes nothing."""
     before_s = fsync_s(lab, "n1")
@@ -94,6 +95,7 @@ def test_a_power_cut_loses_what_was_not_fsynced(lab, paths, tmp_path):
     wait_until(lambda: "active" in lab.on("n3", f"systemctl is-active {UNIT}", check=False), UNIT)
 
 
+@pytest.mark.safety
 def test_heal_mends_what_a_dead_program_left(lab, paths, tmp_path):
     job = begin(paths, tmp_path, ("slow", "n1", "slow", 0, 300), more={"type": "disk", "iops": IOPS})
     limit = ContainerSwitch(paths, "n1").node.disk_limit()

@@ -83,6 +83,7 @@ def test_a_partition_goes_on_while_no_byte_is_left(node):
     assert ledger[-1]["event"] == "end"
 
 
+@pytest.mark.safety
 def test_a_killed_agent_leaves_nothing_on_a_full_disk(node):
     staged = stage(node, NODE, [fill(1, 60, 100), fill(3, 60, 100, "inodes")])
     staged.wait_for(2.5)
@@ -92,6 +93,7 @@ def test_a_killed_agent_leaves_nothing_on_a_full_disk(node):
     node.on(NODE, "systemctl start etcd")
 
 
+@pytest.mark.safety
 def test_what_somebody_removes_is_not_present(node):
     staged = stage(node, NODE, [fill(1, 6, 60)])
     wait_until(lambda: staged.ledger("evidence"), "it is seen")
@@ -100,6 +102,7 @@ def test_what_somebody_removes_is_not_present(node):
     assert seen[0] and not seen[-1]
 
 
+@pytest.mark.safety
 def test_what_is_not_the_nodes_own_is_refused(node):
     install_agent(node, "observer1")
     for host, path, reason in (

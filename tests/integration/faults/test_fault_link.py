@@ -234,6 +234,7 @@ def test_overlapping_faults_add_up_and_leave_the_users_own(lab, where, backends,
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_it_dies_with_its_agent(lab, where, node_as_before, backend):
     staged = stage(lab, "n1", [link(where, 1, 60, delay=0.2, backend=backend)], AHEAD_S)
     wait_until(lambda: staged.ledger("apply"), "it holds")
@@ -245,6 +246,7 @@ def test_it_dies_with_its_agent(lab, where, node_as_before, backend):
     assert (round_trip_ms(lab, "n1", where["n2"], 3) or 0) < 100
 
 
+@pytest.mark.safety
 def test_a_dead_program_lets_packets_pass_and_shows(lab, where, node_as_before):
     """The rule says `bypass`, so packets pass, and the evidence fails."""
     staged = stage(lab, "n1", [link(where, 1, 8, delay=0.1, backend="nfqueue")], AHEAD_S)

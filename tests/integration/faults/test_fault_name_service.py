@@ -62,6 +62,7 @@ def test_two_overlap_and_each_ends_by_itself(lab, node):
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_the_agents_death_ends_it(lab, node):
     before = state_of(lab, node)
     staged = stage(lab, node, [fault(1, 60, n2=None), fault(1, 60, n3=None, dns=True)])
@@ -73,6 +74,7 @@ def test_the_agents_death_ends_it(lab, node):
     assert differences(before, state_of(lab, node)) == []
 
 
+@pytest.mark.safety
 def test_somebody_who_takes_it_away_shows(lab, node):
     before = state_of(lab, node)
     staged = stage(lab, node, [fault(1, 6, n2=None)])

@@ -65,6 +65,7 @@ def proof(folder, node, fault):
     return record
 
 
+@pytest.mark.safety
 def test_if_both_processes_die_every_node_is_on_again(lab, paths, tmp_path):
     """One node is off, one has crashed, and one reboots."""
     before = {node: ContainerSwitch(paths, node).limits() for node in ("n1", "n2", "n3")}
@@ -92,6 +93,7 @@ def test_if_both_processes_die_every_node_is_on_again(lab, paths, tmp_path):
         wait_until(lambda n=node: "active" in lab.on(n, f"systemctl is-active {UNIT}", check=False), UNIT)
 
 
+@pytest.mark.safety
 def test_heal_switches_on_what_a_dead_program_left(lab, paths, tmp_path):
     job = begin(paths, tmp_path, ("dark", "n2", "off", 0, 300))
     wait_until(lambda: not ContainerSwitch(paths, "n2").running(), "n2 is off")

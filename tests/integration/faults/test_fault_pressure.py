@@ -123,6 +123,7 @@ def test_the_kernel_kills_a_unit_for_want_of_memory(node):
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_a_killed_agent_leaves_nothing(node):
     pid = main_pid(node, SERVER)
     before = soft_limit(node, pid)
@@ -146,6 +147,7 @@ def test_a_killed_agent_leaves_nothing(node):
     assert tasks(node) < 200
 
 
+@pytest.mark.safety
 def test_a_holder_that_somebody_ends_is_not_present(node):
     staged = stage(node, NODE, [pressure(1, 12, "memory", target=60)])
     wait_until(lambda: any(entry["effective"] for entry in staged.ledger("evidence")), "the memory is taken")

@@ -116,6 +116,7 @@ def test_a_unit_that_is_held_stays_down_whoever_starts_it_until_the_last_fault_e
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_somebody_who_lets_it_go_on_takes_the_proof_away(node):
     staged = stage(node, NODE, [process(1, 8, action="pause")])
     staged.wait_for(3)
@@ -125,6 +126,7 @@ def test_somebody_who_lets_it_go_on_takes_the_proof_away(node):
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_the_agents_death_brings_everything_back(node):
     child = int(node.on(NODE, "nohup sleep 4712 >/dev/null 2>&1 & echo $!"))
     staged = stage(

@@ -81,6 +81,7 @@ def test_read_only_paths_overlap_and_end_one_by_one(lab, node):
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_the_agents_death_ends_all(lab, node):
     before, facts = state_of(lab, node), lab.on(node, FACTS.format(f"{FOLDER}/a.log"))
     cut = fault(1, 60, action="truncate", file=f"{FOLDER}/a.log", bytes=1000)

@@ -12,6 +12,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from support import ROOT, STATE_DIR, Lab, kill_tree, record, wait_until
 
+pytestmark = [pytest.mark.lab, pytest.mark.safety]
+
 INVENTORY = ROOT / "extensions/molecule/baremetal/cluster.yml"
 HOSTS = ("observer1", "n1", "n2", "n3")
 ENROL = ("-e", "testbed_enrol=metal", "-e", "lab_baremetal_apt_update=false")

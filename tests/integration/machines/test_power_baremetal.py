@@ -99,6 +99,7 @@ def test_a_plan_has_a_host_off_and_proves_it(metal, machines):
     assert where_the_password_stands(PATHS.home) == [] and not list(power_dir(PATHS).glob("*"))
 
 
+@pytest.mark.safety
 def test_heal_switches_on_what_a_dead_program_left(metal, machines):
     begun = ad_hoc(metal, "n1", "power", "action=off for=300s", "-vvv")
     assert begun["evidence"]["present"] and begun["evidence"]["effective"], begun
@@ -131,6 +132,7 @@ def assert_back(expected):
     assert expected["record"]["boot_id_after"] not in (None, expected["record"]["boot_id_before"]), expected
 
 
+@pytest.mark.safety
 def test_if_both_processes_die_the_host_is_on_again(metal, machines):
     begun = ad_hoc(metal, "n1", "power", "action=crash for=12s")
     assert begun["evidence"]["present"], begun

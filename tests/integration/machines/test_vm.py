@@ -206,6 +206,7 @@ def test_a_reboot_is_orderly_and_keeps_what_was_not_fsynced(lab):
     assert lab.on("n2", "cat /root/written-just-before").strip() == "kept"
 
 
+@pytest.mark.safety
 def test_what_cannot_start_is_named_and_nothing_is_left(untouched, made, tmp_path):
     """libvirt rejects n2, which asks for too many processors; the machines of another lab keep running."""
     changed_inventory(tmp_path, "testbed_id: ivm", "testbed_id: ivmfail")

@@ -97,6 +97,7 @@ def test_a_second_call_changes_nothing(lab):
     assert boot_ids(lab) == before
 
 
+@pytest.mark.safety
 def test_another_hypervisor_than_the_one_that_is_meant_is_left_alone(hypervisor, tmp_path):
     text = (INVENTORY / "cluster.yml").read_text(encoding="utf-8").replace("rem-vm", "rem-other")
     old = text[text.index("    known_hosts") :]

@@ -40,6 +40,7 @@ def test_a_fault_is_started_once_listed_and_reverted(whole):
     assert reverted["changed"] and nothing["faults"] == [] and not once_more["changed"]
 
 
+@pytest.mark.safety
 def test_heal_reverts_ad_hoc_faults_and_finds_strays(whole):
     ad_hoc(whole, "n1", "link", "peers=n2 delay=20ms for=10m")
     whole.on("n2", "nft add table inet foundation_testbed_stray")

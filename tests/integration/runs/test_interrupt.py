@@ -67,6 +67,7 @@ def nothing_left(lab: Lab) -> None:
         assert not any(left.values()), (host, left)
 
 
+@pytest.mark.safety
 def test_ctrl_c_in_mid_cut_heals_at_once_judges_and_is_unknown(whole):
     terminal = Terminal(whole, "to_interrupt")
     terminal.wait_for("no answer, partition (split)")  # the live view shows the partition
@@ -115,6 +116,7 @@ def test_a_second_ctrl_c_stops_at_once_and_says_what_is_left_to_do(whole):
 
 
 @pytest.mark.slow
+@pytest.mark.safety
 def test_a_signal_to_the_playbook_does_as_ctrl_c(whole):
     controller = whole.begin("to_interrupt")
     controller.wait_for(5)
