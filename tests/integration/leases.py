@@ -181,7 +181,9 @@ def try_full_disk(lab: Lab, node: str, given: Example, cluster: ClusterView, for
     before = before_of(lab, node)
     staged = begin(lab, node, [fault(given, node, cluster, 2.0, for_s)])
     with full_disk(lab, node):
-        traces = traces_after(staged, 2.0 + for_s + GONE_WITHIN_S)
+        # The ledger cannot show the end while the disk is full, so do not wait for that.
+        staged.timeline.wait_for(2.0 + for_s + GONE_WITHIN_S)
+        traces = staged.traces()
     staged.finish()
     wrong = _wrong(staged, "full disk")
     if examples.needs_room(given) and refused(staged, FULL):
