@@ -83,11 +83,11 @@ def ensure() -> bool:
     RUN_DIR.mkdir(mode=0o700, exist_ok=True)
     conf, log = RUN_DIR / "qemu.conf", RUN_DIR / "libvirtd.log"
     conf.write_text(QEMU_CONF, encoding="utf-8")
-    # in its own mount namespace, so that /etc does not change
+    # In its own mount namespace, so that /etc does not change. A private one would hold other labs' disks.
     script = 'mount --bind "$0" /etc/libvirt/qemu.conf && exec libvirtd'
     with log.open("w", encoding="utf-8") as output:
         daemon = subprocess.Popen(  # pylint: disable=consider-using-with
-            ["unshare", "--mount", "--propagation", "private", "sh", "-c", script, str(conf)],
+            ["unshare", "--mount", "--propagation", "slave", "sh", "-c", script, str(conf)],
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - On a machine without systemd, starting virtual machines no longer keeps another lab's containers from booting after a disk fault or a power cut.
