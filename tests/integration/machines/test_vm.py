@@ -153,7 +153,10 @@ def test_a_link_is_delayed_by_the_guests_own_netem(lab):
     program = {"affected": {"n2": addresses(lab)["n2"]}, "seed": 1, "delay_ms": 80.0, "backend": "netem"}
     staged = stage(lab, "n1", [{"type": "link", "start_s": 1, "end_s": 13, "node": program}], AHEAD_S)
     staged.wait_for(1)
-    wait_until(lambda: "netem" in lab.on("n1", "tc qdisc show"), "a netem on n1")
+    try:
+        wait_until(lambda: "netem" in lab.on("n1", "tc qdisc show"), "a netem on n1")
+    finally:
+        print(*staged.ledger(), sep="\n")
     record = record_of(staged)
     assert record["backend"] == "netem" and record["effective"], record
     assert differences(before, state_of(lab, "n1")) == []
