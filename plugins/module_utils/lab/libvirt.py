@@ -12,6 +12,7 @@ import subprocess
 from pathlib import Path
 from typing import Optional
 
+from ..linux.processes import read_process
 from .cgroup import systemd_is_init
 from .command import LabError, run, wait_until
 
@@ -105,7 +106,7 @@ def our_daemon() -> Optional[int]:
     """Return the process id of the daemon that `ensure` started, or None."""
     with contextlib.suppress(OSError, ValueError):
         pid = int((RUN_DIR / "pid").read_text(encoding="utf-8"))
-        if Path(f"/proc/{pid}/comm").read_text(encoding="utf-8").strip() == "libvirtd":
+        if (process := read_process(pid)) and process.name == "libvirtd":
             return pid
     return None
 
