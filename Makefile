@@ -68,7 +68,7 @@ slow: setup-dev ## The slow tests on real nodes
 	$(PYTEST) -m slow $(LABS)
 
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
-	$(PYTEST) --timeout=900 tests/integration/machines
+	$(PYTEST) --timeout=1800 tests/integration/machines
 
 molecule: setup-dev ## molecule test
 	$(call MOLECULE,default)
