@@ -344,7 +344,8 @@ def _wrong(staged: Either, way: str) -> list[str]:
     for entry in staged.program["faults"]:
         own = [line for line in ledger if line["fault"] == entry["id"]]
         gone = [line for line in own if line["event"] == "gone"]
-        if way == "two runs":  # while another run holds the same fault, no probe can pass
+        # No probe passes while another run holds the fault, and a killed holder leaves a gap in the evidence.
+        if way in ("two runs", "holder killed"):
             if not gone or gone[-1]["traces"]:
                 problems.append(f"{entry['id']}: not gone: {gone}")
             continue

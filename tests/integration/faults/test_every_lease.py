@@ -38,7 +38,7 @@ EVERY_KIND = [
         ("holder killed", EVERY_KIND),
         ("reboot", EVERY_KIND),
         ("ssh cut", ["partition: halves"]),
-        ("holder killed", ["power: off"]),
+        ("plain", ["power: off"]),
     ],
 )
 def test_whatever_dies_no_fault_outlives_its_plan(lab, cluster, way, names):
