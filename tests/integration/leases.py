@@ -205,7 +205,8 @@ def try_two_runs(lab: Lab, node: str, given: Example, cluster: ClusterView) -> l
     """
     before, pace = before_of(lab, node), measure_pace()
     short = begin(lab, node, [fault(given, node, cluster, 1.0, 3.0)], pace=pace)
-    long = begin(lab, node, [fault(given, node, cluster, 1.0, 10.0)], pace=pace)
+    start_s = 2.5 if "lose_unsynced" in given else 1.0  # a node that is still off has nothing to lose
+    long = begin(lab, node, [fault(given, node, cluster, start_s, 10.0)], pace=pace)
     left = traces_after(long, 5.0)
     # a crash or a reboot is over at once
     lasts = given.get("action") not in ("crash", "reboot")

@@ -26,6 +26,11 @@ OWN_ACT: dict[str, Callable[[Switch], None]] = {
 }
 
 
+def _witness(switch: Switch, journal: Path) -> Witness:
+    """Return the test files of one fault of one run."""
+    return switch.witness(f"witness-{journal.parent.name}-{journal.stem}")
+
+
 class PowerFault(ProviderFault[Switch]):
     """A crash, reboot or panic, or a node that is off until the fault ends."""
 
@@ -73,16 +78,13 @@ class PowerFault(ProviderFault[Switch]):
         return len(old - switch.processes()) if old else None
 
     def _cut_and_lose(self, switch: Switch) -> Record:
-        witness = self._witness(switch)
+        witness = _witness(switch, self.entry_path)
         with switch.exclusively():
             if switch.running():
                 witness.write()
             killed = switch.cut()
             switch.lose_unsynced()
             return {"killed": killed, "disk": witness.read() if witness.needs_no_node else None}
-
-    def _witness(self, switch: Switch) -> Witness:
-        return switch.witness(f"witness-{self.entry_path.stem}")
 
     def _keep(self, switch: Switch, entry: Record) -> None:
         """Keep the node switched on until it answers, unless it should be off."""
@@ -149,7 +151,7 @@ class PowerFault(ProviderFault[Switch]):
 
     def _say_what_was_lost(self, switch: Switch, last: Record) -> list[str]:
         """Add the state of the test files to `last`; returns what such a cut should not have left."""
-        witness = self._witness(switch)
+        witness = _witness(switch, self.entry_path)
         lost = witness.read()
         if lost is None:
             return ["the test files on the disk could not be read"]
@@ -175,7 +177,7 @@ class PowerFault(ProviderFault[Switch]):
     def tidy(switch: Switch, path: Path, entry: Record) -> None:
         """Remove the test files of a cut that was to lose data not fsynced."""
         if entry.get("lose_unsynced"):
-            switch.witness(f"witness-{path.stem}").remove()
+            _witness(switch, path).remove()
 
     @staticmethod
     def heal(switch: Switch, entry: Record, others: list[Record]) -> None:
