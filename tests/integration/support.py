@@ -298,7 +298,9 @@ def traces_on_machine(testbed_id: str = "") -> dict[str, list[str]]:
         ),
         "links": sorted(path.name for path in Path("/sys/class/net").iterdir()),
         "namespaces": sorted(path.name for path in Path("/run/netns").glob("*")),
-        "cgroups": sorted(str(path) for path in Path("/sys/fs/cgroup").rglob("*foundation-testbed*")),
+        "cgroups": sorted(  # unlike rglob, os.walk skips a group that has just been removed
+            folder for folder, _, _ in os.walk("/sys/fs/cgroup") if "foundation-testbed" in Path(folder).name
+        ),
         "processes": sorted(line for line in processes if "nspawn" in line and "defunct" not in line),
         "nft": rules.splitlines(),
         "nspawn": sorted(
