@@ -151,7 +151,7 @@ def record_of(staged: Any) -> dict[str, Any]:
 def test_a_link_is_delayed_by_the_guests_own_netem(lab):
     before = state_of(lab, "n1")
     program = {"affected": {"n2": addresses(lab)["n2"]}, "seed": 1, "delay_ms": 80.0, "backend": "netem"}
-    staged = stage(lab, "n1", [{"type": "link", "start_s": 1, "end_s": 13, "node": program}], AHEAD_S)
+    staged = stage(lab, "n1", [{"type": "link", "start_s": 1, "end_s": 31, "node": program}], AHEAD_S)
     staged.wait_for(1)
     try:
         wait_until(lambda: "netem" in lab.on("n1", "tc qdisc show"), "a netem on n1")
