@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import shlex
 import subprocess
 from typing import ClassVar, Optional
 
@@ -140,7 +141,9 @@ class HostWitness(Witness):
 
     def __init__(self, shell: HostShell, name: str):
         self.shell, self.folder = shell, "/var/lib/foundation-testbed"
-        self.synced, self.unsynced = (f"{self.folder}/{name}.{kind}" for kind in ("synced", "unsynced"))
+        self.synced, self.unsynced = (
+            shlex.quote(f"{self.folder}/{name}.{kind}") for kind in ("synced", "unsynced")
+        )
 
     def write(self) -> None:
         """Write both files in one command, and sync one of them with its folder."""
