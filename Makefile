@@ -50,7 +50,7 @@ test: setup-dev ## Run the tests for a change (about 15 minutes)
 
 test-all: export HYPOTHESIS_PROFILE = thorough
 test-all: setup-dev ## Run all tests; resumes after an interruption (takes hours)
-	python tests/suite.py --resume nodes lint unit molecule-all browser --then slow machines bench-faults
+	python tests/suite.py --resume nodes lint unit browser --then molecule-all slow machines bench-faults
 
 pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release
 	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE)
