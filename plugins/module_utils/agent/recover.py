@@ -31,6 +31,7 @@ def ledger_of(folder: Path, program: dict[str, Any]) -> Ledger:
 
 def revert_run(run: str) -> None:
     """Revert a run's faults that are still in the journal, and log it in the ledger; raises RuntimeError."""
+    UndoJournal().remove_unfinished(run)
     left = {entry["fault"]: entry["type"] for entry in UndoJournal().entries(run)}
     if not left:
         return
@@ -65,6 +66,7 @@ def recover(runs: Path = RUNS) -> None:
         for name in ("ledger.jsonl", "samples.jsonl"):
             with problems.of(f"{name} of {folder.name}"):
                 Lines(folder / name).mend()
+    UndoJournal().remove_unfinished()
     for run in sorted({entry["run"] for entry in UndoJournal().entries()}):
         with problems.of(run):
             revert_run(run)

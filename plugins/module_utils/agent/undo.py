@@ -8,6 +8,7 @@ survive a reboot are synced to disk. The others are kept in memory, which works 
 
 from __future__ import annotations
 
+import contextlib
 import glob
 import time
 from pathlib import Path
@@ -52,6 +53,14 @@ class UndoJournal:
         """Remove the entry of a reverted fault."""
         for folder in (self.folder, self.volatile):
             (folder / f"{run}.{fault}.json").unlink(missing_ok=True)
+
+    def remove_unfinished(self, run: Optional[str] = None) -> None:
+        """Remove the entries that an agent was writing when it died; their faults were never applied."""
+        for folder in (self.folder, self.volatile):
+            for path in folder.glob(".*.json.new"):
+                if run in (None, path.name[1:].rsplit(".", 3)[0]):
+                    with contextlib.suppress(OSError):  # must not keep faults from being reverted
+                        path.unlink()
 
     def entries(self, run: Optional[str] = None) -> list[dict[str, Any]]:
         """Return the entries of one run or of all; those on disk come last."""

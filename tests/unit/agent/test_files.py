@@ -8,7 +8,7 @@ import json
 import os
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.agent import undo
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import recover, undo
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._active import ActiveFaults
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.files import read_all, write_json
 
@@ -48,6 +48,16 @@ def test_the_journal_is_read_while_others_remove_from_it(tmp_path):
     vanishing(tmp_path / "volatile" / "r.g.json")
     assert [entry["run"] for entry in journal.entries()] == ["r", "r.x", "r2"]
     assert [entry["run"] for entry in journal.entries("r")] == ["r"]
+
+
+def test_an_entry_that_a_killed_agent_was_writing_is_removed(journal, tmp_path):
+    journal.folder.mkdir()
+    for run in ("r", "r.x"):
+        (journal.folder / f".{run}.f.json.new").touch()
+    recover.revert_run("r")
+    assert [path.name for path in journal.folder.iterdir()] == [".r.x.f.json.new"]
+    recover.recover(tmp_path / "runs")
+    assert not any(journal.folder.iterdir())
 
 
 def test_a_durable_file_is_on_the_disk_with_its_name(tmp_path, monkeypatch):
