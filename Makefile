@@ -73,7 +73,7 @@ machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM)
 molecule: setup-dev ## molecule test
 	$(call MOLECULE,default)
 
-molecule-all: setup-dev ## molecule test of every scenario, in sequence
+molecule-all: setup-dev setup-vm ## molecule test of every scenario, in sequence
 	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard extensions/molecule/*/molecule.yml))); do $(call MOLECULE,$$scenario); done
 
 lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
