@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible.plugins.loader import module_loader
 from ansible.template import accept_args_markers
 
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
@@ -54,6 +55,11 @@ def hosts_to(folder: str, step: str) -> list[str]:
     return hosts.hosts_to(Path(folder), step)
 
 
+def is_installed(module: str) -> bool:
+    """Return whether Ansible finds a module on the controller."""
+    return module in module_loader
+
+
 class FilterModule:
     """Filters of this file."""
 
@@ -64,5 +70,6 @@ class FilterModule:
             "answers": answers,
             "failures": failures,
             "hosts_to": hosts_to,
+            "is_installed": is_installed,
             "enrolment_plan": enrolment_plan,
         }

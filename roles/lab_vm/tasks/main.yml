@@ -1,4 +1,11 @@
 ---
+- name: Check that community.libvirt is installed
+  ansible.builtin.fail:
+    msg: >-
+      Virtual machines need the collection community.libvirt. Run `bin/setup vm` in a clone of the testbed,
+      or `ansible-galaxy collection install community.libvirt`.
+  when: not (lab_vm_virt | foundation.testbed.is_installed)
+
 - name: Prepare the keys for a remote hypervisor
   when: inventory_hostname in groups['testbed_hypervisors'] | default([])
   block:
