@@ -59,7 +59,7 @@ unit: setup-dev ## Unit tests: no root, no nodes
 	$(PYTEST) --timeout=900 --numprocesses auto --dist worksteal tests/unit
 
 browser: setup-dev ## Test the reports in headless Chromium
-	$(PYTEST) tests/browser
+	$(PYTEST) --timeout=900 tests/browser
 
 nodes: setup-dev ## Tests on real nodes, in several labs at once; needs root
 	$(PYTEST) -m "not slow" $(LABS)

@@ -6,16 +6,14 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from types import SimpleNamespace
 from typing import Any
 
 from aiohttp.test_utils import TestClient, TestServer
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
+from ansible_collections.foundation.testbed.tests.support.waiting import SLOW_MACHINE_S, eventually
 
-SLOW_MACHINE_S = 60.0
-"""Time limit in seconds; only a defect can reach it."""
 SETTINGS = {
     "node": "n1", "version": "1", "timeout_s": SLOW_MACHINE_S, "detect_s": SLOW_MACHINE_S,
     "safe_s": 2 * SLOW_MACHINE_S, "faulty": [],
@@ -37,8 +35,7 @@ async def serving(module: Any, etcd: FakeEtcd, **settings: Any) -> AsyncIterator
                 return SimpleNamespace(status=response.status, body=answer)
 
         try:
-            while not _is_well((await ask("GET", "/v1/status")).body):
-                await asyncio.sleep(0.001)
+            await wait_for_status(ask, _is_well, "a majority and the first read of the store")
             yield ask
             assert not etcd.failing, f"nothing met {etcd.failing}"
         finally:
@@ -54,13 +51,23 @@ def _is_well(status: dict[str, Any]) -> bool:
     return bool(status["mode"] == "normal" and status["revision"] > 0)
 
 
-async def eventually(expected: Callable[[], Awaitable[Any]], timeout_s: float = SLOW_MACHINE_S) -> Any:
-    """Wait until `expected` returns a true value, and return that value."""
-    end = time.monotonic() + timeout_s
-    while not (what := await expected()):
-        assert time.monotonic() < end, "not in time"
-        await asyncio.sleep(0.005)
-    return what
+async def wait_for_status(ask: Ask, accepts: Callable[[dict[str, Any]], bool], what: str) -> None:
+    """Wait until the service reports an acceptable status."""
+
+    async def reported() -> bool:
+        return accepts((await ask("GET", "/v1/status")).body)
+
+    await eventually(reported, what)
+
+
+async def ask_while(status: int, ask: Ask, method: str, path: str, body: Any = None) -> Any:
+    """Repeat a request while its answer has this HTTP status, and return the first other answer."""
+
+    async def answered() -> Any:
+        answer = await ask(method, path, body)
+        return answer.status != status and answer
+
+    return await eventually(answered, f"a status other than {status} for {method} {path}")
 
 
 def kind(answer: Any) -> str:

@@ -17,6 +17,7 @@ from agent_support import events
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import enrolment, runner
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.ledger import Ledger
 from ansible_collections.foundation.testbed.plugins.module_utils.run_clock import RunClock
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 
 
 def test_an_agent_lives_from_armed_to_end(tmp_path, program):
@@ -37,8 +38,7 @@ def test_an_agent_that_is_stopped_leaves_its_plan_to_the_next_boot_or_ends_it(
 
     async def run():
         agent = asyncio.ensure_future(runner.Agent(tmp_path, program).run())
-        while "start" not in events(tmp_path):
-            await asyncio.sleep(0.02)
+        await eventually(lambda: "start" in events(tmp_path), "the start of the run")
         os.kill(os.getpid(), signal.SIGTERM)
         return await agent
 

@@ -10,8 +10,9 @@ from urllib.parse import quote
 
 import pytest
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
-from ansible_collections.foundation.testbed.tests.support.served import kind
+from ansible_collections.foundation.testbed.tests.support.served import ask_while, kind, wait_for_status
 from ansible_collections.foundation.testbed.tests.support.served_foundation import served
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from foundation_service import ids
 from foundation_service.events import SUBSCRIPTIONS as SUBSCRIPTIONS_KEPT
 from hypothesis import given, settings
@@ -29,11 +30,16 @@ NAMES = "/v1/registry/names/"
 async def read_on(ask, name, count, limit=100):
     """Read this many events of a subscription, continuing from answer to answer."""
     result, after = [], ""
-    while len(result) < count:
+
+    async def has_enough():
+        nonlocal after
         answer = await ask("GET", f"{SUBSCRIPTIONS}{name}/events?limit={limit}&wait_s=5{after}")
         assert answer.status == 200
-        result += answer.body["events"]
+        result.extend(answer.body["events"])
         after = f"&after={answer.body['revision']}"
+        return len(result) >= count
+
+    await eventually(has_enough, f"{count} events")
     return result
 
 
@@ -60,8 +66,7 @@ def test_the_contract_of_events():
         assert nothing.body == {"events": [], "revision": etcd.revision}
         assert (await ask("DELETE", SUBSCRIPTIONS + "s")).body == made.body
         for method, path in (("DELETE", ""), ("GET", ""), ("GET", "/events")):
-            while (gone := await ask(method, f"{SUBSCRIPTIONS}s{path}")).status == 200:
-                await asyncio.sleep(0.001)  # a node's view is slightly behind the store
+            gone = await ask_while(200, ask, method, f"{SUBSCRIPTIONS}s{path}")  # the view lags behind
             assert (gone.status, kind(gone)) == (404, "not-found")
 
     served(scenario)
@@ -100,8 +105,7 @@ def test_the_registrys_changes_know_nothing_of_events_and_are_not_pushed_out_by_
             await ask("POST", EVENTS, {"topic": "t", "payload": {"n": number}})
         answer = await ask("GET", f"/v1/registry/changes?after={start}&wait_s=5")
         assert [each["name"] for each in answer.body["changes"]] == ["a"]
-        while (await ask("GET", "/v1/status")).body["revision"] < etcd.revision:
-            await asyncio.sleep(0.001)
+        await wait_for_status(ask, lambda status: status["revision"] >= etcd.revision, "the latest revision")
         gone = await ask("GET", f"{SUBSCRIPTIONS}s/events")
         assert (gone.status, kind(gone)) == (410, "gone")
         return (await ask("GET", f"{SUBSCRIPTIONS}s/events?after={gone.body['oldest']}&wait_s=5")).body
@@ -135,11 +139,9 @@ def test_a_reader_goes_on_where_it_was_when_the_service_was_started_anew():
     async def after(ask, _etcd):
         for number in (3, 4):
             await ask("POST", EVENTS, {"topic": "t", "payload": {"n": number}})
-        result = []
-        while len(result) < 4:
-            answer = await ask("GET", f"{SUBSCRIPTIONS}s/events?after={revision}&wait_s=5")
-            result = [one["payload"]["n"] for one in answer.body["events"]]
-        return result
+        await wait_for_status(ask, lambda status: status["revision"] >= etcd.revision, "the latest revision")
+        answer = await ask("GET", f"{SUBSCRIPTIONS}s/events?after={revision}")
+        return [one["payload"]["n"] for one in answer.body["events"]]
 
     revision = served(before, etcd)
     assert served(after, etcd) == [1, 2, 3, 4]
@@ -149,8 +151,7 @@ def test_a_retry_with_an_id_has_no_second_effect():
     async def scenario(ask, etcd):
         await ask("PUT", SUBSCRIPTIONS + "s", {"subscriber": "a", "pattern": "#"})
         answer = {"topic": "t", "payload": {}, "id": "one"}
-        while (first := await ask("POST", EVENTS, answer)).status == 503:  # it has no lease yet
-            await asyncio.sleep(0.001)
+        first = await ask_while(503, ask, "POST", EVENTS, answer)  # it has no lease at first
         again = await ask("POST", EVENTS, answer)
         assert (first.status, again.status, again.body) == (201, 200, first.body)
         await ask("POST", EVENTS, {"topic": "u"})
@@ -186,8 +187,7 @@ def test_each_operation_says_what_became_of_it():
         await ask("POST", EVENTS, {"topic": "t"})
         await read_on(ask, "s", 1)
         etcd.ask = unreachable
-        while (await ask("GET", "/v1/status")).body["mode"] != "safe_mode":
-            await asyncio.sleep(0.01)
+        await wait_for_status(ask, lambda status: status["mode"] == "safe_mode", "safe mode")
         assert kind(await ask("POST", EVENTS, {"topic": "t"})) == "no-majority"
         assert kind(await ask("GET", SUBSCRIPTIONS + "unknown/events")) == "no-majority"
         return (await ask("GET", SUBSCRIPTIONS + "s/events")).status
@@ -212,21 +212,21 @@ def test_the_planted_bug_leaves_out_what_came_during_a_cut(faulty):
             raise Refused("timeout")
 
         etcd.ask = unreachable
-        while (await ask("GET", "/v1/status")).body["mode"] == "normal":
-            await asyncio.sleep(0.01)
+        await wait_for_status(ask, lambda status: status["mode"] != "normal", "the cut to be noticed")
         await asyncio.sleep(0.1)
         await asks(
             "/v3/kv/txn", request([Publisher("foundation", "n2").publishing("during", {})])[0], 1, True
         )
         etcd.ask = asks
-        while (await ask("POST", EVENTS, {"topic": "after"})).status != 201:
-            await asyncio.sleep(0.01)
+        assert (await ask_while(503, ask, "POST", EVENTS, {"topic": "after"})).status == 201
         await asyncio.sleep(0.2)
         await ask("POST", EVENTS, {"topic": "last"})
-        topics = []
-        while "last" not in topics:
+
+        async def read_to_the_last():
             topics = [one["topic"] for one in (await ask("GET", f"{SUBSCRIPTIONS}s/events")).body["events"]]
-        return topics
+            return "last" in topics and topics
+
+        return await eventually(read_to_the_last)
 
     result = served(scenario, detect_s=0.7, safe_s=1.5, faulty=faulty)
     assert result[0] == "before" and result[-1] == "last"

@@ -4,15 +4,15 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from urllib.parse import quote
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import ROLES_DIR, read_system
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
-from ansible_collections.foundation.testbed.tests.support.served import kind
+from ansible_collections.foundation.testbed.tests.support.served import ask_while, kind, wait_for_status
 from ansible_collections.foundation.testbed.tests.support.served_foundation import served
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from foundation_service import __main__ as service
 from foundation_service import single_mistakes
 from foundation_service.registry import PREFIX as NAMES_KEPT
@@ -42,10 +42,12 @@ def test_the_contract_of_the_registry():
         assert (gone.status, gone.body["owner"]) == (200, "one")
         again = await ask("DELETE", NAMES + "a")
         assert (again.status, kind(again)) == (404, "not-found")
-        changes = await ask("GET", f"/v1/registry/changes?after={start}&wait_s=5")
-        while len(changes.body["changes"]) < 2:
-            changes = await ask("GET", f"/v1/registry/changes?after={start}&wait_s=5")
-        answer = [(each["change"], each["name"], each["owner"]) for each in changes.body["changes"]]
+
+        async def both_changes():
+            changes = (await ask("GET", f"/v1/registry/changes?after={start}")).body["changes"]
+            return len(changes) >= 2 and changes
+
+        answer = [(each["change"], each["name"], each["owner"]) for each in await eventually(both_changes)]
         assert answer == [("registered", "a", "one"), ("unregistered", "a", "one")]
 
     served(scenario)
@@ -72,8 +74,7 @@ def test_names_vanish_with_their_lease():
 def test_local_lookups_are_an_option_and_a_planted_bug_makes_them_the_default():
     async def scenario(ask, etcd):
         await ask("PUT", NAMES + "a", {"owner": "one"})
-        while (await ask("GET", NAMES + "a?consistency=local")).status != 200:
-            await asyncio.sleep(0.001)
+        await ask_while(404, ask, "GET", NAMES + "a?consistency=local")
         before = len(etcd.asked)
         assert (await ask("GET", NAMES + "a?consistency=local")).body["owner"] == "one"
         local = len(etcd.asked) - before
@@ -136,18 +137,14 @@ def test_each_operation_says_what_became_of_it(error, write, read):
 def test_a_node_without_a_majority_refuses_and_says_so():
     async def scenario(ask, etcd):
         etcd.ask = unreachable
-        while (await ask("GET", "/v1/status")).body["mode"] != "safe_mode":
-            await asyncio.sleep(0.01)
+        await wait_for_status(ask, lambda status: status["mode"] == "safe_mode", "safe mode")
         for method, body in (("PUT", {"owner": "one"}), ("DELETE", None), ("GET", None)):
             refused = await ask(method, NAMES + "a", body)
             assert (refused.status, kind(refused), refused.body["mode"]) == (503, "no-majority", "safe_mode")
         assert (await ask("GET", NAMES + "a?consistency=local")).status == 404
         del etcd.ask
-        end = time.monotonic() + 5
-        while (await ask("GET", "/v1/status")).body["mode"] != "normal":
-            assert time.monotonic() < end
-            await asyncio.sleep(0.01)
-        assert (await ask("PUT", NAMES + "a", {"owner": "one"})).status == 201
+        await wait_for_status(ask, lambda status: status["mode"] == "normal", "normal mode")
+        assert (await ask_while(503, ask, "PUT", NAMES + "a", {"owner": "one"})).status == 201
 
     async def unreachable(*_arguments, **_more):
         raise Refused("timeout")

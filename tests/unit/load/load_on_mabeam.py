@@ -14,7 +14,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.clients im
 from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule import Choice
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
-from ansible_collections.foundation.testbed.tests.support.served import SETTINGS, eventually
+from ansible_collections.foundation.testbed.tests.support.served import SETTINGS
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from mabeam_service import __main__ as service
 from mabeam_service.coordination.coordinator import PACE_S
 from testbed_service.etcd import Indeterminate

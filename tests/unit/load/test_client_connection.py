@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.roles.observer.files.client_connecti
     StickyClient,
     request_of,
 )
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -129,8 +130,7 @@ def test_requests_at_the_same_time_have_a_connection_each(run):
     async def main():
         async with served(LATE, OK, OK) as (server, client):
             first = asyncio.ensure_future(client.exchange("n1", "GET", "/first"))
-            while not server.requests:
-                await asyncio.sleep(0.001)
+            await eventually(lambda: server.requests, "the first request")
             assert await asked(client, 1) == [(200, "ok")]
             server.late.set()
             assert await first == (200, "ok")
@@ -160,8 +160,7 @@ def test_a_connection_that_has_ended_or_says_too_much_serves_no_other_request(ru
     async def main():
         async with served(ending, OK) as (server, client):
             assert (await asked(client, 1))[0][0] == 200
-            while not server.ended:
-                await asyncio.sleep(0.001)
+            await eventually(lambda: server.ended, "the end of the connection")
             for _ in range(5):  # let the event loop notice that the connection has ended
                 await asyncio.sleep(0.005)
             assert await asked(client, 1) == [(200, "ok")]
@@ -189,8 +188,7 @@ def test_without_an_answer_nothing_is_sent_again(run, answer, word):
             server.late.set()
             await asyncio.sleep(0.02)
             assert await asked(client, 1) == [(200, "ok")], "a late answer is of no later request"
-            while not server.ended:
-                await asyncio.sleep(0.001)
+            await eventually(lambda: server.ended, "the end of the connection")
             assert server.connections == 2
 
     run(main())
@@ -217,14 +215,12 @@ def test_a_request_that_is_cancelled_takes_its_connection_with_it(run):
     async def main():
         async with served([], OK) as (server, client):
             first = asyncio.ensure_future(client.exchange("n1", "GET", "/first"))
-            while not server.requests:
-                await asyncio.sleep(0.001)
+            await eventually(lambda: server.requests, "the first request")
             first.cancel()
             assert isinstance(
                 (await asyncio.gather(first, return_exceptions=True))[0], asyncio.CancelledError
             )
-            while not server.ended:
-                await asyncio.sleep(0.001)
+            await eventually(lambda: server.ended, "the end of the connection")
             assert await asked(client, 1) == [(200, "ok")]
             assert server.connections == 2
 
@@ -238,8 +234,7 @@ def test_a_connection_that_nobody_needs_is_closed(run, monkeypatch):
     async def main():
         async with served(OK, OK) as (server, client):
             assert await asked(client, 1) == [(200, "ok")]
-            while not server.ended:
-                await asyncio.sleep(0.001)
+            await eventually(lambda: server.ended, "the end of the connection")
             assert await asked(client, 1) == [(200, "ok")]
             assert server.connections == 2
 

@@ -21,6 +21,7 @@ from ansible_collections.foundation.testbed.roles.mabeam.workloads.consensus imp
 from ansible_collections.foundation.testbed.tests.support import services
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.served import SETTINGS
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 
 services.on_path()
 mabeam = load_client(Path(__file__).parents[3] / "roles/mabeam/files/client.py")
@@ -87,15 +88,19 @@ def test_the_client_and_the_service_agree():
                 )  # fmt: skip
                 return answer
 
-            while (await client.invoke("write", "probe", 1)).type != "ok":
-                await asyncio.sleep(0.01)
+            async def is_writable():
+                return (await client.invoke("write", "probe", 1)).type == "ok"
+
+            async def is_decided():
+                return (await do("read")).value["outcome"] is not None
+
+            await eventually(is_writable)
             assert (await do("read")).value is None
             assert (await do("vote", [0, "approve"])).error == "not_found"
             assert (await do("propose", MEMBERS)).type == "ok"
             for member in (0, 1, 2):
                 assert (await do("vote", [member, "approve"])).type == "ok"
-            while (await do("read")).value["outcome"] is None:
-                await asyncio.sleep(0.01)
+            await eventually(is_decided)
             await client.close()
             for task in tasks:
                 task.cancel()
@@ -114,9 +119,13 @@ def test_a_node_says_how_it_is_and_whether_it_coordinates():
         built = service.build(SETTINGS, FakeEtcd(), check_answers=True)
         tasks = [asyncio.ensure_future(each) for each in built.background]
         async with TestClient(TestServer(built.application)) as served:
-            address, answer = f"127.0.0.1:{served.port}", {}
-            while not answer.get("leader"):
-                answer = await asyncio.to_thread(mabeam.status, address, 5.0)
+            address = f"127.0.0.1:{served.port}"
+
+            async def status_of_leader():
+                status = await asyncio.to_thread(mabeam.status, address, 5.0)
+                return status.get("leader") and status
+
+            answer = await eventually(status_of_leader)
             version = await asyncio.to_thread(mabeam.version, address)
             for task in tasks:
                 task.cancel()

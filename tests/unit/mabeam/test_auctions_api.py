@@ -7,7 +7,7 @@ from __future__ import annotations
 import asyncio
 
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import mentioned
-from ansible_collections.foundation.testbed.tests.support.served import eventually, kind
+from ansible_collections.foundation.testbed.tests.support.served import kind
 from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     ECONOMICS,
     accounts,
@@ -17,6 +17,7 @@ from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     published,
     served,
 )
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from mabeam_service.economics.keys import auction_prefix
 from testbed_service.etcd import Indeterminate
 

@@ -7,8 +7,9 @@ from __future__ import annotations
 import asyncio
 
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
-from ansible_collections.foundation.testbed.tests.support.served import eventually, kind, serving
+from ansible_collections.foundation.testbed.tests.support.served import kind, serving
 from ansible_collections.foundation.testbed.tests.support.served_mabeam import COORDINATION, payloads, served
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from mabeam_service import __main__ as service
 from mabeam_service.coordination.keys import COORDINATOR
 

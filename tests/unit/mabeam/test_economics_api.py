@@ -10,13 +10,14 @@ from urllib.parse import quote
 
 import pytest
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
-from ansible_collections.foundation.testbed.tests.support.served import eventually, kind
+from ansible_collections.foundation.testbed.tests.support.served import kind
 from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     ECONOMICS,
     accounts,
     auction,
     served,
 )
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from mabeam_service.economics.keys import ROOT

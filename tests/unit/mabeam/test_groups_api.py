@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.foundation.testbed.tests.support.served import eventually, kind
+from ansible_collections.foundation.testbed.tests.support.served import kind
 from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     COORDINATION,
     payloads,
     register,
     served,
 )
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from testbed_service.etcd import Refused
 
 
@@ -46,7 +47,7 @@ def test_agents_coordinate_as_a_group_and_complete():
 
         await eventually(active)
         for agent, lease in leases.items():
-            await eventually(lambda agent=agent, lease=lease: work(ask, agent, lease))
+            await eventually(lambda agent=agent, lease=lease: work(ask, agent, lease), "work for the agent")
 
         async def completed():
             return (await group_of(ask, name))["state"] == "completed"
@@ -68,8 +69,8 @@ def test_crashed_agents_are_replaced_and_their_reports_no_longer_count():
         name = (await ask("POST", f"{COORDINATION}/groups", {"agents": ["a", "b", "c"], "steps": 10})).body[
             "id"
         ]
-        (duty,) = await eventually(lambda: work(ask, "a", leases["a"], steps=4))
-        await eventually(lambda: work(ask, "b", leases["b"], steps=4))
+        (duty,) = await eventually(lambda: work(ask, "a", leases["a"], steps=4), "work for the agent")
+        await eventually(lambda: work(ask, "b", leases["b"], steps=4), "work for the agent")
         await etcd.ask("/v3/lease/revoke", {"ID": leases["a"]}, 1.0, True)
         await etcd.ask("/v3/lease/revoke", {"ID": leases["b"]}, 1.0, True)
 
@@ -90,10 +91,10 @@ def test_crashed_agents_are_replaced_and_their_reports_no_longer_count():
 
         await eventually(whole)
         assert sorted((await group_of(ask, name))["replacement_agents"]) == ["d", "e"]
-        (taken_over,) = await eventually(lambda: work(ask, "d", leases["d"]))
+        (taken_over,) = await eventually(lambda: work(ask, "d", leases["d"]), "work for the agent")
         assert taken_over["done"] == 4  # it continues where the failed agent stopped
         for agent in ("c", "e"):
-            await eventually(lambda agent=agent: work(ask, agent, leases[agent]))
+            await eventually(lambda agent=agent: work(ask, agent, leases[agent]), "work for the agent")
 
         async def completed():
             return (await group_of(ask, name))["state"] == "completed"

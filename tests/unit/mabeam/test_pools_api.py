@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.foundation.testbed.tests.support.served import eventually, kind
+from ansible_collections.foundation.testbed.tests.support.served import kind
 from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     COORDINATION,
     payloads,
     register,
     served,
 )
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 
 
 def test_a_pool_is_shared_and_shared_anew_as_use_changes():

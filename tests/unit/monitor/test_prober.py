@@ -24,6 +24,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.monitor.prober 
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.run_clock import RunClock
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import probe_every_s
+from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -68,9 +69,8 @@ async def probe_until(done, client, out):
     """Probe until `done` accepts the finished probes, and return them."""
     clock = RunClock(time.time_ns() + 20_000_000)
     work = asyncio.ensure_future(Prober(adapter(client), ENDPOINTS, "r/probe/", out, clock).run())
-    async with asyncio.timeout(60):
-        while not done(result := ended(out)):
-            await asyncio.sleep(0.02)
+    await eventually(lambda: done(ended(out)), "enough probes")
+    result = ended(out)
     work.cancel()
     await asyncio.wait([work])
     return result
@@ -139,9 +139,10 @@ def test_the_monitor_ends_when_told_and_leaves_its_records(tmp_path, monkeypatch
         return {key for _f, key, _value in Register.asked}
 
     def end_it():
-        while len(asked()) < 2 or not ended(tmp_path):
-            time.sleep(0.02)
-        os.kill(os.getpid(), signal.SIGTERM)
+        try:
+            asyncio.run(eventually(lambda: len(asked()) >= 2 and ended(tmp_path), "probes of both nodes"))
+        finally:
+            os.kill(os.getpid(), signal.SIGTERM)
 
     threading.Thread(target=end_it, daemon=True).start()
     assert run_monitor(str(tmp_path), adapter(Register)) == 0

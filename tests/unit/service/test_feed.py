@@ -9,6 +9,7 @@ import contextlib
 
 import pytest
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
+from ansible_collections.foundation.testbed.tests.support.waiting import SLOW_MACHINE_S, eventually
 from hypothesis import given
 from hypothesis import strategies as st
 from testbed_service.batch import create, remove, request
@@ -64,7 +65,8 @@ def following(scenario, **settings):
         feed = Feed(etcd, "/f/", **settings)
         task = asyncio.ensure_future(feed.follow())
         try:
-            return await asyncio.wait_for(scenario(etcd, feed), 10)
+            await eventually(lambda: "/f/old" in feed.view, "the first read of the store")
+            return await asyncio.wait_for(scenario(etcd, feed), SLOW_MACHINE_S)
         finally:
             task.cancel()
             with contextlib.suppress(asyncio.CancelledError):
@@ -73,14 +75,8 @@ def following(scenario, **settings):
     return asyncio.run(go())
 
 
-async def until(condition):
-    while not condition():
-        await asyncio.sleep(0.001)
-
-
 def test_the_view_follows_and_a_waiting_reader_is_woken():
     async def scenario(etcd, feed):
-        await until(lambda: "/f/old" in feed.view)
         waiting = asyncio.ensure_future(feed.after(feed.revision, anything, 10, 5.0))
         await asyncio.sleep(0.01)
         await written(etcd, create("/f/new", "1"))
@@ -103,7 +99,6 @@ def test_a_reader_that_is_told_to_end_with_the_news_ends(turns):
             while True:
                 await feed.after(feed.revision, anything, 10, 30.0)
 
-        await until(lambda: "/f/old" in feed.view)
         reader = asyncio.ensure_future(reading())
         await asyncio.sleep(0.05)
         feed._tell()
@@ -118,12 +113,11 @@ def test_a_reader_that_is_told_to_end_with_the_news_ends(turns):
 
 def test_a_stream_that_breaks_goes_on_where_it_was():
     async def scenario(etcd, feed):
-        await until(lambda: feed.view)
         start = feed.revision
         etcd.cut()
         for i in range(3):
             await written(etcd, create(f"/f/{i}", "v"))
-        await until(lambda: len(feed.view) == 4)
+        await eventually(lambda: len(feed.view) == 4, "the three new keys")
         return [one.key for one in (await feed.after(start, anything, 10, 0))[0]]
 
     assert following(scenario) == ["/f/0", "/f/1", "/f/2"]
@@ -131,12 +125,11 @@ def test_a_stream_that_breaks_goes_on_where_it_was():
 
 def test_a_service_that_begins_anew_still_has_the_latest_changes():
     async def scenario(etcd, feed):
-        await until(lambda: feed.view)
         for i in range(5):
             await written(etcd, create(f"/f/{i}", "v"))
         other = Feed(etcd, "/f/", kept=3)
         task = asyncio.ensure_future(other.follow())
-        await until(lambda: other.revision == feed.revision == etcd.revision)
+        await eventually(lambda: other.revision == feed.revision == etcd.revision, "both feeds to catch up")
         task.cancel()
         assert other.view == feed.view
         with pytest.raises(Gone):
@@ -148,13 +141,12 @@ def test_a_service_that_begins_anew_still_has_the_latest_changes():
 
 def test_a_compacted_store_is_listed_anew_and_readers_are_told():
     async def scenario(etcd, feed):
-        await until(lambda: feed.view)
         start = feed.revision
         etcd.cut()
         for i in range(3):
             await written(etcd, create(f"/f/{i}", "v"))
         etcd.compacted = etcd.revision - 1
-        await until(lambda: len(feed.view) == 4)
+        await eventually(lambda: len(feed.view) == 4, "the three new keys")
         with pytest.raises(Gone) as gone:
             await feed.after(start, anything, 10, 0)
         return gone.value.oldest == etcd.revision == feed.revision

@@ -10,6 +10,7 @@ import time
 import aiohttp
 import pytest
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
+from ansible_collections.foundation.testbed.tests.support.waiting import SLOW_MACHINE_S, eventually
 from testbed_service.batch import create, get
 from testbed_service.etcd import Indeterminate, LeaseNotFound, Refused, failure, failure_of, word_of
 from testbed_service.mode import Limits
@@ -25,7 +26,7 @@ async def outcome(awaitable):
     return "done" if step.succeeded else "not"
 
 
-def with_store(scenario, timeout_s=1.0, proved=True, **of_etcd):
+def with_store(scenario, timeout_s=SLOW_MACHINE_S, proved=True, **of_etcd):
     etcd = FakeEtcd()
     vars(etcd).update(of_etcd)
     store = Store(etcd, timeout_s, Limits())
@@ -89,8 +90,7 @@ def test_without_a_majority_nothing_is_sent_and_a_proof_lets_it_through_again():
             await store.do(create("k", "1"))
         assert not etcd.asked and store.mode == "safe_mode"
         watching = asyncio.ensure_future(store.watch_majority())
-        while store.mode != "normal":
-            await asyncio.sleep(0.001)
+        await eventually(lambda: store.mode == "normal", "normal mode")
         watching.cancel()
         return await outcome(store.do(create("k", "1")))
 
