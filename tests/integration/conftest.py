@@ -6,9 +6,7 @@ import os
 from pathlib import Path
 
 import pytest
-import services_lab
-from services_lab import Services
-from support import HERE, NODES, STATE_DIR, Lab, deployed, own_inventory
+from support import HERE, NODES, Lab, deployed, own_inventory, running_labs
 from xdist.scheduler import LoadScopeScheduling
 
 
@@ -30,11 +28,7 @@ def pytest_xdist_make_scheduler(config, log):
 
 
 def pytest_configure(config):
-    config.labs_before = standing_labs()
-
-
-def standing_labs():
-    return {path.name for path in (STATE_DIR / "labs").glob("*")}
+    config.labs_before = running_labs()
 
 
 @pytest.hookimpl(trylast=True)
@@ -45,7 +39,7 @@ def pytest_sessionfinish(session, exitstatus):
     made = session.config._tmp_path_factory.getbasetemp()
     for cluster in (*HERE.glob("inventory*/cluster.yml"), *made.rglob("cluster.yml")):
         lab = Lab(cluster.parent, made)
-        if lab.testbed_id in standing_labs() - session.config.labs_before:
+        if lab.testbed_id in running_labs() - session.config.labs_before:
             lab.playbook("destroy")
 
 
@@ -67,22 +61,6 @@ def lab(request, worker_id, tmp_path_factory):
         inventory = own_inventory(inventory, int(worker_id[2:]), tmp_path_factory.mktemp("inventory"))
     with deployed(Lab(inventory, runs)) as lab:
         yield lab
-
-
-@pytest.fixture(scope="session")
-def services(tmp_path_factory):
-    """Four nodes with foundation and mabeam and two observers, made once for all service tests."""
-    with deployed(Lab(HERE / "inventory_services", tmp_path_factory.mktemp("services-runs"))) as lab:
-        yield lab
-
-
-@pytest.fixture
-def nodes(services):
-    """The services of every node; agents that a test has started are stopped after it."""
-    nodes = [Services(services, name) for name in services_lab.NODES]
-    yield nodes
-    for node in nodes:
-        node.stop_agents()
 
 
 @pytest.fixture

@@ -335,10 +335,16 @@ def left_on_machine(before: dict[str, list[str]], testbed_id: str = "") -> list[
     return left
 
 
+def running_labs() -> set[str]:
+    """Return the testbed ids of the labs on this machine."""
+    return {path.name for path in (STATE_DIR / "labs").glob("*")}
+
+
 @contextlib.contextmanager
 def nothing_left_of(lab: Lab) -> Iterator[None]:
     """Remove a lab before and after, and fail if anything of it is left; other labs are ignored."""
-    lab.playbook("destroy")
+    if lab.testbed_id in running_labs():
+        lab.playbook("destroy")
     before = traces_on_machine(lab.testbed_id)
     try:
         yield

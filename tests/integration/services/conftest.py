@@ -1,0 +1,23 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+from __future__ import annotations
+
+import pytest
+from services_lab import NODES, Services
+from support import HERE, Lab, deployed
+
+
+@pytest.fixture(scope="package")
+def services(tmp_path_factory):
+    """Four nodes with foundation and mabeam and two observers, removed after the last test of this folder."""
+    with deployed(Lab(HERE / "inventory_services", tmp_path_factory.mktemp("services-runs"))) as lab:
+        yield lab
+
+
+@pytest.fixture
+def nodes(services):
+    """The services of every node; agents that a test has started are stopped after it."""
+    nodes = [Services(services, name) for name in NODES]
+    yield nodes
+    for node in nodes:
+        node.stop_agents()
