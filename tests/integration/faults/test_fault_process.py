@@ -98,6 +98,7 @@ def test_one_after_the_other_on_a_running_system(node):
     assert active(node) == "active"
 
 
+@pytest.mark.slow
 def test_a_unit_that_is_held_stays_down_whoever_starts_it_until_the_last_fault_ends(node):
     staged = stage(
         node,

@@ -63,6 +63,7 @@ def test_files_are_damaged_and_come_back_byte_for_byte(lab, node):
     assert differences(before, state_of(lab, node)) == []
 
 
+@pytest.mark.slow
 def test_read_only_paths_overlap_and_end_one_by_one(lab, node):
     """The outer path becomes read-only after the inner one, and writable before it."""
     before = state_of(lab, node)
@@ -96,6 +97,7 @@ def test_the_agents_death_ends_all(lab, node):
     assert differences(before, state_of(lab, node)) == []
 
 
+@pytest.mark.slow
 def test_a_member_meets_a_cut_log_and_is_well_again(lab, node):
     """etcd is stopped while its log is damaged, and again while it is restored."""
     program = {"action": "truncate", "file": "/var/lib/etcd/testbed/member/wal/*.wal", "size": 100}

@@ -18,7 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.topology.measur
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from support import HERE, ROOT, STATE_DIR, Lab, nothing_left_of, wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 RING = yaml.safe_load((HERE / "inventory_ring/cluster.yml").read_text(encoding="utf-8"))
 NAMES = ("n1", "n2", "n3", "n4", "n5")
@@ -146,7 +146,6 @@ def test_packets_go_round_the_ring_link_by_link_and_as_late_as_asked(ring):
     ring.takes("observer1", "n3", 0.0)
 
 
-@pytest.mark.slow
 def test_laying_it_out_again_changes_nothing_and_repairs_what_is_broken(ring):
     before = ring.state()
     assert ring.provision() == 0
@@ -195,7 +194,6 @@ def test_a_partition_holds_on_the_ring_and_leaves_nothing(ring):
     wait_until(lambda: ring.state() == before, "everything as it was before")
 
 
-@pytest.mark.slow
 def test_a_partition_cuts_ways_through_the_other_side_as_well(ring):
     """n1 and n3 are on the same side, but all their links lead to the other side."""
     before = ring.state()
@@ -207,7 +205,6 @@ def test_a_partition_cuts_ways_through_the_other_side_as_well(ring):
     wait_until(lambda: ring.state() == before, "everything as it was before")
 
 
-@pytest.mark.slow
 def test_one_way_is_one_way(ring):
     """Nothing from n1 reaches n2 by any route, while n1 still receives from n2."""
     before = ring.state()
@@ -218,7 +215,6 @@ def test_one_way_is_one_way(ring):
     wait_until(lambda: ring.state() == before, "everything as it was before")
 
 
-@pytest.mark.slow
 def test_a_link_fault_comes_on_top_and_leaves_the_latency(ring):
     before = ring.state()
     asked_ms = ring.asked.round_trip_ms("n1", "n2")
@@ -240,7 +236,6 @@ def test_a_node_that_boots_again_is_where_it_was(ring):
     assert "ok: [n3]" in answer and "changed" not in answer
 
 
-@pytest.mark.slow
 def test_another_topology_takes_the_place_of_the_former_and_a_mesh_leaves_nothing(ring):
     assert ring.lay_out(topology="star", hub="n3", network_latency=None) > 0
     assert [ring.links(a, b) for a, b in (("n1", "n2"), ("n1", "n3"), ("n5", "n4"))] == [2, 1, 2]

@@ -128,6 +128,7 @@ def test_a_signal_to_the_playbook_does_as_ctrl_c(whole):
     nothing_left(whole)
 
 
+@pytest.mark.slow
 def test_a_run_ends_by_its_own_condition(whole):
     outcome = whole.run("own_condition")
     results = record(whole.newest(), "results.json")
