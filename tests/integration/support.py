@@ -359,6 +359,7 @@ def own_inventory(inventory: Path, number: int, folder: Path) -> Path:
     cluster = yaml.safe_load((inventory / "cluster.yml").read_text(encoding="utf-8"))
     cluster["testbed_id"] = f"{'abcdefgh'[number]}{cluster['testbed_id']}"
     cluster["subnet"] = cluster["subnet"].replace("10.77.", f"10.{78 + number}.")
+    shutil.copytree(inventory, folder, dirs_exist_ok=True)
     (folder / "cluster.yml").write_text(yaml.safe_dump(cluster), encoding="utf-8")
     return folder
 
