@@ -49,16 +49,12 @@ def gone(folder, node, fault):
 
 
 @pytest.mark.safety
-def test_a_slow_disk_is_slow_for_its_node_alone_whoever_dies(lab, paths, tmp_path):
-    """Only the target's fsyncs get slow; killing the program that holds the fault changes nothing."""
-    before_s = fsync_s(lab, "n1")
+def test_a_slow_disk_keeps_to_its_plan_if_its_program_is_killed(paths, tmp_path):
     slow = {"type": "disk", "iops": IOPS}
     job = begin(paths, tmp_path, ("slow", "n1", "slow", 1, 14), more=slow)
     limit = ContainerSwitch(paths, "n1").node.disk_limit()
     wait_until(lambda: limit.get() == IOPS, "the disk of n1 is slow")
     power_lab.kill(programs(paths, job))  # now, so that its successor has time to prove the fault
-    assert fsync_s(lab, "n1") > max(0.8 / IOPS, before_s)
-    assert ContainerSwitch(paths, "n2").node.disk_limit().get() is None
     assert power.await_end(paths, job["run"], END_S)
     held = [entry for entry in entries(tmp_path, "n1", "slow") if entry["event"] == "evidence"]
     assert held and all(entry["present"] and entry["iops"] == IOPS for entry in held)
@@ -96,11 +92,17 @@ def test_a_power_cut_loses_what_was_not_fsynced(lab, paths, tmp_path):
 
 
 @pytest.mark.safety
-def test_heal_mends_what_a_dead_program_left(lab, paths, tmp_path):
+def test_a_disk_is_slow_for_its_node_alone_until_heal_mends_what_a_dead_program_left(lab, paths, tmp_path):
+    """The fsyncs are timed here because they may outlast a fault that ends by itself."""
+    before_s = fsync_s(lab, "n1")
     job = begin(paths, tmp_path, ("slow", "n1", "slow", 0, 300), more={"type": "disk", "iops": IOPS})
     limit = ContainerSwitch(paths, "n1").node.disk_limit()
     wait_until(lambda: limit.get() == IOPS, "the disk of n1 is slow")
     power_lab.kill_everything(paths, job["run"])
-    outcome = lab.playbook("heal")
+    try:
+        assert fsync_s(lab, "n1") > max(0.8 / IOPS, before_s)
+        assert ContainerSwitch(paths, "n2").node.disk_limit().get() is None
+    finally:
+        outcome = lab.playbook("heal")
     assert outcome.status == 0, outcome.output[-2000:]
     assert limit.get() is None
