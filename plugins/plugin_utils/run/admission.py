@@ -95,8 +95,8 @@ def refuse_unsteady(admission: Admission, steady: Sequence[JudgedSteadyState]) -
 
 
 def start_instant(now_ns: int, preflight_s: float) -> int:
-    """Return a whole second that leaves time to arm every node, somewhat longer than the preflight took."""
-    return math.ceil(now_ns / 1e9 + 1.5 * preflight_s + 1.0) * 10**9
+    """Return a whole second that leaves time to arm every node, which may take twice the preflight."""
+    return math.ceil(now_ns / 1e9 + 2 * preflight_s + 3) * 10**9
 
 
 def _usable(answer: Mapping[str, Any]) -> bool:

@@ -155,4 +155,4 @@ def test_a_run_starts_only_where_every_node_is_fit(answers, status, words):
 def test_a_start_instant_is_a_whole_second_ahead_of_staging(now_ns, preflight_s):
     start_ns = admission.start_instant(now_ns, preflight_s)
     assert start_ns % 10**9 == 0
-    assert start_ns / 1e9 >= now_ns / 1e9 + 1.5 * preflight_s
+    assert start_ns / 1e9 >= now_ns / 1e9 + 2 * preflight_s + 2
