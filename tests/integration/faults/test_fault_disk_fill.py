@@ -95,7 +95,7 @@ def test_a_killed_agent_leaves_nothing_on_a_full_disk(node):
 
 @pytest.mark.safety
 def test_what_somebody_removes_is_not_present(node):
-    staged = stage(node, NODE, [fill(1, 6, 60)])
+    staged = stage(node, NODE, [fill(1, 10, 60)])
     wait_until(lambda: staged.ledger("evidence"), "it is seen")
     node.on(NODE, "rm /.foundation-testbed-*/space")
     seen = [entry["present"] for entry in staged.finish() if entry["event"] == "evidence"]

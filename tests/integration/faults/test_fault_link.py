@@ -103,7 +103,7 @@ def backend(request, backends):
 
 def through(lab, where, **program):
     """Send datagrams through an impaired link; return what arrived and the fault's record."""
-    faults = [link(where, 1, 8, protocol="udp", ports=[7001], **program)]
+    faults = [link(where, 1, 11, protocol="udp", ports=[7001], **program)]
     staged = stage(lab, "n1", faults, AHEAD_S)
     received = Far(lab, "n2", "receive", 7001, staged.left_s)
     sent = Far(lab, "n1", "at", staged.at(1.6), "send", where["n2"], 7001, SENT, 440)

@@ -77,8 +77,8 @@ def test_the_agents_death_ends_it(lab, node):
 @pytest.mark.safety
 def test_somebody_who_takes_it_away_shows(lab, node):
     before = state_of(lab, node)
-    staged = stage(lab, node, [fault(1, 6, n2=None)])
-    staged.wait_for(3)
+    staged = stage(lab, node, [fault(1, 10, n2=None)])
+    wait_until(lambda: any(entry["effective"] for entry in staged.ledger("evidence")), "the name is gone")
     lab.on(node, "umount /etc/hosts")
     staged.finish()
     last = staged.ledger("record")[0]

@@ -53,7 +53,7 @@ def test_files_are_damaged_and_come_back_byte_for_byte(lab, node):
     cut = fault(1, 10, action="truncate", file=f"{FOLDER}/a.log", size=1000)
     flipped = fault(2, 12, action="bit_flip", file=f"{FOLDER}/inner/*.log", bits=9, seed=5)
     staged = stage(lab, node, [cut, flipped])
-    staged.wait_for(3)
+    wait_until(lambda: len(staged.ledger("apply")) == 2, "both files are damaged")
     assert lab.on(node, f"stat -c %s {FOLDER}/a.log").strip() == "1000"
     differ = lab.on(node, f"seq 50000 | cmp -l - {FOLDER}/inner/b.log | wc -l", check=False)
     assert 1 <= int(differ) <= 9
@@ -112,8 +112,8 @@ def test_a_member_meets_a_cut_log_and_is_well_again(lab, node):
 
 def test_a_read_only_disk_keeps_a_member_down(lab, node):
     before = state_of(lab, node)
-    staged = stage(lab, node, [fault(1, 4, action="read_only", path="/var/lib/etcd", unit="etcd.service")])
-    staged.wait_for(2)
+    staged = stage(lab, node, [fault(1, 8, action="read_only", path="/var/lib/etcd", unit="etcd.service")])
+    wait_until(lambda: staged.ledger("apply"), "the path is read-only")
     assert lab.on(node, "systemctl is-active etcd", check=False).strip() != "active"
     staged.finish()
     assert_proved(staged, 1)
