@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import subprocess
 import time
@@ -55,6 +56,20 @@ def partition(lab, **arguments):
     assert done.returncode == 0, done.stdout[-3000:]
 
 
+@contextlib.contextmanager
+def split(lab, **groups):
+    """Partition the nodes. They start one by one, so no keeper runs until the cut is complete."""
+    for node in NODES:
+        lab.on(node, "systemctl stop etcd-keeper.service")
+    try:
+        partition(lab, groups=groups, **{"for": "10m"})
+        for node in NODES:
+            lab.on(node, "systemctl start etcd-keeper.service")
+        yield
+    finally:
+        partition(lab, state="absent")
+
+
 def all_are_back(lab):
     """Whether every node lists all six as voting members and accepts writes."""
     return all(set(members(lab, node)) == {*NODES} and put(lab, node, "back") for node in NODES)
@@ -70,11 +85,10 @@ def test_six_observers_share_the_load_of_a_run(six):
 def test_of_two_halves_neither_removes_anybody_nor_serves(six):
     before = members(six, "n1")
     assert set(before) == {*NODES}
-    partition(six, groups={"one": NODES[:3], "other": NODES[3:]}, **{"for": "10m"})
-    time.sleep(SILENT_S)
-    assert not any(put(six, node, "half") for node in ("n1", "n6"))
-    assert [members(six, node) for node in ("n1", "n6")] == [before, before]
-    partition(six, state="absent")
+    with split(six, one=NODES[:3], other=NODES[3:]):
+        time.sleep(SILENT_S)
+        assert [members(six, node) for node in ("n1", "n6")] == [before, before]
+        assert not any(put(six, node, "half") for node in ("n1", "n6"))
     wait_until(lambda: all_are_back(six), "all six to serve", JOINED_S)
     assert members(six, "n1") == before
 
@@ -82,11 +96,10 @@ def test_of_two_halves_neither_removes_anybody_nor_serves(six):
 def test_a_majority_removes_who_is_cut_off_and_they_join_again(six):
     before = members(six, "n1")
     assert put(six, "n1", "kept", "before")
-    partition(six, groups={"majority": NODES[:4], "minority": NODES[4:]}, **{"for": "10m"})
-    wait_until(lambda: set(members(six, "n1")) == {*NODES[:4]}, "the two to be removed")
-    assert put(six, "n1", "later", "during") and not put(six, "n6", "later", "minority")
-    assert members(six, "n6") == before  # the minority does not know of the removal
-    partition(six, state="absent")
+    with split(six, majority=NODES[:4], minority=NODES[4:]):
+        wait_until(lambda: set(members(six, "n1")) == {*NODES[:4]}, "the two to be removed")
+        assert put(six, "n1", "later", "during") and not put(six, "n6", "later", "minority")
+        assert members(six, "n6") == before  # the minority does not know of the removal
     wait_until(lambda: all_are_back(six), "all six to serve", JOINED_S)
     after = members(six, "n1")
     assert {name for name in NODES if after[name] != before[name]} == {"n5", "n6"}
