@@ -24,7 +24,7 @@ LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev
+.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow labs machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -50,7 +50,7 @@ test: setup-dev ## Run the tests for a change (about 15 minutes)
 
 test-all: export HYPOTHESIS_PROFILE = thorough
 test-all: setup-dev ## Run all tests; resumes after an interruption (takes hours)
-	python tests/suite.py --resume nodes lint unit browser --then molecule-all slow machines bench-faults
+	python tests/suite.py --resume nodes lint unit browser --then molecule-all slow labs machines bench-faults
 
 pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release
 	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE)
@@ -65,7 +65,10 @@ nodes: setup-dev ## Tests on real nodes, in several labs at once; needs root
 	$(PYTEST) -m "not slow" $(LABS)
 
 slow: setup-dev ## The slow tests on real nodes
-	$(PYTEST) -m slow $(LABS)
+	$(PYTEST) -m slow --ignore tests/integration/labs $(LABS)
+
+labs: setup-dev ## The slow tests that need a large lab of their own, one lab at a time
+	$(PYTEST) -m slow --timeout=900 tests/integration/labs
 
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
 	$(PYTEST) --timeout=1800 tests/integration/machines

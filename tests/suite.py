@@ -29,7 +29,7 @@ from support import left_on_machine, traces_on_machine  # noqa: E402
 
 LOGS = ROOT / ".cache" / "tests"
 # Molecule and bench-faults use labs too, but check verdicts and cleanup.
-RETRIED = ("nodes", "slow", "machines")
+RETRIED = ("nodes", "slow", "labs", "machines")
 JOBS = 2
 SLOWEST = 10
 LINES_OF_FAILED = 150
