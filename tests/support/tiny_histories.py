@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import random
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
@@ -12,8 +11,9 @@ from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Refusal
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
+from ansible_collections.foundation.testbed.tests.support.effort import examples
 
-COUNT = 3_000 if os.environ.get("HYPOTHESIS_PROFILE") == "thorough" else 300
+COUNT = examples(300, 3_000)
 """Number of random histories that a test tries."""
 SECOND = 1_000_000_000
 

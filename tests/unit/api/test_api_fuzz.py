@@ -8,11 +8,10 @@ a problem document (RFC 9457) and must change nothing.
 
 from __future__ import annotations
 
-import os
-
 import pytest
 import requests
 import schemathesis
+from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.running_services import running
 from foundation_service import __main__ as foundation
@@ -37,7 +36,7 @@ CHECKS = [
     checks.negative_data_rejection,
 ]
 QUICK = settings(
-    max_examples=100 if os.environ.get("HYPOTHESIS_PROFILE") == "thorough" else 4,
+    max_examples=examples(4, 100),
     deadline=None,
     derandomize=True,
     database=None,

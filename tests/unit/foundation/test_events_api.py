@@ -9,6 +9,7 @@ import json
 from urllib.parse import quote
 
 import pytest
+from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.served import ask_while, kind, wait_for_status
 from ansible_collections.foundation.testbed.tests.support.served_foundation import served
@@ -237,7 +238,7 @@ PART = st.text(min_size=1, max_size=20) | st.sampled_from(["s", "*", "#", "a.b",
 JSON = st.none() | st.booleans() | st.floats() | st.text() | st.lists(st.text(), max_size=2)
 
 
-@settings(max_examples=25)
+@settings(max_examples=examples(8, 200))
 @given(
     st.lists(
         st.tuples(

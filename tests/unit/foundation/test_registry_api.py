@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import ROLES_DIR, read_system
+from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from ansible_collections.foundation.testbed.tests.support.served import ask_while, kind, wait_for_status
 from ansible_collections.foundation.testbed.tests.support.served_foundation import served
@@ -156,7 +157,7 @@ REGISTERING = st.fixed_dictionaries({"owner": JSON}, optional={"lease": st.text(
 PART = st.text(min_size=1, max_size=20) | st.integers(0, 2**70).map(str)
 
 
-@settings(max_examples=25)
+@settings(max_examples=examples(8, 200))
 @given(
     st.lists(
         st.tuples(

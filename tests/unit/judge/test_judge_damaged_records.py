@@ -10,19 +10,19 @@ from __future__ import annotations
 
 import gzip
 import json
-import os
 import random
 import shutil
 import zlib
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.small_run import judge
 from ansible_collections.foundation.testbed.tests.support.synthetic_ledger import NODES
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-EXAMPLES = 10_000 if os.environ.get("HYPOTHESIS_PROFILE") == "thorough" else 15
+EXAMPLES = examples(15, 10_000)
 LINES = ("history.jsonl.gz", "ledger.jsonl", "samples.jsonl", "logs/n1/etcd.service.log")
 FILES = ("plan.json", "run.json", "load.json", *LINES)
 RUNS = Path(__file__).parent / "runs"

@@ -9,6 +9,7 @@ import json
 from urllib.parse import quote
 
 import pytest
+from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from ansible_collections.foundation.testbed.tests.support.served import kind
 from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
@@ -126,7 +127,7 @@ REQUESTS = [
 ]  # fmt: skip
 
 
-@settings(max_examples=25)
+@settings(max_examples=examples(8, 200))
 @given(st.lists(st.tuples(st.sampled_from(REQUESTS), NAME, BODY), max_size=12))
 def test_no_request_causes_a_server_error_or_loses_money(requests):
     async def scenario(ask, etcd):
