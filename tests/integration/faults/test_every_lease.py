@@ -45,6 +45,7 @@ def test_whatever_dies_no_fault_outlives_its_plan(lab, cluster, way, names):
     assert leases.try_way(lab, "n1", way, [EXAMPLES[name] for name in names], cluster) == []
 
 
+@pytest.mark.slow
 def test_two_runs_at_once_leave_each_other_alone(lab, cluster):
     assert leases.try_two_runs(lab, "n2", EXAMPLES["partition: peers"], cluster) == []
 

@@ -12,6 +12,7 @@ from support import record
 pytestmark = pytest.mark.lab
 
 
+@pytest.mark.slow
 def test_faults_of_all_sorts_overlap_and_are_proved_each(whole):
     """A fault on the leader leaves the other nodes idle; the node that was off comes back."""
     outcome = whole.run("many_faults")
