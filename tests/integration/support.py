@@ -182,7 +182,9 @@ class Lab:
         assert outcome.status == 0, outcome.output[-4000:]
         return list(json.loads(answers.read_text(encoding="utf-8")))
 
-    def on(self, node: str, command: str, check: bool = True, stdin: str | None = None) -> str:
+    def on(
+        self, node: str, command: str, check: bool = True, stdin: str | None = None, timeout_s: float = 60
+    ) -> str:
         """Run a shell command on a node over ssh with the lab's own key, and return its standard output."""
         variables = self.variables(node)
         done = subprocess.run(
@@ -202,7 +204,7 @@ class Lab:
             input=stdin or "",
             capture_output=True,
             check=False,
-            timeout=60,
+            timeout=timeout_s,
         )
         assert done.returncode == 0 or not check, f"{node}: {command}: {done.stderr}"
         return done.stdout

@@ -22,6 +22,8 @@ TRAFFIC = "/run/traffic.py"
 SENT = 2200
 # Time between arming a node and the start; a slow machine needs it to start the measuring programs.
 AHEAD_S = 5
+# A receiver listens until its fault ends, which takes over a minute at the slowest pace.
+TRAFFIC_TIMEOUT_S = 300
 
 
 @pytest.fixture(scope="module")
@@ -52,7 +54,7 @@ class Far:
         self.thread.start()
 
     def _go(self, lab, node, command):
-        self.answer = json.loads(lab.on(node, command))
+        self.answer = json.loads(lab.on(node, command, timeout_s=TRAFFIC_TIMEOUT_S))
 
     def result(self):
         self.thread.join()
