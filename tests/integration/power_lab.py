@@ -18,6 +18,11 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab import powe
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import power_dir
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.processes import (
+    command_line,
+    everyone,
+    parent_of,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import power_archive
 from fault_lab import paced
 from support import STATE_DIR, Lab, Timeline, sleep_until, wait_until
@@ -50,14 +55,11 @@ def begin_faults(
 
 def programs(paths: LabPaths, run: str) -> list[int]:
     """Return the ids of both processes of a run's power program, without their keepers."""
-    wanted = str(power_dir(paths) / run)
     result = []
-    for path in Path("/proc").glob("[0-9]*/cmdline"):
-        pid = int(path.parent.name)
-        with contextlib.suppress(OSError):  # the process may have just ended
+    for pid in everyone():
+        with contextlib.suppress(ProcessLookupError):  # the process may have just ended
             # A child between fork and exec looks like the program, but its parent is not a keeper.
-            parent = int((path.parent / "stat").read_text().rpartition(")")[2].split()[1])
-            if wanted.encode() in path.read_bytes().split(b"\0") and os.getsid(pid) == parent:
+            if command_line(pid).endswith(f" {power_dir(paths) / run}") and os.getsid(pid) == parent_of(pid):
                 result.append(pid)
     return result
 

@@ -22,6 +22,11 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fa
     power_dir,
     works,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.processes import (
+    command_line,
+    everyone,
+    parent_of,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import power_archive
 
 SLOW_MACHINE_S = 60.0
@@ -49,24 +54,19 @@ def folder(tmp_path, monkeypatch):
     assert wait_until(lambda: not works(result), SLOW_MACHINE_S)
 
 
-def processes(folder: Path) -> dict[int, str]:
-    """Return the command line of each process of a program."""
-    result = {}
-    for path in Path("/proc").glob("[0-9]*/cmdline"):
-        command = path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
-        if f"{folder}\0" in command:
-            result[int(path.parent.name)] = command
-    return result
+def processes(folder: Path) -> set[int]:
+    """Return the processes of a program and of its keepers."""
+    return {pid for pid in everyone() if str(folder) in command_line(pid)}
 
 
 def programs(folder: Path) -> set[int]:
     """Return the processes of a program without their keepers."""
-    return {pid for pid, command in processes(folder).items() if "power.pyz" in command}
+    return {pid for pid in processes(folder) if "power.pyz" in command_line(pid)}
 
 
 def ancestors(pid: int) -> list[int]:
     """Return all ancestors of a process."""
-    parent = int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
+    parent = parent_of(pid)
     return [parent, *ancestors(parent)] if parent else []
 
 
@@ -87,7 +87,7 @@ def test_both_processes_are_started_again_if_they_are_killed(folder):
 
 
 def test_the_program_goes_on_without_its_keepers(folder):
-    for pid in set(processes(folder)) - programs(folder):
+    for pid in processes(folder) - programs(folder):
         with contextlib.suppress(ProcessLookupError):  # a keeper also starts short-lived processes
             os.kill(pid, signal.SIGKILL)
     assert works(folder) and is_locked(folder / "lock")
