@@ -10,9 +10,12 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils import workload
 from hypothesis import HealthCheck, settings
 
-FIXTURES = [HealthCheck.function_scoped_fixture, HealthCheck.too_slow]
-settings.register_profile("quick", max_examples=60, deadline=None, suppress_health_check=FIXTURES)
-settings.register_profile("thorough", max_examples=3000, deadline=None, suppress_health_check=FIXTURES)
+COMMON = settings(
+    deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow]
+)
+# Only the thorough search is random, so that chance does not fail a change that is not at fault.
+settings.register_profile("quick", COMMON, max_examples=60, derandomize=True)
+settings.register_profile("thorough", COMMON, max_examples=3000)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "quick"))
 
 

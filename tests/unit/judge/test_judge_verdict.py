@@ -22,7 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.junit im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import write_report
 from ansible_collections.foundation.testbed.tests.support.small_run import check, judge, plan
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
-from hypothesis import HealthCheck, example, given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 QUICK = Shape(rate_per_s=50.0)
@@ -287,7 +287,7 @@ def complete(run, good, name):
     return left.endswith(b"}") and all(f'"{node}"'.encode() in left for node in nodes)
 
 
-@settings(max_examples=6, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+@settings(max_examples=6)
 @given(gone=st.sets(st.sampled_from(RECORDS), min_size=1), cut=st.integers(0, 600))
 @example(gone={"load.json"}, cut=600)  # the file is shorter than that
 @example(gone={"samples.jsonl"}, cut=0)
