@@ -12,7 +12,7 @@ author: Foundation Testbed contributors (@foundation)
 description:
   - Opens a TCP connection to every peer, and fails with a list of those that cannot be reached.
   - With O(expected), it also measures the paths to these peers with pings. It fails if an answer takes a
-    different number of links, or if the median round trip differs by more than 10 % and more than 2 ms.
+    different number of links, or if the fastest round trip differs by more than 10 % and more than 2 ms.
   - Nothing is changed.
 attributes:
   check_mode:
@@ -66,7 +66,7 @@ connect_ms:
   type: dict
 ways:
   description:
-    - For each peer in O(expected), C(asked_ms) (expected) and C(measured_ms) (median), C(asked_hops)
+    - For each peer in O(expected), C(asked_ms) (expected) and C(measured_ms) (fastest), C(asked_hops)
       (expected) and C(hops), the number of C(answers), and whether the path is C(right).
   returned: always
   type: dict

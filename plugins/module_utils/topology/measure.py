@@ -105,7 +105,8 @@ def compare(
     compared = {}
     for name, asked in expected.items():
         answers = measured.get(name, Answers())
-        rtt_ms = round(statistics.median(answers.rtts_ms), 3) if answers.rtts_ms else None
+        # A busy machine only ever adds time, so the fastest reply shows the latency of the links.
+        rtt_ms = round(min(answers.rtts_ms), 3) if answers.rtts_ms else None
         hops = statistics.mode(answers.hops) if answers.hops else None
         compared[name] = {
             "asked_ms": asked["rtt_ms"],

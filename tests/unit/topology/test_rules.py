@@ -136,9 +136,9 @@ def test_a_round_trip_is_right_within_a_tenth_or_two_milliseconds(asked, measure
 def test_what_deviates_is_named():
     asked = {name: {"rtt_ms": 10.0, "hops": 2} for name in ("n1", "n3", "n4", "n5")}
     result = {
-        "n1": Answers([10.5, 30.0, 10.4], [2, 2, 2]),
+        "n1": Answers([14.5, 30.0, 10.4], [2, 2, 2]),
         "n3": Answers([10.5], [1]),
-        "n4": Answers([20.0, 20.1, 5.0], [2, 2, 2]),
+        "n4": Answers([20.0, 20.1, 25.0], [2, 2, 2]),
     }
     compared = compare(asked, result)
     assert [name for name, one in compared.items() if one["right"]] == ["n1"]
@@ -147,6 +147,11 @@ def test_what_deviates_is_named():
         "n4 answers after 20 ms, expected 10 ms",
         "n5 does not answer pings",
     ]
+
+
+def test_one_answer_that_skips_the_latency_is_a_deviation():
+    compared = compare({"n1": {"rtt_ms": 10.0, "hops": 1}}, {"n1": Answers([10.1, 0.2, 10.1], [1, 1, 1])})
+    assert not compared["n1"]["right"]
 
 
 @pytest.mark.parametrize(
