@@ -21,6 +21,8 @@ export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
+# ansible-lint starts Ansible for each playbook and role, and needs no hosts.
+NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
@@ -83,7 +85,7 @@ lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
 	ruff check .
 	ruff format --check .
 	MYPYPATH=.collections mypy
-	ansible-lint --offline
+	$(NO_INVENTORY) ansible-lint --offline
 	bin/sanity
 
 versions: ## Syntax and unit tests with PYTHON=python3.14 CORE=2.22; then try make demo VENV=.cache/venv
