@@ -13,9 +13,18 @@ pytestmark = pytest.mark.lab
 NODE, UNIT = "n1", "etcd.service"
 MARKED = "grep -l FOUNDATION_TESTBED_PRESSURE /proc/[0-9]*/environ 2>/dev/null"
 BREATHE = "python3 -c 'import time; held = bytearray(40 << 20); time.sleep(2)'"
-# etcd may exit when it cannot open files; this server keeps running.
+# Without a free descriptor, etcd may exit and http.server takes a whole core; this server waits.
 SERVER = "tb-sample.service"
-START_SERVER = f"systemd-run --quiet --uid=nobody --unit={SERVER} python3 -m http.server 8099"
+SERVE = """
+import select, socket, time
+listener = socket.create_server(("", 8099))
+while select.select([listener], [], []):
+    try:
+        listener.accept()[0].close()
+    except OSError:
+        time.sleep(0.1)
+"""
+START_SERVER = f"systemd-run --quiet --uid=nobody --unit={SERVER} python3 -c '{SERVE}'"
 
 
 @pytest.fixture(scope="module")
