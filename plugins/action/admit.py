@@ -21,7 +21,7 @@ class ActionModule(Step):
 
     def take(self):
         answers = self.take_answers()
-        verdict = admission.admit(answers)
+        verdict = admission.admit(answers, self.task_vars.get("testbed_provider", "baremetal"))
         refuse_busy_provider(verdict, self.plan, self.task_vars)
         admission.refuse_unsteady(verdict, self._steady_state(answers))
         if main_process.interrupted():

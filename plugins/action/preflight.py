@@ -4,14 +4,12 @@
 
 from __future__ import annotations
 
-import re
 import time
 
 from ..plugin_utils.cluster.monitoring import queries_of
-from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.plan.programs import as_written, faults_to_check
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.records.clock_reading import compare_clock
+from ..plugin_utils.run.node_clock import measure_clock
 from ..plugin_utils.run.step import Question
 
 
@@ -39,12 +37,6 @@ class ActionModule(Question):
         if self.variables["testbed_provider"] == "container":  # containers share this machine's clock
             return {**answer, "clock": {"offset_ms": 0.0, "error_ms": 0.0}}
         try:
-            return {**answer, "clock": compare_clock(self._node_clock_ns)}
+            return {**answer, "clock": measure_clock(self)}
         except ValueError as error:
             return {"failed": True, "msg": f"its clock cannot be read: {error}"}
-
-    def _node_clock_ns(self) -> int:
-        text = self._low_level_execute_command("date +%s%N", executable="/bin/sh")["stdout"].strip()
-        if not re.fullmatch(r"\d{1,19}", text, re.ASCII):
-            raise ValueError(f"given {printable(text, 50)!r}; allowed: nanoseconds")
-        return int(text)

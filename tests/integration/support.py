@@ -182,24 +182,19 @@ class Lab:
         assert outcome.status == 0, outcome.output[-4000:]
         return list(json.loads(answers.read_text(encoding="utf-8")))
 
+    def ssh_command(self, node: str, command: str) -> list[str]:
+        """Return the command line that runs a shell command on a node, over ssh with the lab's own key."""
+        variables = self.variables(node)
+        options = " ".join(variables.get(f"ansible_ssh_{kind}_args", "") for kind in ("common", "extra"))
+        key, login = variables["ansible_ssh_private_key_file"], f"root@{variables['ansible_host']}"
+        return ["ssh", "-i", key, *shlex.split(options), "-o", "BatchMode=yes", login, command]
+
     def on(
         self, node: str, command: str, check: bool = True, stdin: str | None = None, timeout_s: float = 60
     ) -> str:
-        """Run a shell command on a node over ssh with the lab's own key, and return its standard output."""
-        variables = self.variables(node)
+        """Run a shell command on a node, and return its standard output."""
         done = subprocess.run(
-            [
-                "ssh",
-                "-i",
-                variables["ansible_ssh_private_key_file"],
-                *shlex.split(
-                    " ".join(variables.get(f"ansible_ssh_{kind}_args", "") for kind in ("common", "extra"))
-                ),
-                "-o",
-                "BatchMode=yes",
-                f"root@{variables['ansible_host']}",
-                command,
-            ],
+            self.ssh_command(node, command),
             text=True,
             input=stdin or "",
             capture_output=True,

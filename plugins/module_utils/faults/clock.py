@@ -20,6 +20,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
+from ..clock_reading import both_clocks
 from ..fault import Context, Fault, Row, Targets
 from ..linux import service_units
 from ..linux.files import read_json, write_json
@@ -97,18 +98,6 @@ def matches(records: Sequence[Record], boot_ns: int, measured_ns: int) -> bool:
         if low - TOLERANCE_NS <= measured_ns <= high + TOLERANCE_NS:
             return True
     return False
-
-
-def both_clocks() -> tuple[int, int]:
-    """Return the boot clock and the wall clock, read as close together as possible."""
-    readings = []
-    for _ in range(7):
-        before = time.clock_gettime_ns(time.CLOCK_BOOTTIME)
-        wall = time.time_ns()
-        after = time.clock_gettime_ns(time.CLOCK_BOOTTIME)
-        readings.append((after - before, (before + after) // 2, wall))
-    _took, boot, wall = min(readings)
-    return boot, wall
 
 
 def new_base() -> dict[str, Any]:

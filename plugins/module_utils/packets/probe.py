@@ -15,6 +15,8 @@ import time
 from dataclasses import dataclass
 from typing import Callable, Optional
 
+from . import icmp
+
 # The default port of a probe: discard.
 DISCARD = 9
 PROTOCOLS = {"tcp": socket.IPPROTO_TCP, "udp": socket.IPPROTO_UDP, "icmp": socket.IPPROTO_ICMP}
@@ -54,13 +56,6 @@ class Probe:
         self.socket.close()
 
 
-def checksum(data: bytes) -> int:
-    """Return the Internet checksum (RFC 1071) of an even number of bytes."""
-    total: int = sum(struct.unpack(f"!{len(data) // 2}H", data))
-    total = (total >> 16) + (total & 0xFFFF)
-    return ~(total + (total >> 16)) & 0xFFFF
-
-
 # Seconds between two pings while waiting for an answer.
 PING_EVERY_S = 0.1
 
@@ -73,8 +68,7 @@ def ping(address: str, timeout_s: float) -> bool:
     with socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as pinger:
         pinger.connect((address, 0))
         pinger.settimeout(PING_EVERY_S)
-        request = struct.pack("!BBHHH", 8, 0, 0, 0x7E57, 1)
-        request = request[:2] + struct.pack("!H", checksum(request)) + request[4:]
+        request = icmp.request(icmp.ECHO, struct.pack("!HH", 0x7E57, 1))
         deadline = time.monotonic() + timeout_s
         while time.monotonic() < deadline:
             try:

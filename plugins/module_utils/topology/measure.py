@@ -17,7 +17,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Optional
 
-from ..packets.probe import checksum
+from ..packets import icmp
 from . import part
 
 # Allowed deviation of a round trip: this share of the expected time or this many ms, whichever is larger.
@@ -62,8 +62,7 @@ def measure(addresses: Mapping[str, str], longest_ms: float) -> dict[str, Answer
 
 def echo(ident: int, number: int) -> bytes:
     """Return an echo request."""
-    head = struct.pack("!BBHHH", 8, 0, 0, ident, number)
-    return struct.pack("!BBHHH", 8, 0, checksum(head), ident, number)
+    return icmp.request(icmp.ECHO, struct.pack("!HH", ident, number))
 
 
 def _listen(

@@ -8,11 +8,11 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
 from ...module_utils.workload import Workload, workload_class
 from ..checkers.explain import explain
 from ..checkers.findings import Checker
 from ..checkers.linearizable import Linearizability
-from ..records.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..records.history import Operation
 from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedLoad

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..checkers.bounded import BoundsError, run_bounded
 from ..checkers.explain import explain
 from ..checkers.findings import Checker
 from ..histories.file import History
 from ..histories.repetition import repetition
-from ..records.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..records.columns import columns_of
 from ..records.results import JudgedCheck, Latency, LoadResults, Results
 from .checks import as_sentence, checkers_of

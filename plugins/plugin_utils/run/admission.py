@@ -9,13 +9,22 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..records.clock_reading import MAX_CLOCK_OFFSET_MS
 from ..records.results import JudgedSteadyState
 
 NO_NODES = "no node answers; create the cluster with `testbed up` or playbooks/provision.yml"
 BEFORE_THE_START = "The run was interrupted by the user before it started."
+CLOCK_TOO_SLOW = "it answers too slowly to tell; reduce the load on both machines and on the network"
+SYNCHRONIZE_HOST = (
+    "synchronize both with the same time server: "
+    "`apt-get install systemd-timesyncd && timedatectl set-ntp true`, or use chrony"
+)
+SYNCHRONIZE_VM = (
+    "a virtual machine follows its hypervisor, whose firewall must admit ICMP timestamp requests: see "
+    "`journalctl -u foundation-testbed-clock` on the node; synchronize a remote hypervisor with this machine"
+)
 
 
 @dataclass
@@ -31,7 +40,7 @@ class Admission:
         self.status = self.status or status
 
 
-def admit(answers: Mapping[str, Mapping[str, Any]]) -> Admission:
+def admit(answers: Mapping[str, Mapping[str, Any]], provider: str = "baremetal") -> Admission:
     """Judge the answers of `foundation.testbed.preflight`, by host."""
     admission = Admission()
     if answers and all(answer.get("unreachable") for answer in answers.values()):
@@ -56,17 +65,19 @@ def admit(answers: Mapping[str, Mapping[str, Any]]) -> Admission:
                 admission.refuse(
                     f"{host} was not healthy before the run: {reason}", ExitStatus.CLUSTER_NOT_HEALTHY
                 )
-            _check_clock(admission, host, answer["clock"])
+            _check_clock(admission, host, answer["clock"], provider)
     return admission
 
 
-def _check_clock(admission: Admission, host: str, clock: Mapping[str, float]) -> None:
+def _check_clock(admission: Admission, host: str, clock: Mapping[str, float], provider: str) -> None:
     """Refuse a clock that may be off by more than the limit."""
     offset_ms, error_ms = clock["offset_ms"], clock["error_ms"]
     if abs(offset_ms) + error_ms > MAX_CLOCK_OFFSET_MS:
+        synchronize = SYNCHRONIZE_VM if provider == "vm" else SYNCHRONIZE_HOST
+        remedy = synchronize if abs(offset_ms) > error_ms else CLOCK_TOO_SLOW
         admission.refuse(
             f"the clock of {host} is {offset_ms:+.0f} ms (± {error_ms:.0f} ms) from this machine's; "
-            f"allowed: {MAX_CLOCK_OFFSET_MS:.0f} ms, error included",
+            f"allowed: {MAX_CLOCK_OFFSET_MS:.0f} ms, error included; {remedy}",
             ExitStatus.TESTBED_FAILED,
         )
 

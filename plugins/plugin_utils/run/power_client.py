@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
 from ...module_utils.lab import power_requests
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
@@ -20,7 +21,6 @@ from ...module_utils.lab.switch_host import HostShell
 from ...module_utils.lab.switches import SWITCHES
 from ..cluster.hypervisor import GROUP
 from ..cluster.power_switches import ssh_settings
-from ..records.clock_reading import MAX_CLOCK_OFFSET_MS
 from .agent_archive import power_archive
 from .provider_faults import lab_of
 

@@ -20,6 +20,10 @@
         {{ lookup('ansible.builtin.file', 'foundation-testbed-recover.service', rstrip=false) }}
     enabled: [foundation-testbed-recover.service]
 
+- name: Set the clock of a virtual machine
+  ansible.builtin.import_tasks: clock.yml
+  when: testbed_provider | default('') == "vm"
+
 - name: Export metrics
   ansible.builtin.import_tasks: exporter.yml
   when: testbed_provider is defined

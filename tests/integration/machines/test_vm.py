@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import json
+import shlex
 import shutil
 import subprocess
 import time
@@ -16,15 +16,17 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_vm import VmSwitch
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import switch_settings
-from fault_lab import differences, install_agent, put, stage, state_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_clock
+from fault_lab import differences, stage, state_of
 from support import HERE, STATE_DIR, Lab, traces_on_machine, wait_until
 
 pytestmark = pytest.mark.lab
 
 NAMES = ("n1", "n2", "observer1")
-# Running roles in the guests takes minutes without KVM; molecule/vm does that.
-MACHINES = "../tests/support/machines"
-BOOT_S = 120.0
+# Running all roles in the guests takes minutes without KVM; molecule/vm does that.
+MACHINES, NODE = "../tests/support/machines", "../tests/support/node"
+CLOCK_UNIT = "foundation-testbed-clock.service"
+BOOT_S = 300.0
 # Time between arming an emulated machine and the start; its agent needs it to start.
 AHEAD_S = 15.0
 
@@ -74,11 +76,9 @@ def made(untouched, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def lab(made):
-    """The machines; two of them have an agent and are enrolled, as the role `node` does it."""
-    for node in ("n1", "n2"):
-        install_agent(made.lab, node)
-        marker = json.dumps({"testbed_id": "ivm"}).encode()
-        put(made.lab, node, "/etc/foundation-testbed/enrolment.json", marker)
+    """The machines, with the role `node` applied to n1 and n2."""
+    outcome = made.lab.playbook(NODE)
+    assert outcome.status == 0, outcome.output[-4000:]
     return made.lab
 
 
@@ -162,31 +162,85 @@ def test_a_link_is_delayed_by_the_guests_own_netem(lab):
     assert differences(before, state_of(lab, "n1")) == []
 
 
-def ahead_s(lab: Lab, node: str) -> float:
-    """Return how many seconds a machine's clock is ahead of this one's; a slow ssh blurs the result."""
-    return float(lab.on(node, "date +%s.%N")) - time.time()
+def clock_error_ms(lab: Lab, node: str, ahead_s: float = 0.0) -> float:
+    """Return how far a machine's clock is, for certain, from this machine's clock plus `ahead_s`."""
+    command = lab.ssh_command(node, shlex.join(["python3", "-c", node_clock.PROGRAM]))
+    clock = node_clock.measure_clock_through(command)
+    return abs(clock["offset_ms"] - 1000 * ahead_s) - clock["error_ms"]
 
 
-def test_a_clock_is_put_forward_and_back_and_the_hosts_left_alone(lab):
+def in_step(lab: Lab, node: str) -> bool:
+    """Whether a machine's clock is right, within a fifth of the limit for runs."""
+    return clock_error_ms(lab, node) < 50
+
+
+def boot_again(lab: Lab, node: str) -> None:
+    """Cut a machine's power, and wait until the machine is back."""
+    switch = switch_of(lab, node)
+    before = switch.boot_id()
+    switch.cut()
+    assert not switch.running()
+    switch.on({})
+    wait_until(lambda: switch.boot_id() not in (None, before), f"another boot of {node}", BOOT_S)
+
+
+def test_prepared_machines_are_in_step_with_the_hypervisor(lab):
+    assert in_step(lab, "n1") and in_step(lab, "n2")
+
+
+def test_a_clock_is_set_at_boot_before_any_service_starts(lab):
+    lab.on("n1", "sync")
+    boot_again(lab, "n1")
+    assert in_step(lab, "n1")
+    started = f"systemctl show -P ActiveEnterTimestampMonotonic {CLOCK_UNIT} basic.target"
+    clock_us, services_us = map(int, lab.on("n1", started).split())
+    assert 0 < clock_us <= services_us
+
+
+def test_a_machine_catches_up_after_a_suspension(lab):
+    virsh = ["virsh", "--quiet", "--connect", "qemu:///system"]
+    subprocess.run([*virsh, "suspend", "tb-ivm.n2"], check=True)
+    time.sleep(2)
+    subprocess.run([*virsh, "resume", "tb-ivm.n2"], check=True)
+    wait_until(lambda: in_step(lab, "n2"), "the clock of n2 in step")
+
+
+def test_a_clock_with_the_wrong_date_is_corrected(lab):
+    lab.on("n2", "date -s '3 days ago'")
+    wait_until(lambda: in_step(lab, "n2"), "the clock of n2 in step")
+
+
+def test_a_machine_whose_hypervisor_does_not_answer_carries_on_and_logs_why(lab):
+    chain = "chain c { type filter hook input priority 0; icmp type timestamp-reply drop; }"
+    lab.on("n2", f"nft 'table ip firewall {{ {chain}; }}'")
+    try:
+        lab.on("n2", f"date -s '1 minute ago' && systemctl restart {CLOCK_UNIT}")
+        reason = "the hypervisor 10.77.28.1 does not answer ICMP timestamp requests"
+        wait_until(lambda: reason in lab.on("n2", f"journalctl -u {CLOCK_UNIT}"), "the reason in the log")
+        assert not in_step(lab, "n2")
+    finally:
+        lab.on("n2", "nft delete table ip firewall")
+    wait_until(lambda: in_step(lab, "n2"), "the clock of n2 in step")
+
+
+def test_a_clock_fault_is_not_corrected_and_leaves_the_machine_in_step_and_the_host_alone(lab):
     host_s = time.time() - time.monotonic()
     program = {"action": "step", "offset_s": 300.0}
-    staged = stage(lab, "n1", [{"type": "clock", "start_s": 1, "end_s": 13, "node": program}], AHEAD_S)
+    staged = stage(lab, "n1", [{"type": "clock", "start_s": 1, "end_s": 21, "node": program}], AHEAD_S)
     staged.wait_for(1)
-    wait_until(lambda: 297 < ahead_s(lab, "n1") < 303, "the clock of n1 ahead")
+    wait_until(lambda: clock_error_ms(lab, "n1", ahead_s=300) < 50, "the clock of n1 ahead")
     record = record_of(staged)
-    assert record["effective"], record
-    assert abs(ahead_s(lab, "n1")) < 3
+    assert record["effective"] and record["present"] and record["looks"]["right"] == 0, record
+    assert in_step(lab, "n1")
+    lab.on("n1", "date -s '1 minute ago'")
+    wait_until(lambda: in_step(lab, "n1"), "a correction after the fault")
     assert abs(time.time() - time.monotonic() - host_s) < 0.5
 
 
 def test_a_power_cut_loses_what_was_not_fsynced(lab):
-    switch = switch_of(lab, "n1")
-    before, witness = switch.boot_id(), switch.witness("cut")
+    witness = switch_of(lab, "n1").witness("cut")
     witness.write()
-    switch.cut()
-    assert not switch.running()
-    switch.on({})
-    wait_until(lambda: switch.boot_id() not in (None, before), "another boot of n1", BOOT_S)
+    boot_again(lab, "n1")
     assert witness.read() == {"synced_kept": True, "unsynced_lost": True}
     witness.remove()
 

@@ -9,7 +9,7 @@ import time
 
 import pytest
 from support import HERE, ROOT, Lab, wait_until
-from test_vm import MACHINES, nothing_left, traces
+from test_vm import MACHINES, NODE, boot_again, in_step, nothing_left, traces
 
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 import cloud_image
@@ -39,7 +39,7 @@ def described(tmp_path):
     wait_until(lambda: nothing_left(before), "the machine as it was before")
 
 
-def test_machines_boot_an_image_of_the_users_own(described):
+def test_machines_boot_an_image_of_the_users_own_and_keep_their_clocks_in_step(described):
     lab = described(*OBSERVERS)
     begun = time.monotonic()
     outcome = lab.playbook(MACHINES)
@@ -52,6 +52,11 @@ def test_machines_boot_an_image_of_the_users_own(described):
         assert lab.on(name, "ls /etc/ssh/ssh_host_*_key").split() == ["/etc/ssh/ssh_host_ed25519_key"]
     again = lab.playbook(MACHINES)
     assert (again.status, again.changed()) == (0, 0), again.output[-3000:]
+    prepared = lab.playbook(NODE, "--limit", "n1")
+    assert prepared.status == 0, prepared.output[-4000:]
+    lab.on("n1", "sync")
+    boot_again(lab, "n1")
+    assert in_step(lab, "n1")
 
 
 def test_packages_that_cannot_be_installed_are_named(described):

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from support import HERE, ROOT, STATE_DIR, Lab, ad_hoc, traces_on_machine, wait_until
+from test_vm import in_step
 
 pytestmark = pytest.mark.lab
 
@@ -88,6 +89,10 @@ def test_machines_are_the_hypervisors_and_answer_through_it(lab):
     assert theirs != (STATE_DIR / "labs/rem-vm/ssh/id_ed25519").read_text(), "no private key travels"
 
 
+def test_machines_are_in_step_with_the_hypervisor(lab):
+    assert [name for name in NAMES if not in_step(lab, name)] == []
+
+
 def test_a_second_call_changes_nothing(lab):
     before = boot_ids(lab)
     begun = time.monotonic()
@@ -142,3 +147,4 @@ def test_a_power_cut_is_the_hypervisors_own_and_ends_by_itself(lab):
         name: boot_id for name, boot_id in before.items() if name != "n1"
     }
     wait_until(lambda: not processes("rem-vm/power/"), "the end of the power program", BOOT_S)
+    assert in_step(lab, "n1")

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.packets.probe import Probe, checksum, segment
+from ansible_collections.foundation.testbed.plugins.module_utils.packets.icmp import checksum
+from ansible_collections.foundation.testbed.plugins.module_utils.packets.probe import Probe, segment
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -11,14 +11,16 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.callback.verdict import CallbackModule
+from ansible_collections.foundation.testbed.plugins.module_utils.clock_reading import (
+    MAX_READINGS,
+    PRECISE_MS,
+    compare_clock,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import combined
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.clock_reading import (
-    compare_clock,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.admission import admit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.conclude import conclude
@@ -71,6 +73,19 @@ def test_a_clock_that_may_be_off_by_more_than_250_ms_is_refused(offset_ms, error
 
 
 @pytest.mark.parametrize(
+    ("provider", "error_ms", "remedy"),
+    [
+        ("baremetal", 1.0, "timedatectl set-ntp true"),
+        ("vm", 1.0, "journalctl -u foundation-testbed-clock"),
+        ("baremetal", 400.0, "it answers too slowly"),
+    ],
+)
+def test_a_refused_clock_comes_with_its_remedy(provider, error_ms, remedy):
+    (reason,) = admit({"n1": {**FIT, "clock": {"offset_ms": -300.0, "error_ms": error_ms}}}, provider).reasons
+    assert remedy in reason
+
+
+@pytest.mark.parametrize(
     "garbage",
     [
         {"blockers": "none"}, {"blockers": 1}, {"incapable": None}, {"unhealthy": {}}, {"queries": ["x"]},
@@ -82,7 +97,10 @@ def test_a_node_that_answers_garbage_cannot_run(garbage):
     assert admit(answers).reasons == ["n1 cannot run: a [2Jb"]
 
 
-@given(st.integers(-(10**10), 10**10), st.lists(st.tuples(*[st.integers(0, 3 * 10**9)] * 2), min_size=8))
+@given(
+    st.integers(-(10**10), 10**10),
+    st.lists(st.tuples(*[st.integers(0, 3 * 10**9)] * 2), min_size=MAX_READINGS),
+)
 def test_the_true_offset_of_a_clock_is_within_the_error_that_is_reported(off_ns, delays):
     """Regression: an offset of 2.4 s was ignored because the answers took as long."""
     now, waits = [0], iter(delays)
@@ -94,8 +112,8 @@ def test_the_true_offset_of_a_clock_is_within_the_error_that_is_reported(off_ns,
 
     clock = compare_clock(read_ns, lambda: now[0])
     assert abs(clock["offset_ms"] - off_ns / 1e6) <= clock["error_ms"] + 0.002
-    quickest = min(map(sum, delays[:8])) / 2e6
-    assert clock["error_ms"] <= max(quickest, 20.0) + 0.001
+    quickest = min(map(sum, delays[:MAX_READINGS])) / 2e6
+    assert clock["error_ms"] <= max(quickest, PRECISE_MS) + 0.001
 
 
 GROUPS = {"groups": {"a": ["n1", "n2"], "b": ["n3"]}}
