@@ -13,13 +13,10 @@ from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.run import main_process
 from ..plugin_utils.run.step import Step
-from ..plugin_utils.run.watching import Progress, Watch, give_up_s, read_progress
+from ..plugin_utils.run.watching import Progress, Watch, give_up_s, pause_s, read_progress
 
-ASK_EVERY_S = 1.0
 HEED_EVERY_S = 0.1
 LINE_EVERY_S = 2.0
-# Seconds before and after the planned end in which a host is asked more often, so that no time is lost.
-ENDING_S = 2.0
 
 
 class ActionModule(Step):
@@ -49,7 +46,9 @@ class ActionModule(Step):
         finished = stopped = False
         while not (finished or stopped):
             now_s = time.time() - self.start_wall_ns / 1e9
+            began_s = time.monotonic()
             progress.post(own, *self._look(folder.name))
+            took_s = time.monotonic() - began_s
             finished, generators = progress.read(hosts if own == hosts[0] else [own])
             if own == hosts[0]:
                 stopped = watch.look(now_s, generators, main_process.interrupted())
@@ -59,7 +58,7 @@ class ActionModule(Step):
             if now_s > give_up_s(plan):
                 break
             if not (finished or stopped):
-                heed_for(2 * HEED_EVERY_S if abs(now_s - plan.duration_s) < ENDING_S else ASK_EVERY_S)
+                heed_for(pause_s(plan.duration_s - now_s, took_s))
         if own == hosts[0]:
             run_folder.mark_step(folder, "collect")
         return {"finished": finished, "stopped": bool(stopped)}

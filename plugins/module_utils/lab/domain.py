@@ -12,6 +12,8 @@ from xml.etree import ElementTree as ET
 
 # Limit of QEMU's translation cache, used only for emulated CPUs; it can otherwise grow to a GiB.
 TRANSLATED_MIB = 256
+# Kernel parameters with an emulated CPU. Without random addresses, QEMU can reuse translated code.
+EMULATED = "no_timer_check tsc=reliable norandmaps init_on_alloc=0 no5lvl"
 
 
 @dataclass(frozen=True)
@@ -84,7 +86,7 @@ def mac_address(name: str) -> str:
 
 def _cmdline(kvm: bool) -> str:
     """Return the kernel parameters; a machine that panics reboots after a second."""
-    emulated = "" if kvm else " no_timer_check tsc=reliable"
+    emulated = "" if kvm else f" {EMULATED}"
     console = "console=ttyS0 quiet systemd.show_status=0"
     return f"root=/dev/vda rw {console} net.ifnames=0 mitigations=off panic=1{emulated}"
 

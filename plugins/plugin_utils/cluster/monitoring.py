@@ -18,6 +18,8 @@ Entry = dict[str, Any]
 
 # Probes of each node in each round: a read and a write.
 PROBES = 2
+PROBE_SHARE = 0.2
+"""The share of `max_rate` that probes may add."""
 PROMETHEUS = f"http://127.0.0.1:{PROMETHEUS_PORT}"
 RATE_INTERVAL = "$__rate_interval"
 """Replaced by four scrape intervals, so that `rate()` tolerates a missing sample. The name is Grafana's."""
@@ -82,8 +84,8 @@ def at_interval(entries: Iterable[Entry], key: str, scrape_interval_s: float) ->
 
 
 def probe_every_s(nodes: int, max_rate: float) -> float:
-    """Return the seconds between two rounds of probes, so that all probes together stay within `max_rate`."""
-    return max(EVERY_S, round(nodes * PROBES / max_rate, 3))
+    """Return the seconds between two rounds of probes, so that they add little to a load of `max_rate`."""
+    return max(EVERY_S, round(nodes * PROBES / (PROBE_SHARE * max_rate), 3))
 
 
 def monitor_program(

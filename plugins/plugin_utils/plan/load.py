@@ -23,6 +23,9 @@ With thousands, a system that is too slow spends its time on requests whose clie
 at 1000 operations per second, etcd answered 7 of 12,000 with 6,000 connections, and 4,973 with 240.
 """
 
+# On a slow cluster, the final read has time for this many attempts that time out.
+FINAL_READ_ATTEMPTS = 12
+
 
 def compile_load(
     scenario: Scenario, cluster: ClusterView, endpoints: Mapping[str, str]
@@ -67,7 +70,7 @@ def compile_load(
                     "keys": workload.keys or enough_keys(peak, workload.closed),
                     "operations_per_key": workload.operations_per_key,
                     "mix": each.shares,
-                    "final_read_timeout_s": workload.final_read_timeout,
+                    "final_read_timeout_s": final_read_timeout_s(workload, cluster),
                     "clients": [{**group, "connections": next(connections)} for group in groups],
                 }
             )
@@ -77,6 +80,13 @@ def compile_load(
             {**part, "workload": workload.engine, "mix": {}, "locustfile": locustfile} for part in generators
         ]
     return generators
+
+
+def final_read_timeout_s(workload: Workload, cluster: ClusterView) -> float:
+    """Return the scenario's time limit for the final read; the default grows on a slow cluster."""
+    if "final_read_timeout" in workload.model_fields_set:
+        return workload.final_read_timeout
+    return max(workload.final_read_timeout, FINAL_READ_ATTEMPTS * cluster.min_operation_timeout_s)
 
 
 def default_criteria(load: Sequence[Mapping[str, Any]]) -> dict[str, float]:

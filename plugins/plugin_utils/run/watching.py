@@ -19,7 +19,10 @@ from .progress import end_words, progress_line
 
 # Seconds to keep waiting for an observer after the time for the final read.
 PATIENCE_S = 30.0
-
+# Seconds between two looks at a host: usually, at the most, and within `ENDING_S` of the planned end.
+PAUSE_S, LONGEST_PAUSE_S, ENDING_PAUSE_S, ENDING_S = 1.0, 5.0, 0.2, 2.0
+# A slow host spends at most this share of its time on answering, as its load generator needs the rest.
+ANSWERING_SHARE = 0.2
 
 NUMBERS = ("t_s", "sent", "answered", "dropped", "in_flight", "ops_per_s")
 PHASES = ("waiting", "main", "final", "done", "stopped")
@@ -61,6 +64,12 @@ def give_up_s(plan: Plan) -> float:
     """Return how many seconds after the start instant to stop waiting for the load to end."""
     final_read_s = max((part.final_read_timeout_s for part in plan.load), default=0.0)
     return plan.duration_s + final_read_s + PATIENCE_S
+
+
+def pause_s(left_s: float, took_s: float) -> float:
+    """Return how long to wait after a look at a host that took `took_s`, with `left_s` of the plan to go."""
+    usual_s = ENDING_PAUSE_S if abs(left_s) < ENDING_S else PAUSE_S
+    return min(max(usual_s, took_s / ANSWERING_SHARE - took_s), LONGEST_PAUSE_S)
 
 
 class Progress:

@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.run import live
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.watching import (
     Progress,
     Watch,
+    pause_s,
     read_progress,
 )
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
@@ -267,3 +268,11 @@ def test_a_new_run_is_not_interrupted_by_the_last_ones_interrupt(callback):
 @pytest.fixture(autouse=True)
 def _own_hook(monkeypatch):
     monkeypatch.setattr(sys, "unraisablehook", sys.unraisablehook)
+
+
+@pytest.mark.parametrize(
+    ("left_s", "took_s", "expected_s"),
+    [(30, 0.04, 1), (1, 0.04, 0.2), (30, 0.5, 2), (1, 0.5, 2), (30, 20, 5)],
+)
+def test_a_host_that_answers_slowly_is_asked_less_often(left_s, took_s, expected_s):
+    assert pause_s(left_s, took_s) == pytest.approx(expected_s)

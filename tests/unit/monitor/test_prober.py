@@ -99,10 +99,10 @@ def test_every_node_is_asked_for_four_reads_and_four_writes_a_second():
 
 
 @given(st.integers(1, 250), st.floats(0.01, 20000) | st.just(math.inf))
-def test_probes_are_never_more_than_the_cluster_bears(nodes, max_rate):
+def test_probes_add_at_most_a_fifth_of_the_clusters_rate(nodes, max_rate):
     every_s = probe_every_s(nodes, max_rate)
     assert every_s >= EVERY_S
-    assert every_s == EVERY_S or 2 * nodes / every_s <= max_rate * 1.01
+    assert 2 * nodes / every_s <= max_rate / 5 * 1.01
     first = list(islice(schedule([f"n{i}" for i in range(nodes)], every_s), 2 * nodes + 1))
     assert first[-1].t_s == pytest.approx(every_s), "the second round begins a round later"
 

@@ -29,11 +29,12 @@ NODES = {"n1": "10.0.0.1", "n2": "10.0.0.2"}
 OBSERVERS = {"o1": "10.0.0.8", "o2": "10.0.0.9"}
 
 
-def load(max_rate=math.inf, **workload):
+def load(max_rate=math.inf, min_timeout_s=0.0, **workload):
     """Return the planned load of a scenario of 60 s on two nodes and two observers."""
     cluster = ClusterView(
         "t", NODES, OBSERVERS, {name: ["mabeam"] for name in NODES},
         {"mabeam": ["register", "auctions", "consensus"]}, max_rate=max_rate,
+        min_operation_timeout_s=min_timeout_s,
     )  # fmt: skip
     data = {"name": "x", "system": "mabeam", "duration": "60s", "workload": workload}
     scenario = parse_model(Scenario, {**data, "success_criteria": {"error_rate": 1}}, Source("x.yml"))
@@ -127,3 +128,14 @@ def test_a_number_is_split_without_a_rest(number, weights, least):
 
 def test_the_number_of_keys_grows_with_the_rate():
     assert [enough_keys(rate) for rate in (0.0, 200.0, 1000.0, 5000.0)] == [10, 10, 50, 250]
+
+
+@pytest.mark.parametrize(
+    ("min_timeout_s", "workload", "expected_s"),
+    [(0, {}, 30), (5, {}, 60), (5, {"final_read_timeout": "30s"}, 30)],
+)
+def test_a_slow_cluster_has_longer_for_the_final_read_unless_the_scenario_sets_the_limit(
+    min_timeout_s, workload, expected_s
+):
+    parts = load(min_timeout_s=min_timeout_s, rate=5, **workload)
+    assert {part.final_read_timeout_s for part in parts} == {expected_s}

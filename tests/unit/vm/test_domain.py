@@ -45,6 +45,7 @@ def test_only_without_kvm_is_it_emulated(kvm, kind, cpu):
     assert (top.get("type"), top.find("cpu").get("mode")) == (kind, cpu)
     assert (top.find("features/tcg") is None) == kvm
     assert ("tsc=reliable" in top.findtext("os/cmdline")) != kvm
+    assert ("norandmaps" in top.findtext("os/cmdline")) != kvm
 
 
 @given(st.text(st.characters(codec="utf-8", exclude_categories=("C",)), min_size=1))
