@@ -150,6 +150,8 @@ def exit_as_interrupted(_unraisable):
 
 def step_of(task):
     """Return the name of the task's module, or None if it is not from this collection."""
+    if "{{" in task.action:  # Ansible warns if such a name is resolved before the task runs
+        return None
     name = getattr(task, "resolved_action", None) or task.action
     return name.removeprefix(PREFIX) if name.startswith(PREFIX) else None
 
