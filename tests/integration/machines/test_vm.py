@@ -197,6 +197,15 @@ def test_a_clock_is_set_at_boot_before_any_service_starts(lab):
     assert 0 < clock_us <= services_us
 
 
+def test_a_small_offset_is_corrected_without_a_jump(lab):
+    steps = f"journalctl -u {CLOCK_UNIT} | grep -c stepped || true"
+    wait_until(lambda: clock_error_ms(lab, "n2") < 2, "the clock of n2 exact")
+    before = lab.on("n2", steps)
+    lab.on("n2", "python3 -c 'import time; time.clock_settime(time.CLOCK_REALTIME, time.time() + 0.015)'")
+    wait_until(lambda: clock_error_ms(lab, "n2") < 2, "the clock of n2 exact again", 120)
+    assert lab.on("n2", steps) == before
+
+
 def test_a_machine_catches_up_after_a_suspension(lab):
     virsh = ["virsh", "--quiet", "--connect", "qemu:///system"]
     subprocess.run([*virsh, "suspend", "tb-ivm.n2"], check=True)
