@@ -10,7 +10,7 @@ short_description: Show the progress of a run
 description:
   - Shows the time left, the active faults, the load and its errors, and a lane for each node, until the
     agents of all observers, and of nodes that generate load, have finished. If
-    P(foundation.testbed.live#callback) has a terminal, this is a live view, updated every second; otherwise
+    P(foundation.testbed.live#callback) has a terminal, this is a live view, updated every 1 to 5 s; otherwise
     it is one line every few seconds.
   - Ends early if the user interrupts, or if one of the plan's C(abort_conditions) was met for its full time;
     the nodes must then be healed. The reason is in C(run.json), as C(stopped).

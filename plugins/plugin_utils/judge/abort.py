@@ -54,7 +54,7 @@ def ended_early(plan: Plan, run: Mapping[str, Any], ledger: Sequence[Mapping[str
 def abort_reason(conditions: Sequence[PlannedAbort], samples: Sequence[Sample]) -> str | None:
     """Describe the first condition that has held for its whole `for_s`; None if there is none.
 
-    `samples` are from the load's main phase, about one per second, the oldest first.
+    `samples` are from the load's main phase, usually one per second, the oldest first.
     """
     for condition in conditions:
         value = beyond(condition, window(samples, condition.for_s))

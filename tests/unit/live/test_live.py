@@ -276,3 +276,14 @@ def _own_hook(monkeypatch):
 )
 def test_a_host_that_answers_slowly_is_asked_less_often(left_s, took_s, expected_s):
     assert pause_s(left_s, took_s) == pytest.approx(expected_s)
+
+
+def test_a_templated_module_name_is_not_resolved_since_ansible_would_warn():
+    class Task:
+        action = "{{ lab_vm_virt }}"
+
+        @property
+        def resolved_action(self):
+            pytest.fail("the name was resolved")
+
+    assert live.step_of(Task()) is None
