@@ -25,6 +25,7 @@ from ..plugin_utils.records.run_records import write_json, write_text
 from ..plugin_utils.report.timeline import overview, timeline
 from ..plugin_utils.run.agent_archive import agent_archive
 from ..plugin_utils.scenario.scenario import find_scenario
+from ..plugin_utils.version import VERSION
 
 
 class ActionModule(ActionBase):
@@ -59,6 +60,8 @@ class ActionModule(ActionBase):
             Display().display(f"# {path.name}, as a scenario\n{read.imported}")
         for line in read.unmapped:
             Display().warning(f"{path.name}: left out: {line}")
+        for line in read.warnings:
+            Display().warning(line)
         Display().display(timeline(plan) if self._task.check_mode else overview(plan))
         if self._task.check_mode:
             return {**result, "changed": True}
@@ -73,7 +76,12 @@ class ActionModule(ActionBase):
                 "agent_sha256": sha256(agent_archive()).hexdigest(),
                 "command": command_to_repeat({"scenario": options["scenario"], **overrides}, task_vars),
                 "provider": task_vars["hostvars"][next(iter(cluster.nodes))]["testbed_provider"],
-                "versions": {"ansible": ansible.release.__version__, "python": sys.version.split()[0]},
+                "warnings": list(read.warnings),
+                "versions": {
+                    "testbed": VERSION,
+                    "ansible": ansible.release.__version__,
+                    "python": sys.version.split()[0],
+                },
             },
             plan.scenario.name,
         )

@@ -8,6 +8,7 @@ import uuid
 from pathlib import Path
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.contracts.check import broken, chosen, kept, places
@@ -34,6 +35,8 @@ class ActionModule(ActionBase):
             contracts = self._contracts(options["systems"], options["only"])
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        for warning in (line for contract in contracts.values() for line in contract.warnings):
+            Display().warning(warning)
         node, wanted = task_vars["inventory_hostname"], {s for c in contracts.values() for s in c.systems}
         services = {system: services_of(system, task_vars) for system in sorted(wanted)}
         unserved = {name for name, c in contracts.items() if not all(services[s] for s in c.systems)}

@@ -24,6 +24,7 @@ class ActionModule(ActionBase):
         )
         try:
             folder = run_folder.find_run(Path(options["runs_dir"]), options["run"])
+            run_folder.require_readable(folder)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         if (folder / "nodes").is_dir():

@@ -49,12 +49,13 @@ class ActionModule(ActionBase):
         )
         try:
             title, jobs, first = self._plan(options, task_vars)
+            earlier = newest(Path(options["runs_dir"]), title, options["context"]) if first else {}
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         if self._task.check_mode:
             Display().display(plan.overview(jobs[first:]))
             return result
-        return {**result, **_run(title, jobs, first, options)}
+        return {**result, **_run(title, jobs, first, earlier, options)}
 
     def _plan(self, options, task_vars):
         """Return the pipeline's title, its jobs, and the place of the first one to run; raises InputError."""
@@ -102,10 +103,9 @@ def _exists(job, task_vars):
     return lab_of(job.testbed_id, task_vars).home.exists()
 
 
-def _run(title, jobs, first, options):
+def _run(title, jobs, first, earlier, options):
     """Run the jobs and return the fields of the task's result."""
     runs_dir, now = Path(options["runs_dir"]).resolve(), datetime.now(UTC)
-    earlier = newest(runs_dir, title, options["context"]) if first else {}
     folder = run_folder.free_folder(runs_dir, run_folder.run_name("pipeline", now))
     command = _command(options)
     record = PipelineResult(

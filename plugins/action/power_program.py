@@ -13,6 +13,7 @@ from ..module_utils.lab.command import LabError
 from ..module_utils.values import parse_run_name
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.run.power_client import power_client
+from ..plugin_utils.run.step import refuse_other_arguments
 
 
 class ActionModule(ActionBase):
@@ -20,6 +21,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
+        refuse_other_arguments(self._task.args, ["testbed_id", "run", "folder"])
         _validation, options = self.validate_argument_spec(
             {
                 "testbed_id": {"type": "str", "required": True},

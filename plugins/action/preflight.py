@@ -30,6 +30,7 @@ class ActionModule(Question):
             queries=queries_of(plan) if self.host == plan.observers[0].name else {},
             role_variables=plan.role_variables if self.host in plan.members else {},
             locustfile=next(locustfiles, None),
+            **self._load_packages(),
         )
         if answer.get("failed"):
             return answer
@@ -40,3 +41,11 @@ class ActionModule(Question):
             return {**answer, "clock": measure_clock(self)}
         except ValueError as error:
             return {"failed": True, "msg": f"its clock cannot be read: {error}"}
+
+    def _load_packages(self):
+        """Return the packages that a created node needs only if it generates load, as an argument."""
+        generates = any(part.host == self.host and not part.locustfile for part in self.plan.active_load)
+        packages = self.variables.get("testbed_load_packages")
+        if generates and packages and self.variables["testbed_provider"] != "baremetal":
+            return {"load_packages": list(packages)}
+        return {}

@@ -228,7 +228,7 @@ class InventoryModule(BaseInventoryPlugin):
 def system_of(name, provider):
     """Read a system. A mistake in it must not block a login, the end of faults or the removal of a lab."""
     try:
-        return read_system(name)
+        system = read_system(name)
     except InputError as error:
         stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
         given = (Path(each).name.removesuffix(".yml") for each in context.CLIARGS.get("args") or [""])
@@ -236,3 +236,6 @@ def system_of(name, provider):
             raise
         Display().warning(str(error))
         return System(title=name, units=[], workloads=[])
+    for warning in system.warnings:
+        Display().warning(warning)
+    return system

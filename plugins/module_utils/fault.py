@@ -30,7 +30,7 @@ class ClusterView:
 
     - `management`: addresses from which the controller reaches the nodes; no fault may cut them off.
     - `units`, `states`, `data_paths`, `series`, `options`, `client_options` (allowed values of each),
-      `operations` (of a ready-made client), `ports` and `log_errors`: by system, from its description.
+      `operations` (of a ready-made client), `ports`, `log_errors` and `warnings`: by system.
     - `provider` and `switches` (names of power switches): by node.
     - `groups`: the inventory's groups, with their nodes.
     - `topology`: kind, hub and links; no links means a full mesh without latency.
@@ -62,6 +62,11 @@ class ClusterView:
     max_rate: float = math.inf
     min_operation_timeout_s: float = 0.0
     scrape_interval_s: float = 1.0
+    warnings: Mapping[str, Sequence[str]] = field(default_factory=dict)
+
+    def checks_client_options(self, system: str) -> bool:
+        """Whether a system's client options are known: a `client.py` need not declare them."""
+        return bool(self.client_options.get(system)) or system in self.operations
 
     def switch_of(self, node: str) -> str:
         """Return the name of a node's power switch, by default that of its provider."""

@@ -111,6 +111,7 @@ from ..module_utils.agent.enrolment import NotEnrolled, enrolled_in
 from ..module_utils.host import enrol, release
 from ..module_utils.host.command import HostError
 from ..module_utils.host.record import Record
+from ..module_utils.record_format import UnknownFormat
 
 
 def present(module: AnsibleModule, record: Record) -> dict:
@@ -178,7 +179,7 @@ def main() -> None:
     act = {"present": present, "absent": absent}[module.params["state"]]
     try:
         result = act(module, Record())
-    except HostError as error:
+    except (HostError, UnknownFormat) as error:
         module.fail_json(msg=str(error))
     for line in result.get("left", []):
         module.warn(line)

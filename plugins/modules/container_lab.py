@@ -14,7 +14,9 @@ description:
     images.
   - Each node has its own limits for memory, CPU and number of tasks. The ssh keys are created for this lab
     only.
-  - A node with C(disk_bytes) has its own disk of that size; changing the size recreates the node.
+  - A node with C(disk_bytes) has its own disk of that size.
+  - A node is recreated, with a warning, if its address, its disk size or the software that you chose for it
+    changed. If only the release changed its images, it keeps the earlier ones.
   - If a node does not start, everything that this call created is removed. The error lists each such node
     with the reason and its console log.
 attributes:
@@ -105,13 +107,18 @@ from ..module_utils.lab import owner
 from ..module_utils.lab.bridge import bridge_name, present
 from ..module_utils.lab.command import LabError
 from ..module_utils.lab.lab import Lab, NodesNotStarted
-from ..module_utils.lab.node import Node, node_specs
+from ..module_utils.lab.lab_record import LabRecord, wanted_nodes
+from ..module_utils.lab.node import Node
 from ..module_utils.lab.paths import LabPaths
 
 
-def make_present(module: AnsibleModule, lab: Lab) -> dict:
+def make_present(module: AnsibleModule, lab: Lab, record: LabRecord) -> dict:
     """Create or update the lab; returns the module's result."""
-    specs = node_specs(module.params)
+    wanted = wanted_nodes(module.params)
+    decision = record.decide(wanted, lab.identities())
+    for warning in decision.warnings:
+        module.warn(warning)
+    specs = decision.specs
     change = lab.compare(specs)
     before = lab.paths.node_names()
     result = {
@@ -126,13 +133,14 @@ def make_present(module: AnsibleModule, lab: Lab) -> dict:
         return result
     began = time.monotonic()
     lab.ensure(specs, module.params["subnet"], module.params["timeout_s"])
+    record.write(wanted)
     for spec in specs:
         if spec.name in change.keep and Node(lab.paths, spec.name).set_limits(spec.limits):
             result["changed"] = True
     return dict(result, seconds=round(time.monotonic() - began, 3))
 
 
-def make_absent(module: AnsibleModule, lab: Lab) -> dict:
+def make_absent(module: AnsibleModule, lab: Lab, _record: LabRecord) -> dict:
     """Remove the lab; returns the module's result."""
     there = lab.paths.home.exists() or present(bridge_name(lab.paths.testbed_id))
     diff = {"before": "".join(f"{n}\n" for n in lab.paths.node_names()), "after": ""}
@@ -159,7 +167,7 @@ def main() -> None:
         lab = Lab(LabPaths(Path(module.params["state_dir"]), module.params["testbed_id"]))
         with lab.locked():
             owner.require(lab.paths, "container")
-            result = act(module, lab)
+            result = act(module, lab, LabRecord(lab.paths))
     except NodesNotStarted as error:
         module.fail_json(
             msg=str(error),
@@ -167,7 +175,7 @@ def main() -> None:
             timeout_starting_nodes=error.time_outs,
             consoles=error.consoles,
         )
-    except LabError as error:
+    except (LabError, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(**result)
 

@@ -36,9 +36,10 @@ before:
 import contextlib
 
 from ..module_utils.agent.ansible_module import testbed_module
-from ..module_utils.agent.enrolment import NotEnrolled, enrolled_in
+from ..module_utils.agent.enrolment import NotEnrolled, UnknownEnrolment, enrolled_in
 from ..module_utils.linux.files import write_json
 from ..module_utils.paths import AGENT, ENROLMENT, STATE
+from ..module_utils.record_format import FORMAT
 
 
 def main() -> None:
@@ -51,6 +52,8 @@ def main() -> None:
     wanted = module.params["testbed_id"]
     try:
         before = enrolled_in()
+    except UnknownEnrolment as error:
+        module.fail_json(msg=str(error))
     except NotEnrolled:
         before = ""
     if before not in ("", wanted):
@@ -67,7 +70,7 @@ def main() -> None:
         if present:
             for folder in missing:
                 folder.mkdir(parents=True)
-            write_json(ENROLMENT, {"testbed_id": wanted}, durable=True)
+            write_json(ENROLMENT, {"format": FORMAT, "testbed_id": wanted}, durable=True)
         else:
             ENROLMENT.unlink()
             with contextlib.suppress(OSError):

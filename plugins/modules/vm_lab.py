@@ -13,8 +13,9 @@ description:
   - Reports what has to happen to the machines, creates their files, bridge and keys, waits until they answer,
     and removes everything again. C(community.libvirt) manages the machines themselves; the role C(lab_vm)
     runs all steps.
-  - A machine is recreated if its address, image or disk size changed. If only its memory or processors
-    changed, it keeps its disk, but its power is cut once.
+  - A machine is recreated, with a warning, if its address, its disk size or the software that you chose for
+    it changed. If only the release changed its images, it keeps the earlier ones. If only its memory or
+    processors changed, it keeps its disk, but its power is cut once.
 attributes:
   check_mode:
     description: It only reports what would happen.
@@ -158,7 +159,7 @@ from ..module_utils.lab import bridge, libvirt, owner
 from ..module_utils.lab.boot_image import ImageBoot, OwnImage
 from ..module_utils.lab.command import LabError
 from ..module_utils.lab.lab import Lab
-from ..module_utils.lab.node import node_specs
+from ..module_utils.lab.lab_record import wanted_nodes
 from ..module_utils.lab.paths import LabPaths
 from ..module_utils.lab.vm import VmLab, as_answer, plan
 
@@ -167,10 +168,13 @@ def planned(lab: VmLab, params: dict, check_mode: bool) -> dict:
     """Return what has to happen; in check mode, libvirt need not be running for a new lab."""
     fresh = check_mode and not lab.paths.node_names() and libvirt.problem() is not None
     present = {} if fresh else lab.present()
-    change = plan(node_specs(params), present)
+    wanted = wanted_nodes(params)
+    decision = lab.decide(wanted, present)
+    change = plan(decision.specs, present)
     known_hosts = lab.known_hosts()
     return {
-        "changed": change.needed,
+        "changed": change.needed or not lab.record.is_current(wanted),
+        "warnings": decision.warnings,
         "standing": bool(present),
         "known_hosts": known_hosts,
         **as_answer(change),
@@ -179,8 +183,9 @@ def planned(lab: VmLab, params: dict, check_mode: bool) -> dict:
 
 def laid_out(lab: VmLab, params: dict, check_mode: bool) -> dict:
     """Create files, bridge and keys, and return the definitions of the machines."""
-    specs = node_specs(params)
-    change = plan(specs, lab.present())
+    wanted, present = wanted_nodes(params), lab.present()
+    specs = lab.decide(wanted, present).specs
+    change = plan(specs, present)
     if check_mode:
         return {"changed": change.needed, "domains": {}, "known_hosts": []}
     if params["bridge"] is None:
@@ -188,14 +193,15 @@ def laid_out(lab: VmLab, params: dict, check_mode: bool) -> dict:
     elif not bridge.is_bridge(params["bridge"]):
         raise LabError(f"vm.bridge: given {params['bridge']}; allowed: a bridge on this machine")
     lab.lay_out(change, specs)
+    lab.record.write(wanted)
     domains = {spec.name: lab.domain(spec, params["kvm"]).xml() for spec in specs}
     return {"changed": change.needed, "domains": domains, "known_hosts": lab.known_hosts()}
 
 
 def answering(lab: VmLab, params: dict, _check_mode: bool) -> dict:
     """Wait until machines answer."""
-    specs = [spec for spec in node_specs(params) if spec.name in params["names"]]
-    silent = lab.await_ready(specs, params["timeout_s"])
+    specs = lab.decide(wanted_nodes(params), lab.present()).specs
+    silent = lab.await_ready([spec for spec in specs if spec.name in params["names"]], params["timeout_s"])
     if silent:
         raise LabError("; ".join(f"{name}: {why}" for name, why in sorted(silent.items())))
     return {"changed": False}
@@ -270,6 +276,8 @@ def main() -> None:
             result = STATES[module.params["state"]](lab, module.params, module.check_mode)
     except (LabError, OSError) as error:
         module.fail_json(msg=str(error))
+    for warning in result.pop("warnings", ()):
+        module.warn(warning)
     module.exit_json(**result)
 
 

@@ -8,16 +8,25 @@ import json
 from pathlib import Path
 
 from ..paths import ENROLMENT
+from ..record_format import UnknownFormat, require_known_format
 
 
 class NotEnrolled(Exception):
     """This host does not belong to the testbed that made the request."""
 
 
+class UnknownEnrolment(NotEnrolled):
+    """This host's enrolment has a format that this release must not replace."""
+
+
 def enrolled_in(marker: Path = ENROLMENT) -> str:
     """Return the id of the testbed that this host belongs to; raises NotEnrolled if there is none."""
     try:
-        return str(json.loads(marker.read_text(encoding="utf-8"))["testbed_id"])
+        enrolment = json.loads(marker.read_text(encoding="utf-8"))
+        require_known_format(enrolment, marker)
+        return str(enrolment["testbed_id"])
+    except UnknownFormat as error:
+        raise UnknownEnrolment(str(error)) from None
     except FileNotFoundError:
         raise NotEnrolled(
             f"this host is not enrolled in any testbed: {marker} does not exist; the role "

@@ -6,11 +6,14 @@ from __future__ import annotations
 
 import shutil
 import time
+from pathlib import Path
 from typing import Any
 
 from ..fault import fault_class
+from ..linux.dpkg import STATUS, installed_packages, package_name
 from ..management import cuts_management, ssh_connection
 from ..paths import STATE, run_of_unit
+from ..words import listed
 from . import heal, lock, system
 
 MINIMUM_FREE_BYTES = 64 * 2**20
@@ -39,6 +42,14 @@ def preflight(systems: list[str], faults: list[dict[str, Any]]) -> dict[str, Any
         "health": health,
         "versions": {name: system.version(name) for name in systems},
     }
+
+
+def missing_for_load(packages: list[str]) -> list[str]:
+    """Return why this node cannot generate load: it may have been kept from a release without the client."""
+    installed = installed_packages(Path("/", STATUS).read_text(encoding="utf-8")) if packages else frozenset()
+    missing = [package for package in packages if package_name(package) not in installed]
+    remedy = "use `generators: observers`, or `testbed down && testbed up`, which erases the lab's data"
+    return [f"it cannot generate load without {listed(missing)}; {remedy}"] if missing else []
 
 
 def objections(kind: str, program: dict[str, Any]) -> list[str]:

@@ -42,9 +42,11 @@ def preflight(
     queries: dict[str, str],
     role_variables: dict[str, Any],
     locustfile: Optional[dict[str, Any]] = None,
+    load_packages: Optional[list[str]] = None,
 ) -> Answer:
     """Check whether this node is ready for a run."""
     answer = checks.preflight(systems, faults)
+    answer["blockers"] += checks.missing_for_load(load_packages or [])
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []

@@ -17,6 +17,7 @@ from typing import Any, Optional
 from ..fault import fault_class
 from ..linux.files import read_all, write_json
 from ..paths import UNDO, VOLATILE_UNDO
+from ..record_format import FORMAT, require_known_format
 from .problems import Problems
 
 
@@ -40,6 +41,7 @@ class UndoJournal:
         folder = self.folder if durable else self.volatile
         folder.mkdir(parents=True, exist_ok=True)
         entry = {
+            "format": FORMAT,
             "run": run,
             "fault": fault,
             "type": kind,
@@ -88,6 +90,7 @@ class UndoJournal:
                 self._revert(entry)
 
     def _revert(self, entry: dict[str, Any]) -> str:
+        require_known_format(entry, "its entry in the undo journal")
         fault_class(entry["type"]).revert(entry["undo"])
         self.remove(entry["run"], entry["fault"])
         return str(entry["fault"])

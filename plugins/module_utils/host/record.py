@@ -15,6 +15,7 @@ from typing import Any, Optional
 
 from ..linux.files import read_json, write_json
 from ..paths import AGENT, ENROLMENT, STATE
+from ..record_format import FORMAT, require_known_format
 from . import files, packages
 from .command import ask
 
@@ -57,6 +58,7 @@ class Record:
         self.window = folder / "window.json"
         self.archive = folder / "etc.tar"
         self.data: Entry = dict(read_json(self.path) or {})
+        require_known_format(self.data, self.path)
 
     def __bool__(self) -> bool:
         return bool(self.data)
@@ -71,6 +73,7 @@ class Record:
         self.kept.mkdir(parents=True, exist_ok=True)
         self.folder.chmod(0o700)
         self.data = {
+            "format": FORMAT,
             "testbed_id": testbed_id,
             "state": "enrolling",
             "packages": dict(packages.present().whole),

@@ -102,11 +102,12 @@ def recipes(packages: Sequence[str], image: Mapping[str, Any]) -> list[Recipe]:
     if image.get("sources"):
         layer["sources"] = list(image["sources"])
     if files := {**image.get("files", {}), **debs}:
-        layer["files"] = {to: _source(Path(path)) for to, path in files.items()}
+        layer["files"] = {to: file_source(Path(path)) for to, path in files.items()}
     return [base, layer] if layer["packages"] or files else [base]
 
 
-def _source(path: Path) -> list[str]:
+def file_source(path: Path) -> list[str]:
+    """Return the path, mode and checksum of a local file that goes into an image; raises OSError."""
     mode = "755" if path.stat().st_mode & 0o100 else "644"
     return [str(path), mode, hashlib.sha256(path.read_bytes()).hexdigest()]
 

@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from typing import Any, TextIO
+from typing import Any, Optional, TextIO
 
 from . import bridge, kernel_limits, shared_mount
 from .command import LabError
@@ -95,13 +95,16 @@ class Lab:
                     return lock
             lock.close()
 
+    def identities(self) -> dict[str, Optional[dict[str, Any]]]:
+        """Return what each node was made from; None for an incomplete one."""
+        return {name: Node(self.paths, name).made_from() for name in self.paths.node_names()}
+
     def compare(self, specs: Sequence[NodeSpec]) -> Change:
         """Return what `ensure` would change."""
-        names = self.paths.node_names()
         return plan(
             {spec.name: spec.identity() for spec in specs},
-            {name: Node(self.paths, name).made_from() for name in names},
-            {name for name in names if Node(self.paths, name).running()},
+            self.identities(),
+            {name for name in self.paths.node_names() if Node(self.paths, name).running()},
         )
 
     def ensure(self, specs: Sequence[NodeSpec], subnet: str, timeout_s: float) -> Change:

@@ -28,6 +28,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional
 
 from ..linux.files import write_json
+from ..record_format import FORMAT, UnknownFormat, require_known_format
 from .cgroup import systemd_is_init
 from .command import LabError, run, wait_until
 from .disk_fault import DiskFault
@@ -99,7 +100,7 @@ def start(lab: LabPaths, job: Record, switches: Mapping[str, Record], archive: b
         raise LabError(f"{error}: power and disk faults need root on this machine") from None
     (folder / "power.pyz").write_bytes(archive)
     (folder / "keep").write_text(KEEP, encoding="utf-8")
-    write_json(folder / "job.json", job)
+    write_json(folder / "job.json", {"format": FORMAT, **job})
     try:
         for name in KEEPERS:
             run([*_apart(job, name), "sh", str(folder / "keep"), str(folder), python, name])
@@ -215,7 +216,10 @@ def to_heal(lab: LabPaths, name: str = "*") -> Record:
 def _ailing(lab: LabPaths, path: Path, entry: Record) -> Optional[Switch]:
     """Return the switch of a node that a fault still affects, else None; raises LabError."""
     try:
+        require_known_format(entry, path)
         switch = staged_switch(lab, path.parent, entry["node"])
+    except UnknownFormat as error:
+        raise LabError(str(error)) from None
     except NoSuchNode:
         return None
     kind = KINDS[entry["type"]]

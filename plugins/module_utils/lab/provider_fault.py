@@ -18,6 +18,7 @@ from typing import Any, ClassVar, Generic, Optional, TypeVar, cast
 
 from ..agent.ledger import Ledger
 from ..linux.files import write_json
+from ..record_format import FORMAT
 from ..run_clock import RunClock
 from .command import LabError
 from .paths import LabPaths
@@ -222,6 +223,7 @@ class ProviderFault(Generic[AnySwitch]):
         self.write("check", able=not reasons, reasons=reasons, feels=False, lapses=False)
         if reasons:
             return None
+        entry["format"] = FORMAT
         write_json(self.entry_path, entry, durable=True)
         return entry
 

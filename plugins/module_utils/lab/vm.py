@@ -17,7 +17,9 @@ from . import bridge, libvirt, owner
 from .boot_kernel import DISK, KernelBoot
 from .command import LabError, wait_until
 from .domain import Domain, domain_name
+from .keeping import Decision, Wanted
 from .keys import ensure_key, known_hosts_line, write_known_hosts
+from .lab_record import LabRecord
 from .node import NodeSpec, answers_ssh
 from .paths import LabPaths
 
@@ -96,6 +98,7 @@ class VmLab:
         self.prefix = domain_name(paths.testbed_id, "")
         self.bridge = own_bridge or bridge.bridge_name(paths.testbed_id)
         self.boot = boot or KernelBoot(paths.state_dir)
+        self.record = LabRecord(paths)
 
     def domain_name(self, node: str) -> str:
         """Return a machine's name in libvirt."""
@@ -138,6 +141,10 @@ class VmLab:
             made = {}
         running = defined and libvirt.running(self.domain_name(name))
         return Present(made.get("identity"), made.get("size"), running)
+
+    def decide(self, wanted: Sequence[Wanted], present: dict[str, Present]) -> Decision:
+        """Decide which machines are kept; raises LabError."""
+        return self.record.decide(wanted, {name: one.identity for name, one in present.items()})
 
     def domain(self, spec: NodeSpec, kvm: bool) -> Domain:
         """Return the libvirt definition of a machine."""

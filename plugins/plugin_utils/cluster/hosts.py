@@ -7,6 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.workload import SHIPPED
 from ..inputs.fields import short_name
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
@@ -45,13 +46,18 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             [],
             cluster.observer_resource_limits.over(DEFAULT_OBSERVER_LIMITS),
             [],
-            {*OBSERVER_PACKAGES, *(name for system in systems.values() for name in system.client_packages)},
+            {*OBSERVER_PACKAGES, *(name for system in systems.values() for name in system.load_packages)},
         )
         for name in cluster.observer_names
     ]
+    for host in hosts:
+        host["vars"]["testbed_declared"] = _declared(systems)
     for node in nodes:
         applications = cluster.applications if node.applications is None else node.applications
         limits = node.resource_limits.over(cluster.resource_limits.over(DEFAULT_LIMITS))
+        own = {name: systems[name] for name in applications}
+        needed = {EXPORTER_PACKAGE, *(name for system in own.values() for name in system.node_packages)}
+        for_load = {name for system in own.values() for name in system.load_packages} - needed
         host = _host(
             cluster,
             state_dir,
@@ -60,13 +66,10 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             ["nodes", *map(short_name, applications)],
             list(map(short_name, applications)),
             limits,
-            [systems[name] for name in applications],
-            {
-                EXPORTER_PACKAGE,
-                *(package for name in applications for package in systems[name].packages),
-                *(package for name in applications for package in systems[name].client_packages),
-            },
+            list(own.values()),
+            needed | for_load,
         )
+        host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})
@@ -75,6 +78,16 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
     return hosts
+
+
+def _declared(systems: dict[str, System]) -> dict[str, Any]:
+    """Return the user's part in the choice of a host's packages; the rest may change with a release."""
+    own = {
+        name: [sorted(system.packages), sorted(system.client_packages), system.client and system.client.type]
+        for name, system in systems.items()
+        if name not in SHIPPED
+    }
+    return {"applications": sorted(systems), **({"system.yml": own} if own else {})}
 
 
 def nested_groups(cluster: Cluster) -> dict[str, list[str]]:

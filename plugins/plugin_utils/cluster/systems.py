@@ -13,10 +13,11 @@ from typing import Annotated
 
 from ansible import constants as C
 from ansible import context
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
+from pydantic import AfterValidator, BaseModel, ConfigDict, Field, PrivateAttr, model_validator
 
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
+from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
@@ -89,6 +90,13 @@ class System(BaseModel):
     options: dict[Name, Option] = {}
     client_options: dict[Name, ClientOption] = {}
 
+    _warnings: list[str] = PrivateAttr(default=[])
+
+    @property
+    def warnings(self) -> list[str]:
+        """One line for each deprecated form in the system's files."""
+        return self._warnings
+
     @model_validator(mode="after")
     def _bound_to_options(self) -> System:
         for name, option in self.options.items():
@@ -99,12 +107,20 @@ class System(BaseModel):
         return self
 
     @model_validator(mode="after")
-    def _equipped(self) -> System:
-        if self.client:
-            if problems := list(self._client_problems(self.client.operations)):
-                raise Mistakes(problems)
-            self.client_packages = [*self.client_packages, *self.client.packages]
+    def _usable_client(self) -> System:
+        if self.client and (problems := list(self._client_problems(self.client.operations))):
+            raise Mistakes(problems)
         return self
+
+    @property
+    def load_packages(self) -> list[str]:
+        """The packages of a host that generates load."""
+        return [*self.client_packages, *(self.client.packages if self.client else ())]
+
+    @property
+    def node_packages(self) -> list[str]:
+        """The packages of a node that generates no load; a ready-made client also checks its health."""
+        return [*self.packages, *(self.load_packages if self.client else ())]
 
     def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
         if "client" not in self.ports:
@@ -188,7 +204,9 @@ def read_system(name: str) -> System:
             [f"{folder / 'workloads'}: cannot be imported: {type(error).__name__}: {error}"]
         ) from None
     data, source = read_source(folder / "system.yml")
+    data, warnings = without_deprecated(data, source, {"observer_packages": "client_packages"})
     system = parse_model(System, data, source)
+    system._warnings = [*warnings, *_deprecated_imports(folder)]
     if bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
         raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
@@ -196,7 +214,15 @@ def read_system(name: str) -> System:
         try:
             workload_class(workload, name)
         except LookupError:
-            allowed = f"general ones, and those in roles/{name}/workloads"
+            allowed = f"those of the testbed, and those in roles/{name}/workloads"
             problem = f"workloads: given {workload!r}, a workload of another system; allowed: {allowed}"
             raise source.refused([problem]) from None
     return system
+
+
+def _deprecated_imports(role: Path) -> Iterator[str]:
+    """Yield a warning for each old import of a client; the module's own one appears only on the nodes."""
+    for path in _files(role, "files/client*.py"):
+        if re.search(rb"roles\.etcd\.files(\.| import )client_http", path.read_bytes()):
+            new = "roles.observer.files.client_connection"
+            yield f"{path}: roles.etcd.files.client_http is deprecated; import {new}"

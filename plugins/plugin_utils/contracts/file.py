@@ -9,12 +9,13 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, Field, model_validator
+from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from ...module_utils.contracts.matching import KEYWORDS, TYPES, is_a
 from ...module_utils.contracts.substitution import variables
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import role_folders
+from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import Duration, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import Mistakes, parse_model
@@ -182,6 +183,13 @@ class Contract(Strict):
     operations: Annotated[dict[Word, Operation], Field(min_length=1)]
     cases: Annotated[list[Case], Field(min_length=1)]
 
+    _warnings: list[str] = PrivateAttr(default=[])
+
+    @property
+    def warnings(self) -> list[str]:
+        """One line for each deprecated key in the contract's file."""
+        return self._warnings
+
     @model_validator(mode="after")
     def _sound(self) -> Contract:
         problems = [*_unknown(self), *_without_example(self), *_unbound(self)]
@@ -287,4 +295,7 @@ def contract_files(systems: list[str]) -> list[Path]:
 def load_contract(path: Path) -> Contract:
     """Read and check a contract; raises InputError with one line for each mistake."""
     data, source = read_source(path, path.name)
-    return parse_model(Contract, data, source)
+    data, warnings = without_deprecated(data, source, {"requirement": None})
+    contract = parse_model(Contract, data, source)
+    contract._warnings = warnings
+    return contract

@@ -15,6 +15,7 @@ from typing import Any
 from ...module_utils.agent.ledger import STOPPED_EARLY
 from ..checkers.findings import Checker
 from ..records.columns import to_columns
+from ..records.earlier_results import keep_earlier_result
 from ..records.plan import Plan
 from ..records.results import JudgedCheck, JudgedFault, Results, SteadyStates
 from ..records.run_records import RunRecords, read_run
@@ -51,6 +52,7 @@ def judge(
         results.would_have_caught = records.would_have_caught = would_have_caught(records.plan, records)
         if results.reasons:  # only the criterion detection_power is left
             results = _decided(records, checks, preflight, name)
+    keep_earlier_result(folder, results.verdict)
     results.write(folder)
     return results, records
 

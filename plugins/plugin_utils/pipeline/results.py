@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -12,7 +11,9 @@ from typing import Literal
 
 from pydantic import BaseModel
 
+from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.words import duration, listed
+from ..inputs.validation import InputError
 from ..records.results import JudgedCriterion, Verdict
 from ..records.run_records import write_json
 from ..run.outcome import VERDICTS
@@ -93,11 +94,13 @@ class PipelineResult(BaseModel):
     @classmethod
     def read(cls, folder: Path) -> PipelineResult:
         """Return the results of a pipeline run; raises OSError or ValueError."""
-        return cls.model_validate(json.loads((folder / NAME).read_text(encoding="utf-8")))
+        data = json.loads((folder / NAME).read_text(encoding="utf-8"))
+        require_known_format(data, folder / NAME)
+        return cls.model_validate(data)
 
     def write(self, folder: Path) -> None:
         """Write the results into the folder of the pipeline run."""
-        write_json(folder / NAME, self.model_dump())
+        write_json(folder / NAME, {"format": FORMAT, **self.model_dump()})
 
 
 def judged(stage: StageResult, ended: Ended, problem: str = "") -> StageResult:
@@ -153,10 +156,14 @@ def not_run(job: Job) -> StageResult:
 
 
 def newest(runs_dir: Path, title: str, context: str) -> dict[str, StageResult]:
-    """Return the stages that ran in the newest run of a pipeline in a context, by name."""
+    """Return the stages that ran in the newest run of a pipeline in a context; raises InputError."""
     for file in sorted(runs_dir.glob(f"*/{NAME}"), reverse=True):
-        with contextlib.suppress(OSError, ValueError):
+        try:
             result = PipelineResult.read(file.parent)
-            if (result.title, result.context) == (title, context):
-                return {stage.name: stage for stage in result.stages if stage.run}
+        except UnknownFormat as error:  # it may be the newest run of this pipeline
+            raise InputError([str(error)]) from None
+        except (OSError, ValueError):
+            continue
+        if (result.title, result.context) == (title, context):
+            return {stage.name: stage for stage in result.stages if stage.run}
     return {}

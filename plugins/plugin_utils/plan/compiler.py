@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_allowed, quoted
 from ..cluster.monitoring import at_interval, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
@@ -38,7 +39,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     if logs["errors"] and logs["nodes"]:
         criteria.setdefault("log_errors", 0)
     plan = {
-        "format": 2,
+        "format": FORMAT,
         "scenario": {
             "name": scenario_id,
             "title": scenario.name,
@@ -137,16 +138,17 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     for i, group in enumerate(scenario.workload.clients):
         if group.to not in ("each", "any") and group.to not in runs_system:
             yield f"workload.clients[{i}].to: {not_allowed(group.to, ['each', 'any', *runs_system])}"
-        for name, wrong in wrong_client_options(
-            group.options, cluster.client_options.get(scenario.system, {})
-        ):
+        for name, wrong in wrong_client_options(group.options, scenario.system, cluster):
             yield f"workload.clients[{i}].options.{word(name)}: {wrong}"
 
 
 def wrong_client_options(
-    options: Mapping[str, Any], declared: Mapping[str, Sequence[Any]]
+    options: Mapping[str, Any], system: str, cluster: ClusterView
 ) -> Iterator[tuple[str, str]]:
     """Yield the name and the problem of each option that the system's client does not allow."""
+    if not cluster.checks_client_options(system):
+        return
+    declared = cluster.client_options.get(system, {})
     for name, value in options.items():
         if name not in declared:
             yield name, f"unknown key; {not_allowed(name, declared)}"

@@ -79,7 +79,10 @@ def _fault(
     states = dict(_states(condition, system, cluster))
     takes_down = condition.kind.takes_down(condition.params)
     if takes_down and condition.targets is None:
-        raise ValueError("nodes: is required but missing for a fault that takes nodes out of service")
+        raise ValueError(
+            "nodes: is required but missing for a fault that takes nodes out of service; write "
+            f"`nodes: {{random: 1}}`, or `nodes: all` with `max_down: {len(cluster.nodes)}`"
+        )
     down = {name for fault in beside if "where" not in fault for name in fault["targets"]}
     chosen = _chosen(condition, system, cluster, draw, down if takes_down else set())
     conditional = bool(states)
@@ -180,5 +183,5 @@ def at_most(allowed: int, down: Collection[str], key: str) -> None:
     if len(down) > allowed:
         raise ValueError(
             f"{key}: given {len(down)} nodes down at once ({', '.join(sorted(down))}); "
-            f"allowed: max_down, {allowed}"
+            f"allowed: max_down, {allowed}; if this is intended, write `max_down: {len(down)}`"
         )

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +21,7 @@ from ..inputs.validation import InputError, Source, parse_model
 from ..scenario.scenario import Scenario, load_scenario
 from .compiler import compile_plan, plan_text
 from .saved import load_plan
+from .warnings import plan_warnings, scenario_warnings
 
 
 @dataclass(frozen=True)
@@ -42,6 +43,7 @@ class Compiled:
     text: str
     imported: str | None = None
     unmapped: Sequence[str] = ()
+    warnings: Sequence[str] = ()
 
 
 def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
@@ -49,7 +51,8 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
     if path.suffix == ".json" and not _holds_experiment(path):
         for key, value in how.overrides.items():
             raise InputError([f"{key}: given {quoted(value)} for a saved plan; allowed: only for a scenario"])
-        return Compiled(*load_plan(path, cluster))
+        plan, text = load_plan(path, cluster)
+        return Compiled(plan, text, warnings=list(plan_warnings(plan, cluster)))
     data, source = read_source(path, path.name)
     if not is_experiment(data):
         return _compiled(path, load_scenario(path, how.overrides), cluster)
@@ -68,8 +71,7 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
     plain = json.loads(json.dumps(done.scenario))  # PyYAML cannot dump Ansible's string types
     imported = "---\n" + yaml.safe_dump(plain, sort_keys=False, width=100, allow_unicode=True)
     scenario = parse_model(Scenario, {**plain, **how.overrides}, Source(path.name))
-    compilation = _compiled(path, scenario, cluster)
-    return Compiled(compilation.plan, compilation.text, imported, done.unmapped)
+    return replace(_compiled(path, scenario, cluster), imported=imported, unmapped=done.unmapped)
 
 
 def _holds_experiment(path: Path) -> bool:
@@ -82,4 +84,5 @@ def _holds_experiment(path: Path) -> bool:
 
 def _compiled(path: Path, scenario: Scenario, cluster: ClusterView) -> Compiled:
     plan = compile_plan(path.stem, scenario, cluster)
-    return Compiled(plan, plan_text(plan))
+    warnings = map(scenario.source(path.stem).located, scenario_warnings(scenario, cluster))
+    return Compiled(plan, plan_text(plan), warnings=[*warnings, *plan_warnings(plan, cluster)])

@@ -12,21 +12,33 @@ from typing import Any, NoReturn
 from pydantic import ValidationError
 
 from ...module_utils.fault import ClusterView, fault_kinds
+from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed, quoted
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
 from ..judge.criteria import all_criteria
+from ..records.format_1 import converted_plan
 from ..records.plan import Plan, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
-from .compiler import wrong_client_options
+from .compiler import plan_text, wrong_client_options
 
 _HERE = "as in the inventory"
 
 
 def load_plan(path: Path, cluster: ClusterView) -> tuple[dict[str, Any], str]:
-    """Return a saved plan and its unchanged text; raises InputError with one line for each mistake."""
+    """Return a saved plan and its text; raises InputError with one line for each mistake.
+
+    The text is unchanged, unless the plan has an earlier format.
+    """
     data, text = _read(path)
     source = Source(path.name)
+    try:
+        require_known_format(data, path.name)
+        data = converted_plan(data)
+    except UnknownFormat as error:
+        raise InputError([str(error)]) from None
+    except InputError as error:
+        raise source.refused(error.problems) from None
     plan = parse_model(Plan, data, source)
     problems = (
         [*_contradictions(plan)]
@@ -35,6 +47,9 @@ def load_plan(path: Path, cluster: ClusterView) -> tuple[dict[str, Any], str]:
     )
     if problems:
         raise source.refused(problems)
+    if plan.format < FORMAT:
+        data["format"] = FORMAT
+        text = plan_text(data)
     return data, text
 
 
@@ -141,7 +156,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"
         for j, client in enumerate(part.clients):
             yield from _unknown(f"load[{i}].clients[{j}].endpoints", client.endpoints, cluster.nodes)
-            for name, wrong in wrong_client_options(client.options, cluster.client_options.get(system, {})):
+            for name, wrong in wrong_client_options(client.options, system, cluster):
                 yield f"load[{i}].clients[{j}].options.{word(name)}: {wrong}"
 
 

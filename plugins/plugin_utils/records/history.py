@@ -22,6 +22,8 @@ from pathlib import Path
 from sys import intern
 from typing import Any, Literal
 
+from .format_1 import REFUSALS
+
 Outcome = Literal["ok", "fail", "info", "drop"]
 
 FIELDS = (
@@ -179,7 +181,7 @@ class _Reader:
             )
         self.order = None if tuple(fields) == FIELDS else [fields.index(field) for field in FIELDS]
         self.width = len(fields)
-        self.refusals = frozenset(map(str, record.get("refusals") or ()))
+        self.refusals = frozenset(map(str, record.get("refusals", REFUSALS) or ()))
         self.headed = True
 
     def _record(self, number: int, record: Any) -> Operation | None:

@@ -17,6 +17,7 @@ from ...module_utils.load.schedule import total
 from ...module_utils.values import text
 from ..inputs.fields import Figure, Query, Scalar, Strict
 from ..inputs.validation import InputError, problems_of
+from .format_1 import converted_plan
 
 Seconds = Annotated[float, Field(ge=0, le=365 * 24 * 3600)]
 Name = Annotated[str, Field(pattern=r"^[^/\x00-\x1f]{1,255}$")]
@@ -247,7 +248,7 @@ class PlannedLogs(Strict):
 class Plan(Strict):
     """The whole plan. Parts with a default are missing from plans of earlier versions."""
 
-    format: Literal[2]
+    format: Literal[1, 2]
     scenario: PlannedScenario
     seed: Annotated[int, Field(ge=0)]
     duration_s: Annotated[float, Field(gt=0, le=365 * 24 * 3600)]
@@ -273,12 +274,12 @@ class Plan(Strict):
         """Return the plan of a run, compiled by any version; raises InputError with one sentence."""
         try:
             data = json.loads((folder / "plan.json").read_text(encoding="utf-8"))
-            return cls.model_validate(data, extra="ignore")
+            return cls.model_validate(converted_plan(data), extra="ignore")
         except FileNotFoundError:
             raise InputError(["plan.json is missing."]) from None
         except ValidationError as error:
             raise InputError([f"plan.json cannot be read: {problems_of(cls, error)[0]}."]) from None
-        except (OSError, ValueError, RecursionError) as error:
+        except (InputError, OSError, ValueError, RecursionError) as error:
             raise InputError([f"plan.json cannot be read: {error}."]) from None
 
     @property

@@ -9,8 +9,17 @@ import math
 from pathlib import Path
 from typing import Any, Literal
 
-from pydantic import BaseModel, ConfigDict, SerializerFunctionWrapHandler, computed_field, model_serializer
+from pydantic import (
+    AliasChoices,
+    BaseModel,
+    ConfigDict,
+    Field,
+    SerializerFunctionWrapHandler,
+    computed_field,
+    model_serializer,
+)
 
+from ...module_utils.record_format import FORMAT, require_known_format
 from .plan import PlannedFault, PlannedSteadyState
 from .run_records import write_json
 
@@ -221,7 +230,7 @@ class JudgedSteadyState(PlannedSteadyState):
     model_config = ConfigDict(extra="ignore")
 
     held: bool | None
-    actual: Any = None
+    actual: Any = Field(default=None, validation_alias=AliasChoices("actual", "found"))  # found: format 1
     reason: str = ""
 
     @model_serializer(mode="wrap")
@@ -286,7 +295,9 @@ class Results(Part):
     @classmethod
     def read(cls, folder: Path) -> Results:
         """Return the results of a judged run; raises OSError or ValueError."""
-        return cls.model_validate(json.loads((folder / NAME).read_text(encoding="utf-8")))
+        data = json.loads((folder / NAME).read_text(encoding="utf-8"))
+        require_known_format(data, NAME)
+        return cls.model_validate(data)
 
     @staticmethod
     def runs(runs_dir: Path) -> list[str]:
@@ -296,7 +307,7 @@ class Results(Part):
 
     def write(self, folder: Path) -> None:
         """Write the results into the run's folder."""
-        write_json(folder / NAME, self.model_dump(by_alias=True))
+        write_json(folder / NAME, {"format": FORMAT, **self.model_dump(by_alias=True)})
 
     @property
     def anomalies(self) -> list[Anomaly]:

@@ -8,6 +8,7 @@ import contextlib
 import gzip
 import itertools
 import json
+import os
 import re
 import shutil
 import time
@@ -16,6 +17,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed
 from ..inputs.validation import InputError
 from .plan import Plan
@@ -41,7 +43,7 @@ def create(
     if scenario_file.is_file():
         shutil.copyfile(scenario_file, folder / "scenario.yml")
     write_text(folder / "plan.json", plan_text)
-    write_json(folder / "run.json", {"run": folder.name, **about, "steps": []})
+    write_json(folder / "run.json", {"format": FORMAT, "run": folder.name, **about, "steps": []})
     fresh = runs_dir / f".latest.{folder.name}"
     fresh.symlink_to(folder.name)
     fresh.replace(runs_dir / "latest")
@@ -77,6 +79,30 @@ def find_run(runs_dir: Path, name: str) -> Path:
     runs = (path.parent.name for path in runs_dir.glob("*/run.json") if not path.parent.is_symlink())
     newest = sorted(runs, reverse=True)[:5]
     raise InputError([f"run: {not_allowed(name, ['latest', *newest] if newest else [])}"])
+
+
+def require_readable(folder: Path) -> None:
+    """Raise InputError, with the cause, unless this release can judge the run in a folder."""
+    if problem := _unreadable(folder):
+        raise InputError([f"{folder}: cannot be judged, and was not changed: {problem}"])
+
+
+def _unreadable(folder: Path) -> str:
+    """Return why a folder cannot be judged; empty if it can. Damaged results are simply replaced."""
+    try:
+        for name in ("run.json", "plan.json", "results.json"):
+            with contextlib.suppress(OSError, UnicodeError, json.JSONDecodeError, RecursionError):
+                require_known_format(json.loads((folder / name).read_bytes()), name)
+        Plan.read(folder)
+    except (UnknownFormat, InputError) as error:
+        return str(error)
+    try:
+        missing = [key for key in ("began_wall_ns", "steps") if key not in read(folder)]
+    except (OSError, ValueError, TypeError, RecursionError) as error:
+        return f"run.json cannot be read: {error}"
+    if missing:
+        return f"run.json: {missing[0]}: is required but missing"
+    return "" if os.access(folder, os.W_OK) else "the folder is read-only; judge a copy of it"
 
 
 def read(folder: Path) -> dict[str, Any]:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from ..inputs.validation import InputError
+from .format_1 import with_checksums
 from .history import Operation, read_with_parts
 from .log_errors import log_errors
 from .plan import Plan
@@ -94,6 +95,8 @@ def read_run(folder: Path) -> RunRecords:
     if records.plan and records.plan.active_load:
         records.load = _json(folder / "load.json", records.problems, OBJECTS) or []
         records.operations, records.history_parts = _history(folder / "history.jsonl.gz", records.problems)
+        if records.plan.format == 1:
+            records.load = with_checksums(records.load, records.operations, records.history_parts)
     records.ledger = _lines(folder / "ledger.jsonl", records.problems)
     records.samples = _lines(folder / "samples.jsonl", records.problems)
     if (folder / "metrics.json").exists():  # not every run is monitored

@@ -14,6 +14,7 @@ from pydantic_core import to_json
 
 from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
+from ..records.earlier_results import earlier_verdicts
 from ..records.log_lines import LogLine, log_lines
 from ..records.plan import Plan
 from ..records.results import NodeEvidence, Results
@@ -44,7 +45,9 @@ def write_report(run_dir: str | Path, records: RunRecords | None = None) -> Path
     path = folder / "report.html"
     results = Results.read(folder)
     lines = log_lines(folder, records, [one.explanation.at_s for one in results.anomalies if one.explanation])
-    write_text(path, render(results, records, columns, _scenario_text(folder), lines))
+    write_text(
+        path, render(results, records, columns, _scenario_text(folder), lines, earlier_verdicts(folder))
+    )
     return path
 
 
@@ -54,6 +57,7 @@ def render(
     columns: Columns | None,
     scenario: str = "",
     lines: Sequence[LogLine] = (),
+    notes: Sequence[str] = (),
 ) -> str:
     """Return the page as text; `scenario` is the file that the user wrote, `lines` are from the logs.
 
@@ -65,6 +69,7 @@ def render(
         "results": results, "run": records.run, "plan": records.plan, "scenario_text": scenario,
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
         "reasons": [reason for reason in further_reasons(results) if reason not in described],
+        "notes": [*notes, *(records.run.get("warnings") or ())],
         "stories": stories(results, records, lines),
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
         "generators": records.load, "versions": versions(records.run),

@@ -7,6 +7,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils.words import listed
+from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
 from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
 from .fault_words import detail, on_state
@@ -49,6 +51,20 @@ def _head(plan: Plan) -> Iterator[str]:
             f"load      {part.workload} on {part.system}: {load_words(part)} from {', '.join(hosts)}, "
             f"{timeout_words(part)}, clients: {', '.join(client.name for client in part.clients)}"
         )
+        yield from _left_out(part)
+
+
+def _left_out(part: PlannedLoad) -> Iterator[str]:
+    """Yield the operations that a workload's mix, or that of a client group, does not name."""
+    operations = () if part.locustfile else all_workloads()[part.workload].mix
+    by_omitted: dict[tuple[str, ...], list[str]] = {}
+    for client in part.clients:
+        omitted = tuple(f for f in operations if f not in (client.mix or part.mix))
+        by_omitted.setdefault(omitted, []).append(client.name)
+    for omitted, clients in by_omitted.items():
+        if omitted:
+            whose = "" if len(by_omitted) == 1 else f" for {listed(clients)}"
+            yield f"mix       leaves out {listed(omitted)}{whose}: only operations with a share are sent"
 
 
 def scale_words(plan: Plan) -> str:

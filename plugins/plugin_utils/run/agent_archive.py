@@ -74,6 +74,11 @@ def agent_archive() -> bytes:
     return packed(agent_files())
 
 
+def rescue_archive() -> bytes:
+    """Return the bytes of an agent without systems, which a mistake in one of them cannot block."""
+    return packed(_program(_sources(PACKAGES), "agent.cli"))
+
+
 def power_archive() -> bytes:
     """Return the bytes of the power program's archive."""
     return packed(_program(_sources(POWER_PACKAGES), "lab.power_requests"))

@@ -16,6 +16,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.verdict import judge
 from ..records import run_folder
+from ..records.earlier_results import earlier_verdicts
 from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
 from ..report.index import write_index
@@ -47,9 +48,8 @@ def conclude(folder: Path, preflight: Sequence[str] = (), status: ExitStatus | N
         if records.plan and not preflight:
             results.overhead_s = round(wall_s - records.plan.duration_s, 3)
             results.write(folder)
-    return announce(
-        folder, results, records, STATUS_OF_VERDICT[results.verdict] if status is None else status
-    )
+    status = STATUS_OF_VERDICT[results.verdict] if status is None else status
+    return announce(folder, results, records, status, earlier_verdicts(folder))
 
 
 def announce(

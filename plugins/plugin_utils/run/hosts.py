@@ -12,8 +12,9 @@ from ..records.plan import Plan
 
 
 def hosts_to(folder: Path, step: str) -> list[str]:
-    """Return the hosts that take a step of the run in `folder`; none if there is no run."""
+    """Return the hosts that take a step of the run in `folder`; none if there is no readable run."""
     try:
+        run_folder.require_readable(folder)
         plan, record = Plan.read(folder), run_folder.read(folder)
     except (InputError, OSError, ValueError):
         return []

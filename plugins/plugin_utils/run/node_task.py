@@ -1,19 +1,30 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run tasks through a node's agent: one command over its connection, without sending a module."""
+"""Run tasks through a node's agent: one command over its connection, without sending a module.
+
+If that agent is from another release, or damaged, the tasks in `RESCUED` bring their own.
+"""
 
 from __future__ import annotations
 
 import json
+import shlex
 from importlib import import_module
 from typing import Any
 
 from ansible.module_utils.common.yaml import yaml_load
 
-from ...module_utils.paths import AGENT
+from ...module_utils.paths import AGENT, ENROLMENT
 from ..inputs.printable import printable
+from .agent_archive import rescue_archive
 
 TASK = f"/usr/bin/python3 {AGENT} task"
+RESCUED = ("heal", "fault_info", "collect")
+# Runs the agent from standard input, on enrolled hosts only. /run is in memory: the disk may be full.
+RESCUE = (
+    f"test -e {ENROLMENT} && file=$(mktemp -p /run) || exit; "
+    'cat > "$file" && printf %s {task} | /usr/bin/python3 "$file" task; rm -f "$file"'
+)
 MODULES = f"{__name__.partition('.plugins.')[0]}.plugins.modules"
 SPECIFIED = ("type", "elements", "required", "default", "choices")
 
@@ -36,19 +47,30 @@ def run_on_node(action: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
 
 def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
     """Let the agent run a module's task with these arguments, on the action plugin's host."""
-    task = {"module": module, "check": action._task.check_mode, "arguments": arguments}
-    done = action._low_level_execute_command(TASK, in_data=json.dumps(task).encode())
+    task = json.dumps({"module": module, "check": action._task.check_mode, "arguments": arguments})
+    done = action._low_level_execute_command(TASK, in_data=task.encode())
+    answer = _answer(done, module)
+    if answer is None and module in RESCUED:
+        rescue = RESCUE.format(task=shlex.quote(task))
+        answer = _answer(action._low_level_execute_command(rescue, in_data=rescue_archive()), module)
+    if answer is not None:
+        return answer
+    reason = printable((done["stderr"] or done["stdout"]).strip()[-300:]) or "no answer"
+    return {
+        "failed": True,
+        "msg": f"the agent on this node failed: {reason}; if it is missing or old, apply the role "
+        "foundation.testbed.node (`testbed up`, or playbooks/provision.yml), which keeps the node's data",
+    }
+
+
+def _answer(done: dict[str, Any], module: str) -> dict[str, Any] | None:
+    """Return the values of an agent's answer that the module documents; None if it gave no answer."""
     try:
         answer = json.loads(done["stdout"])
         returned = {"changed", "failed", "msg", *_documentation(module, "RETURN")}
         return {key: answer[key] for key in returned if key in answer}
     except (ValueError, TypeError, RecursionError):
-        reason = printable((done["stderr"] or done["stdout"]).strip()[-300:]) or "no answer"
-        return {
-            "failed": True,
-            "msg": f"the agent on this node failed: {reason}; "
-            "if it is missing or old, apply the role foundation.testbed.node (playbooks/provision.yml)",
-        }
+        return None
 
 
 def _documentation(module: str, part: str) -> dict[str, Any]:

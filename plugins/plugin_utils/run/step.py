@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from ansible.errors import AnsibleConnectionFailure
+from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from ..plan.programs import as_written
@@ -24,12 +24,23 @@ Answer = dict[str, Any]
 ANSWERS = "answers"
 
 
+def refuse_other_arguments(given: Collection[str], allowed: Sequence[str]) -> None:
+    """Raise AnsibleActionFail for arguments that a step does not have, such as those before 0.3.0."""
+    if others := sorted(set(given) - set(allowed)):
+        raise AnsibleActionFail(
+            f"given {', '.join(others)}; allowed: {', '.join(allowed)}. A step of a run reads the rest from "
+            "the folder that foundation.testbed.compile returns: write `folder: FOLDER`, as "
+            "playbooks/carry_out.yml does, or import the playbook foundation.testbed.run"
+        )
+
+
 class Step(ActionBase):  # type: ignore[misc]
     """One task of a run."""
 
     def run(self, tmp: None = None, task_vars: Any = None) -> Answer:
         """Find the run's folder, then take the step."""
         result = super().run(tmp, task_vars)
+        refuse_other_arguments(self._task.args, ["folder"])
         _validation, options = self.validate_argument_spec({"folder": {"type": "path", "required": True}})
         self.folder, self.task_vars = Path(options["folder"]), task_vars
         self.host = str(task_vars["inventory_hostname"])

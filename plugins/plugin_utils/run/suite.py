@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.record_format import FORMAT
 from ..cluster.systems import all_systems
 from ..inputs.validation import InputError
 from ..plan.importing import Importing, compiled
@@ -134,6 +135,7 @@ def child_arguments(
 def as_record(name: str, chosen: Choice, runs: Sequence[Run], stopped: bool) -> dict[str, Any]:
     """Return the content of `suite.json`."""
     return {
+        "format": FORMAT,
         "suite": name,
         "verdict": worst([*runs, *_not_run(chosen, runs)]),
         "stopped": stopped,

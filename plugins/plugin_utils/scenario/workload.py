@@ -42,9 +42,9 @@ MIX_SCHEMA = {
 Mix = Annotated[dict[str, Annotated[float, Field(ge=0)]], WithJsonSchema(MIX_SCHEMA)]
 
 
-MOST = 20000
+MOST, MOST_USERS = 20000, 10000
 Rate = Annotated[float, Field(ge=0, le=MOST)]
-Users = Annotated[int, Field(ge=0, le=10000)]
+Users = Annotated[int, Field(ge=0, le=MOST_USERS)]
 Weight = Annotated[float, Field(gt=0)]
 
 
@@ -109,6 +109,9 @@ class Workload(Strict):
     types: list[WeightedWorkload] = Field(default=[])
     rate: Rate | None = None
     users: Users | None = None
+    max_in_flight: Annotated[int, Field(ge=1, le=100000)] | None = Field(
+        None, description="Deprecated: write users.", json_schema_extra={"deprecated": True}
+    )
     think_time: Instant = 0.0
     stages: list[Stage] = Field(default=[])
     find_limit: LimitSearch | None = None
@@ -158,6 +161,8 @@ class Workload(Strict):
             raise ValueError("find_limit: given together with users or stages; allowed: with rate, or alone")
         if self.rate is None and self.users is None and not self.stages and not self.find_limit:
             raise ValueError("given neither rate nor users; allowed: rate, users, or both")
+        if self.max_in_flight is not None and (self.users is not None or self.closed):
+            raise ValueError("max_in_flight: given with users, its new name; allowed: users alone")
         for i, stage in enumerate(self.stages):
             if stage.users is not None and not self.closed:
                 raise ValueError(f"stages[{i}]: given users; allowed: rate, as the load has one")

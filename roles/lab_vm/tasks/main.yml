@@ -107,6 +107,7 @@
             names: "{{ lab_vm_plan.create if lab_vm_plan.standing else [] }}"
             keep_consoles: "{{ lab_vm_plan.start }}"
           register: lab_vm_removed
+          when: lab_vm_plan.create | length > 0 # no names would mean the whole lab
 
         - name: Stop the daemon that was started for them, unless another lab needs it
           foundation.testbed.hypervisor:
@@ -128,7 +129,7 @@
             msg: >-
               {{ ansible_failed_task.name }}: {{ ansible_failed_result | foundation.testbed.failures }}
               (consoles{{ '' if inventory_hostname == 'localhost' else ' on ' ~ inventory_hostname }}:
-              {{ lab_vm_removed.consoles.values() | join(', ') or 'none' }})
+              {{ (lab_vm_removed.consoles | default({})).values() | join(', ') or 'in the folder of each machine' }})
 
 - name: Store the host keys of machines on a remote hypervisor
   foundation.testbed.lab_keys:

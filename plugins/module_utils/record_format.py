@@ -1,0 +1,25 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The format that stored records state: those of runs, suites, pipelines, labs and nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .values import quoted
+
+# Increase this when an earlier release would misread a record, and migrate the old format on reading.
+FORMAT = 2
+
+
+class UnknownFormat(ValueError):
+    """A record has a format that this release cannot read."""
+
+
+def require_known_format(record: Any, name: object) -> None:
+    """Raise UnknownFormat unless this release can read a record; releases before 0.3.0 stated no format."""
+    given = record.get("format", FORMAT) if isinstance(record, Mapping) else FORMAT
+    if type(given) is not int or not 1 <= given <= FORMAT:
+        hint = "; a newer release wrote it, so use that one" if type(given) is int and given > FORMAT else ""
+        raise UnknownFormat(f"{name}: format: given {quoted(given)}; allowed: 1 to {FORMAT}{hint}")

@@ -1,0 +1,34 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a user should know about a scenario that is accepted; it appears in the terminal and the report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.words import listed
+from ..inputs.validation import word
+from ..scenario.scenario import Scenario
+from ..scenario.workload import MOST_USERS
+from .load import generator_hosts
+
+
+def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+    """Yield a line for each deprecated key of a scenario, starting with the key."""
+    if each := scenario.workload.max_in_flight:
+        users = min(each * len(generator_hosts(scenario.workload, cluster)), MOST_USERS)
+        yield f"workload.max_in_flight: is deprecated; write `users: {users}`, the limit of all generators"
+
+
+def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
+    """Yield the warnings about a plan's system, and about client options that could not be checked."""
+    system = plan["scenario"]["system"]
+    yield from cluster.warnings.get(system, ())
+    options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}
+    if options and not cluster.checks_client_options(system):
+        yield (
+            f"These client options were not checked, so a misspelt one has no effect: "
+            f"{listed(sorted(map(word, options)))}. Declare them as client_options in {system}'s system.yml."
+        )
