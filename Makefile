@@ -15,18 +15,21 @@ VENV := .venv
 
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.collections
+# Without it, Molecule asks to move molecule/ to extensions/molecule, which links to it.
+export MOLECULE_GLOB ?= molecule/*/molecule.yml
 # Tests start Python thousands of times.
 unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
+MACHINES = $(PYTEST) --timeout=1800
 # ansible-lint starts Ansible for each playbook and role, and needs no hosts.
 NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow labs machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev
+.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow labs machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -73,13 +76,13 @@ labs: setup-dev ## The slow tests that need a large lab of their own, one lab at
 	$(PYTEST) -m slow --timeout=900 tests/integration/labs
 
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
-	$(PYTEST) --timeout=1800 tests/integration/machines
+	$(MACHINES) tests/integration/machines
 
 molecule: setup-dev ## molecule test
 	$(call MOLECULE,default)
 
 molecule-all: setup-dev setup-vm ## molecule test of every scenario, in sequence
-	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard extensions/molecule/*/molecule.yml))); do $(call MOLECULE,$$scenario); done
+	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard molecule/*/molecule.yml))); do $(call MOLECULE,$$scenario); done
 
 lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
 	ruff check .
@@ -97,6 +100,7 @@ versions: ## Syntax and unit tests with PYTHON=python3.14 CORE=2.22; then try ma
 
 docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue
+	PYTHONPATH=.collections python tests/support/interface.py
 
 bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection starts runs cycles faults foundation link load report scale")
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench $(BENCH)
@@ -112,6 +116,25 @@ link-backends: setup-dev ## Run the link tests with netem and NFQUEUE on Debian'
 	  ansible-playbook -i tests/integration/inventory playbooks/provision.yml -e lab_container_timeout_s=300; \
 	  $(PYTEST) --inventory tests/integration/inventory tests/integration/faults/test_fault_link.py; \
 	  python tests/bench/link.py tests/integration/inventory delays losses others affected'
+
+# Deprecated targets.
+DEPRECATED = @echo 'warning: make $@ is deprecated; use make $(1)' >&2
+
+integration:
+	$(call DEPRECATED,nodes slow labs)
+	$(MAKE) nodes slow labs
+
+vm: setup-dev setup-vm
+	$(call DEPRECATED,machines)
+	$(MACHINES) tests/integration/machines/test_vm.py
+
+vm-short: setup-dev setup-vm
+	$(call DEPRECATED,machines)
+	$(MACHINES) tests/integration/machines/test_vm.py -m short
+
+apart: setup-dev setup-vm
+	$(call DEPRECATED,machines)
+	$(MACHINES) tests/integration/machines --ignore tests/integration/machines/test_vm.py
 
 setup-run:
 	@bin/setup $(if $(shell grep -rls '^provider: vm' $(INVENTORY)),vm,run)

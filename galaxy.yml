@@ -24,6 +24,7 @@ build_ignore:
   - bin
   - dist
   - extensions
+  - molecule
   - pipeline.yml
   - pyproject.toml
   - requirements/constraints.txt

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: answers
-  short_description: Results of a registered task on each host
+  short_description: Results of a registered task on each host (internal)
   version_added: 0.1.0
   author: Foundation Testbed contributors (@foundation)
   description: Collects one registered variable of many hosts; a host without it gets an empty mapping.

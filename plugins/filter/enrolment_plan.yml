@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: enrolment_plan
-  short_description: What enrolling would install, as readable text
+  short_description: What enrolling would install, as readable text (internal)
   version_added: 0.2.0
   author: Foundation Testbed contributors (@foundation)
   description: Empty if every host is enrolled with all packages that it needs.

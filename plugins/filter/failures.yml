@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: failures
-  short_description: The error of a failed task, in one line
+  short_description: The error of a failed task, in one line (internal)
   version_added: 0.2.0
   author: Foundation Testbed contributors (@foundation)
   description:

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: hosts_to
-  short_description: The hosts that take a step of a run
+  short_description: The hosts that take a step of a run (internal)
   version_added: 0.2.0
   author: Foundation Testbed contributors (@foundation)
   description:

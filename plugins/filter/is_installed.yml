@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: is_installed
-  short_description: Whether a module is installed on the controller
+  short_description: Whether a module is installed on the controller (internal)
   version_added: 0.2.0
   author: Foundation Testbed contributors (@foundation)
   description:

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: lab_nodes
-  short_description: Node options for the container modules, from inventory variables
+  short_description: Node options for the container modules, from inventory variables (internal)
   version_added: 0.1.0
   author: Foundation Testbed contributors (@foundation)
   description: Collects name, address, packages and limits of hosts into the list that the container modules expect.

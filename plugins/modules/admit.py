@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: admit
-short_description: Start a run or refuse it
+short_description: Start a run or refuse it (internal)
 description:
   - Judges the answers of all hosts to M(foundation.testbed.preflight). If there is any reason not to run, the
     run ends here with the verdict C(unknown), all reasons, and a report.

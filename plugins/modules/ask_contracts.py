@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ask_contracts
-short_description: Check running services against their contracts, from a node
+short_description: Check running services against their contracts, from a node (internal)
 version_added: 0.2.0
 description:
   - Runs the cases of contracts against running services, and reports the mismatches of every clause.

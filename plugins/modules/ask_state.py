@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ask_state
-short_description: Read the values of the steady state on a host
+short_description: Read the values of the steady state on a host (internal)
 description:
   - On a node, reads the states of its own system. On the observer, queries Prometheus.
   - Does not judge the values; M(foundation.testbed.steady_state) does. Nothing is changed.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: baremetal_host
-short_description: Enrol an existing host, and restore it on release
+short_description: Enrol an existing host, and restore it on release (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: collect
-short_description: Fetch a node's records of a run
+short_description: Fetch a node's records of a run (internal)
 description:
   - Packs the run's folder, the journal of the system's units since the run was staged, and the log files that
     the system declares, and copies them to the run's folder on the controller.

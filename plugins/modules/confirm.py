@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: confirm
-short_description: Confirm that every host is armed
+short_description: Confirm that every host is armed (internal)
 description:
   - Checks the result of M(foundation.testbed.stage) on every host, and lists the hosts that are not armed.
   - Does not fail. If a host is not armed, the run must be healed and judged instead of watched.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: container_image
-short_description: Root file systems for the nodes of a container lab
+short_description: Root file systems for the nodes of a container lab (internal)
 version_added: 0.1.0
 author: Foundation Testbed contributors (@foundation)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: container_lab
-short_description: A lab of system containers on this machine
+short_description: A lab of system containers on this machine (internal)
 version_added: 0.1.0
 author: Foundation Testbed contributors (@foundation)
 description:

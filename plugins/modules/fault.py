@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: fault
-short_description: Start or revert one fault on a node
+short_description: Start or revert one fault on a node (internal)
 version_added: 0.2.0
 description:
   - Called on the node by the modules of all fault types. It needs the node's part of a plan; use the module

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_keys
-short_description: Verify the ssh keys of hosts before the first connection
+short_description: Verify the ssh keys of hosts before the first connection (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

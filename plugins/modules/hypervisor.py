@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: hypervisor
-short_description: Make sure that libvirt is running on this machine
+short_description: Make sure that libvirt is running on this machine (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

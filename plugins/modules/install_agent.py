@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: install_agent
-short_description: Install the agent on a node
+short_description: Install the agent on a node (internal)
 description:
   - Installs the node-side code of this collection and the client of every system into
     C(/usr/local/lib/foundation-testbed/agent) on the node, unless the same code is there.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: install_locust
-short_description: Install Locust on a host that generates load
+short_description: Install Locust on a host that generates load (internal)
 version_added: 0.2.0
 description:
   - Downloads pinned versions of Locust and its libraries with the controller's pip, and copies them next to

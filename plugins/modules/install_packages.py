@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: install_packages
-short_description: Install Python packages of this collection on a node, as one file
+short_description: Install Python packages of this collection on a node, as one file (internal)
 description:
   - Packs modules and packages into a zip file and copies it to the node. Python imports from it if it is in
     E(PYTHONPATH).

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lab_keys
-short_description: The controller's ssh keys for a lab on another machine
+short_description: The controller's ssh keys for a lab on another machine (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

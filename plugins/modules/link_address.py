@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: link_address
-short_description: Find the network device of an address, and its MAC address
+short_description: Find the network device of an address, and its MAC address (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: power_program
-short_description: End the power and disk faults of a testbed
+short_description: End the power and disk faults of a testbed (internal)
 description:
   - Power and disk faults are applied from outside a node, by a program on the machine that holds the nodes.
     That is the controller, or the host in the group C(testbed_hypervisors).

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Check whether a node is ready for a run
+short_description: Check whether a node is ready for a run (internal)
 description:
   - Checks whether the node is enrolled, supports the faults, has no leftovers, and whether its own system is
     healthy.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: reach
-short_description: Check whether a host reaches its peers
+short_description: Check whether a host reaches its peers (internal)
 version_added: 0.1.0
 author: Foundation Testbed contributors (@foundation)
 description:

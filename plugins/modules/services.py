@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: services
-short_description: Install and start the testbed's own services on a host
+short_description: Install and start the testbed's own services on a host (internal)
 version_added: 0.2.0
 description:
   - Writes files and units, enables units at boot, and starts units, all in one call.

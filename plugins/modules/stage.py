@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stage
-short_description: Give a node its part of a run and arm it
+short_description: Give a node its part of a run and arm it (internal)
 description:
   - Writes the node's part of the plan and starts the agent, in a transient systemd unit that waits for the
     start instant.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: steady_state
-short_description: Judge whether the steady state is back after a run
+short_description: Judge whether the steady state is back after a run (internal)
 description:
   - Judges the answers of all hosts to M(foundation.testbed.ask_state), and records the result in C(run.json).
   - Does not fail. If the steady state is not back and there is time left, C(again) is true.

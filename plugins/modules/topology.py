@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: topology
-short_description: Set up a node's part of the topology
+short_description: Set up a node's part of the topology (internal)
 version_added: 0.2.0
 description:
   - Drops frames that come directly from nodes without a link to this node, routes packets to them through the

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: vm_image
-short_description: Build the disks that virtual machines boot from
+short_description: Build the disks that virtual machines boot from (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: vm_lab
-short_description: Manage the files, bridge and keys of a lab of virtual machines
+short_description: Manage the files, bridge and keys of a lab of virtual machines (internal)
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: watch
-short_description: Show the progress of a run
+short_description: Show the progress of a run (internal)
 description:
   - Shows the time left, the active faults, the load and its errors, and a lane for each node, until the
     agents of all observers, and of nodes that generate load, have finished. If

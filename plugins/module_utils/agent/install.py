@@ -11,10 +11,15 @@ import zipfile
 from pathlib import Path
 
 from ..paths import AGENT, CHECKSUM
+from . import format_1
 
 
 def install(archive: Path, target: Path = AGENT) -> None:
-    """Unpack and compile the agent, then replace the previous one."""
+    """Unpack and compile the agent, then replace the previous one; exits if that one is still needed."""
+    if format_1.in_charge(target) and any(format_1.ask("to-heal", target).values()):
+        raise SystemExit(
+            "a run or fault of an earlier release is active; wait, or end it with `testbed heal`"
+        )
     fresh, previous = target.with_name(".agent.new"), target.with_name(".agent.old")
     for folder in (fresh, previous):
         shutil.rmtree(folder, ignore_errors=True)

@@ -16,8 +16,8 @@ from ..monitor import prometheus as metrics
 from ..paths import CHECKSUM, DEPLOYED, ROLE_VARIABLES, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
+from . import format_1, lock, records, system
 from . import heal as healing
-from . import lock, records, system
 from . import preflight as checks
 from .ad_hoc import fault
 from .claim import NodeBusy, claimed
@@ -94,7 +94,10 @@ def _armed(folder: Path) -> Answer:
 
 def heal(check: bool, run: Optional[str] = None) -> Answer:
     """End runs and revert faults."""
-    done = healing.to_heal(run) if check else healing.heal(run)
+    if run is None and format_1.in_charge():
+        done = format_1.ask("to-heal" if check else "heal")
+    else:
+        done = healing.to_heal(run) if check else healing.heal(run)
     return {"changed": any(done.values()), **done}
 
 
@@ -102,7 +105,7 @@ def fault_info(check: bool) -> Answer:
     """List the faults that are active here."""
     faults = [
         {"since": iso(entry.pop("since_wall_ns")), "until": iso(entry.pop("until_wall_ns")), **entry}
-        for entry in healing.active()
+        for entry in (format_1.ask("active") if format_1.in_charge() else healing.active())
     ]
     return {"faults": faults, "lock": lock.read_lock()}
 

@@ -25,6 +25,7 @@ from .clients import AnyClient, Operation
 from .system_options import Option
 
 ROLES_DIR = ROLES.resolve()
+DEPRECATED_KEYS = {"observer_packages": "client_packages"}
 
 
 def _regular_expression(text: str) -> str:
@@ -204,7 +205,7 @@ def read_system(name: str) -> System:
             [f"{folder / 'workloads'}: cannot be imported: {type(error).__name__}: {error}"]
         ) from None
     data, source = read_source(folder / "system.yml")
-    data, warnings = without_deprecated(data, source, {"observer_packages": "client_packages"})
+    data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, data, source)
     system._warnings = [*warnings, *_deprecated_imports(folder)]
     if bool(system.client) == (folder / "files/client.py").exists():

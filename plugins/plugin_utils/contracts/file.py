@@ -20,6 +20,7 @@ from ..inputs.fields import Duration, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import Mistakes, parse_model
 
+DEPRECATED_KEYS = {"requirement": None}
 BUILT_IN = frozenset({"unique", "large"})
 Word = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,39}$")]
 Text = Annotated[str, Field(min_length=1, max_length=100)]
@@ -295,7 +296,7 @@ def contract_files(systems: list[str]) -> list[Path]:
 def load_contract(path: Path) -> Contract:
     """Read and check a contract; raises InputError with one line for each mistake."""
     data, source = read_source(path, path.name)
-    data, warnings = without_deprecated(data, source, {"requirement": None})
+    data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     contract = parse_model(Contract, data, source)
     contract._warnings = warnings
     return contract

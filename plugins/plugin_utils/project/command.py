@@ -20,6 +20,7 @@ import click
 from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
+from ..version import VERSION
 from .settings import ENVIRONMENT, HOSTS_ONLY
 
 ROOT = Path(__file__).parents[3]
@@ -145,6 +146,7 @@ def as_playbook(function: Callable[..., None]) -> Callable[..., None]:
 
 
 @click.group(epilog=EPILOG, context_settings={"help_option_names": ["-h", "--help"]})
+@click.version_option(VERSION, message="%(version)s")
 def testbed() -> None:
     """Break a distributed system under load, and check whether it kept its promises."""
 

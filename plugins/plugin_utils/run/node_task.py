@@ -52,7 +52,8 @@ def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, 
     answer = _answer(done, module)
     if answer is None and module in RESCUED:
         rescue = RESCUE.format(task=shlex.quote(task))
-        answer = _answer(action._low_level_execute_command(rescue, in_data=rescue_archive()), module)
+        again = action._low_level_execute_command(rescue, in_data=rescue_archive())
+        answer, done = _answer(again, module), again if again["stderr"] else done
     if answer is not None:
         return answer
     reason = printable((done["stderr"] or done["stdout"]).strip()[-300:]) or "no answer"

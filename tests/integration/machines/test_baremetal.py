@@ -14,7 +14,7 @@ from support import ROOT, STATE_DIR, Lab, kill_tree, record, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.safety]
 
-INVENTORY = ROOT / "extensions/molecule/baremetal/cluster.yml"
+INVENTORY = ROOT / "molecule/baremetal/cluster.yml"
 HOSTS = ("observer1", "n1", "n2", "n3")
 ENROL = ("-e", "testbed_enrol=metal", "-e", "lab_baremetal_apt_update=false")
 STATE = (ROOT / "tests/support/host_state.py").read_text(encoding="utf-8")

@@ -135,8 +135,8 @@ def test_the_agent_is_the_same_file_each_time_and_runs_alone(tmp_path):
 
 def test_every_molecule_scenario_has_a_side_effect_that_exists():
     """Molecule silently skips a missing side effect, so a scenario would pass without any fault."""
-    config = yaml.safe_load((ROOT / "extensions/molecule/config.yml").read_text(encoding="utf-8"))
+    config = yaml.safe_load((ROOT / "molecule/config.yml").read_text(encoding="utf-8"))
     assert "side_effect" in config["scenario"]["test_sequence"]
     name = config["ansible"]["playbooks"]["side_effect"]
-    scenarios = sorted((ROOT / "extensions/molecule").glob("*/molecule.yml"))
+    scenarios = sorted((ROOT / "molecule").glob("*/molecule.yml"))
     assert scenarios and all((path.parent / name).is_file() for path in scenarios)

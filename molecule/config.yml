@@ -1,5 +1,6 @@
 ---
-# Shared by every scenario. The collection is the checkout itself, so nothing is to be installed.
+# Shared by every scenario; Molecule finds this file through the link extensions/molecule.
+# The collection is the checkout itself, so nothing is to be installed.
 prerun: false
 dependency:
   name: galaxy
@@ -27,9 +28,9 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../../../roles/etcd/tests ../../../roles/network/tests
+    - verify ../../roles/etcd/tests ../../roles/network/tests
     - side_effect
-    - verify ../../../roles/etcd/tests ../../../roles/network/tests ../shared/recovered
+    - verify ../../roles/etcd/tests ../../roles/network/tests ../shared/recovered
     - destroy
 verifier:
   name: testinfra

@@ -15,12 +15,9 @@ def test_what_was_written_and_the_members_are_kept(host):
     assert set(host.check_output("etcdctl member list").splitlines()) == set(before)
 
 
-def test_agent_units_and_settings_are_of_this_release(host):
-    """Nothing of the other release is left."""
-    agent = "/usr/local/lib/foundation-testbed/agent"
-    assert host.file(f"{agent}/__main__.py").exists and not host.file(f"{agent}/of_another_release").exists
-    exporter = host.file("/etc/systemd/system/foundation-testbed-exporter.service")
-    assert "another" not in exporter.content_string
+def test_the_units_start_the_agent_of_this_release(host):
+    """No unit refers to the agent of format 1, which was one file."""
+    assert host.file("/usr/local/lib/foundation-testbed/agent/__main__.py").exists
+    assert host.run("grep -rl agent.pyz /etc/systemd/system").stdout == ""
     assert host.service("foundation-testbed-recover.service").is_enabled
-    (etcd,) = host.check_output("pidof etcd").split()
-    assert "ETCD_HEARTBEAT_INTERVAL=100" in host.check_output(f"tr '\\0' '\\n' < /proc/{etcd}/environ")
+    assert host.service("foundation-testbed-exporter.service").is_running

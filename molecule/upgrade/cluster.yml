@@ -1,5 +1,5 @@
 ---
-# Three nodes that were prepared by another release.
+# Three nodes that an earlier release creates.
 plugin: foundation.testbed.cluster
 testbed_id: mol-upgrade
 node_count: 3

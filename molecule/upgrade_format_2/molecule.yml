@@ -1,0 +1,20 @@
+---
+# A lab, its data, its faults and a run are made by the release of format 2, and taken over by this one.
+ansible:
+  env:
+    EARLIER_RELEASE: "4614d57"
+  playbooks:
+    create: ../upgrade/create.yml
+    converge: ../upgrade/converge.yml
+scenario:
+  test_sequence:
+    - destroy
+    - syntax
+    - create
+    - side_effect ../upgrade/heal.yml
+    - converge
+    - idempotence
+    - verify ../../roles/etcd/tests ../upgrade/kept
+    - side_effect ../upgrade/replay.yml
+    - verify ../../roles/etcd/tests ../upgrade/kept ../shared/recovered
+    - destroy
