@@ -82,12 +82,6 @@ releases:
     release_date: '2026-11-24'
   0.2.0:
     changes:
-      breaking_changes:
-        - A ``mix`` replaces the default one; omitted operations are not sent.
-        - The modules that are steps of a run take only the run's ``folder``.
-        - '``observer_packages`` in ``system.yml`` is now ``client_packages``.'
-        - '``plan.json`` has format 2; compile older plans again.'
-        - '``workload.max_in_flight`` is now ``users``.'
       bugfixes:
         - An error in the report no longer loses the verdict.
         - An overloaded generator makes failed performance criteria ``unknown``.

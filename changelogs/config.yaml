@@ -2,11 +2,11 @@
 title: foundation.testbed
 changes_file: changelog.yaml
 changes_format: combined
-changelog_filename_template: ../CHANGELOG.md
+changelog_filename_template: ../CHANGELOG.rst
 changelog_filename_version_depth: 0
 changelog_nice_yaml: true
 changelog_sort: version
-output_formats: [md]
+output_formats: [rst]
 flatmap: false
 is_other_project: false
 ignore_other_fragment_extensions: true

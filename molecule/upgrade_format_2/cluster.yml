@@ -3,7 +3,7 @@
 plugin: foundation.testbed.cluster
 testbed_id: mol-format2
 node_count: 3
-subnet: 10.77.29.0/24
+subnet: 10.77.19.0/24
 applications: [etcd]
 resource_limits:
   memory: 512M

@@ -86,7 +86,7 @@ def decide(
         decision.specs.append(replace(node.spec, images=tuple(old.identity["images"])))
         if problem := _unfit(node, old, content(old.identity["images"])):
             problems[name] = problem
-        elif old.request != node.request:
+        elif old.request is None or old.request["images"] != node.request["images"]:
             kept.append(name)
     if problems:
         lines = [f"{listed(nodes)} cannot be kept: {why}" for why, nodes in _by_reason(problems)]

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import libvirt
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_vm import VmSwitch
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import switch_settings
@@ -148,6 +149,15 @@ def test_a_changed_limit_costs_that_machine_alone_a_power_cycle(made, tmp_path):
 def record_of(staged: Any) -> dict[str, Any]:
     (result,) = [entry for entry in staged.finish() if entry["event"] == "record"]
     return result
+
+
+@pytest.mark.safety
+def test_machines_that_start_too_slowly_keep_their_data(made):
+    made.lab.on("n2", "echo kept > /root/kept && sync")
+    libvirt.cut(made.lab.variables("n2")["testbed_domain"])
+    assert made.lab.playbook(MACHINES, "-e", "lab_vm_timeout_s=0.1").status == 2
+    wait_until(lambda: switch_of(made.lab, "n2").answers(), "n2 to boot", BOOT_S)
+    assert made.lab.on("n2", "cat /root/kept").strip() == "kept"
 
 
 def test_a_link_is_delayed_by_the_guests_own_netem(lab):
