@@ -29,6 +29,8 @@ nodes:
       user: testbed
       password: "{{ vault_bmc_password }}"
       ca: /etc/ssl/certs/lab-ca.pem
+      # or, for a factory certificate, the output of `openssl x509 -noout -fingerprint -sha256`
+      # fingerprint: AB:CD:...
   - name: n2
     address: 192.0.2.12
     power:
@@ -36,6 +38,7 @@ nodes:
       address: 192.0.2.112
       user: testbed
       password: "{{ vault_bmc_password }}"
+      # privilege: operator
   - name: n3
     address: 192.0.2.13
     # no management controller: its own kernel resets it (faults crash, reboot, panic; not off)

@@ -33,6 +33,12 @@ def listed(names: Sequence[str]) -> str:
     return " and ".join([", ".join(names[:-1]), names[-1]]) if len(names) > 1 else "".join(names)
 
 
+def printable(text: object, limit: int = 500) -> str:
+    """Return text as one line of at most `limit` characters, without control characters."""
+    line = "".join(character if character.isprintable() else " " for character in str(text)[: limit + 1])
+    return line if len(line) <= limit else f"{line[: limit - 1]}…"
+
+
 def plain(value: Any) -> str:
     """Format a value without quotes or brackets."""
     if isinstance(value, Mapping):

@@ -17,8 +17,8 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.bmc import Ipmi
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.ipmi import Ipmi
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
 
@@ -49,11 +49,19 @@ def simulator(
     paths: LabPaths, node: str, folder: Path, address: str, port: int, user: str, password: str
 ) -> Iterator[None]:
     """Run the simulator for one container during the block."""
-    note, chassis = folder / "note.json", folder / "chassis"
+    note = folder / "note.json"
     note.write_text(json.dumps(ContainerSwitch(paths, node).note()))
     button = [sys.executable, str(ROOT / "tests/support/power_button.py")]
     words = [*button, str(paths.state_dir), paths.testbed_id, node, str(note)]
-    chassis.write_text(f'#!/bin/sh\nexec {shlex.join(words)} "$@"\n')
+    with serving(f'exec {shlex.join(words)} "$@"', folder, address, port, user, password):
+        yield
+
+
+@contextlib.contextmanager
+def serving(script: str, folder: Path, address: str, port: int, user: str, password: str) -> Iterator[None]:
+    """Run the simulator during the block; a shell script is its chassis (ipmi_lan(5), chassis_control)."""
+    chassis = folder / "chassis"
+    chassis.write_text(f"#!/bin/sh\n{script}\n")
     chassis.chmod(0o700)
     answer = {"address": address, "port": port, "user": user, "password": password, "chassis": chassis}
     (folder / "lan.conf").write_text(CONFIGURATION.format(**answer))

@@ -6,14 +6,16 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Optional
 
-from .bmc import CONTROLLERS
 from .command import LabError, wait_until
+from .ipmi import Ipmi
 from .paths import LabPaths
+from .redfish import Redfish
 from .switch import Record
 from .switch_host import LATER, NO_SYSRQ, SYSRQ, HostSwitch
 
 # Seconds for a machine to carry out an order to its controller or its kernel.
 POWER_S = 20.0
+CONTROLLERS = {"redfish": Redfish, "ipmi": Ipmi}
 
 
 class BareMetalSwitch(HostSwitch):

@@ -12,6 +12,7 @@ from typing import Annotated, Any, Literal
 import netaddr
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, model_validator
 
+from ...module_utils.lab.redfish_tls import parse_fingerprint
 from ...module_utils.values import quoted
 from ..inputs.validation import Mistakes
 
@@ -93,10 +94,12 @@ class Power(_Strict):
     port: Port | None = None
     user: str | None = None
     password: Secret | None = None
-    # Redfish: the system to control if the controller has several, and the CA of its certificate.
+    # Redfish: the system to control if the controller has several, and its certificate's CA or fingerprint.
     system: str | None = None
     ca: str | None = None
-    # IPMI: for controllers that do not report which cipher suites they support.
+    fingerprint: Annotated[str, BeforeValidator(parse_fingerprint)] | None = None
+    # IPMI: the account's level, and a cipher suite for controllers that do not report theirs.
+    privilege: Literal["administrator", "operator"] | None = None
     cipher_suite: Annotated[int, Field(ge=1, le=17)] | None = None
 
     @model_validator(mode="after")
@@ -109,6 +112,8 @@ class Power(_Strict):
         if foreign:
             allowed = ", ".join(self._own_keys()) or "nothing"
             raise ValueError(f"{min(foreign)}: given for the switch {self.switch}; allowed: {allowed}")
+        if self.ca is not None and self.fingerprint is not None:
+            raise ValueError("fingerprint: given together with ca; allowed: one of them")
         return self
 
     def variables(self) -> dict[str, Any]:
@@ -117,8 +122,8 @@ class Power(_Strict):
 
     def _own_keys(self) -> tuple[str, ...]:
         controller = ("address", "password", "port", "user")
-        ipmi = ("address", "cipher_suite", *controller[1:])
-        return {"sysrq": (), "ipmi": ipmi, "redfish": (*controller, "ca", "system")}[self.switch]
+        own = {"ipmi": ("cipher_suite", "privilege"), "redfish": ("ca", "fingerprint", "system")}
+        return (*controller, *own[self.switch]) if self.switch in own else ()
 
 
 class ExistingHost(_Strict):

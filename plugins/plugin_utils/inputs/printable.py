@@ -8,14 +8,12 @@ import re
 import sys
 from typing import Any, TextIO
 
+from ...module_utils.words import printable
+
+__all__ = ["Terminal", "printable"]
+
 # Group 1 is kept: colours, and what starts a frame of the live view. Other control characters are removed.
 _CONTROLS = re.compile(r"(\A\x1b\[\d+F\x1b\[J|\x1b\[[0-9;]*m)|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
-
-
-def printable(text: object, limit: int = 500) -> str:
-    """Return text as one line of at most `limit` characters, without control characters."""
-    line = "".join(character if character.isprintable() else " " for character in str(text)[: limit + 1])
-    return line if len(line) <= limit else f"{line[: limit - 1]}…"
 
 
 class Terminal:

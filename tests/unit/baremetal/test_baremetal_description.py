@@ -60,6 +60,13 @@ MISTAKES = [
     (with_node(power={**BMC, "password": "hunter2"}), "nodes[0].power.password: given something other than"),
     (with_node(power={"switch": "ipmi", "user": "u"}), "nodes[0].power.address: is required but missing"),
     (with_node(power={"switch": "sysrq", "user": "u"}), "nodes[0].power.user: given for the switch sysrq"),
+    (with_node(power={**BMC, "fingerprint": "AB" * 20}), "nodes[0].power.fingerprint: given 'ABAB"),
+    (
+        with_node(power={**BMC, "fingerprint": "AB" * 32, "ca": "ca.pem"}),
+        "nodes[0].power.fingerprint: given together with ca; allowed: one of them",
+    ),
+    (with_node(power={**BMC, "privilege": "operator"}), "power.privilege: given for the switch redfish"),
+    (with_node(power={**BMC, "switch": "ipmi", "privilege": "user"}), "power.privilege: given 'user'"),
     (with_node(power={"switch": "redfihs"}), "(did you mean 'redfish'?)"),
     (
         {"baremetal": {"ssh": {"usr": "x"}, "observers": [{"address": "192.0.2.20"}]}},
@@ -103,6 +110,18 @@ def test_a_host_is_reached_as_the_group_says_unless_it_says_otherwise():
     # group settings must not become host variables, which would override the user's group_vars
     assert not {"ansible_user", "ansible_become", "ansible_ssh_common_args"} & set(hosts["b"]["vars"])
     assert {"provider_baremetal", "etcd", "nodes", "topology_mesh"} == set(hosts["b"]["groups"])
+
+
+@pytest.mark.parametrize(
+    ("keys", "key", "value"),
+    [
+        ({"fingerprint": "sha256 Fingerprint=" + ":".join(["AB"] * 32)}, "fingerprint", "ab" * 32),
+        ({"switch": "ipmi", "privilege": "operator"}, "privilege", "operator"),
+    ],
+)
+def test_a_fingerprint_and_a_privilege_reach_the_switch(keys, key, value):
+    hosts, _cluster = hosts_of(with_node(power=BMC | keys))
+    assert hosts["a"]["vars"]["testbed_power"][key] == value
 
 
 def test_a_host_has_its_own_address_and_no_limits_and_no_gateway():
