@@ -12,6 +12,7 @@ from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
 from ..inputs.fields import short_name
 from ..records.plan import Plan
+from .metrics_path import scrape_target
 from .systems import System
 
 Entry = dict[str, Any]
@@ -95,7 +96,7 @@ def monitor_program(
     max_rate: float = math.inf,
     scrape_interval_s: float = 1.0,
 ) -> Entry:
-    """Return the first observer's part of the plan: which nodes to probe, and the final Prometheus queries.
+    """Return the first observer's part of the plan: which nodes to probe, and the Prometheus queries.
 
     `endpoints` are the addresses of the nodes that run the system; `series` are the series that each system
     declares.
@@ -142,7 +143,7 @@ def monitoring_vars(systems: Mapping[str, System]) -> Entry:
 
 def _targets(systems: Mapping[str, System]) -> Sequence[Entry]:
     return [
-        {"system": short_name(name), "port": system.metrics.port, "path": system.metrics.path}
+        {"system": short_name(name), "port": system.metrics.port, **scrape_target(system.metrics.path)}
         for name, system in systems.items()
         if system.metrics
     ]

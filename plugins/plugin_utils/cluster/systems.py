@@ -22,6 +22,7 @@ from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
 from .clients import AnyClient, Operation
+from .metrics_path import checked_path
 from .system_options import Option
 
 ROLES_DIR = ROLES.resolve()
@@ -56,7 +57,7 @@ class Metrics(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True)
 
     port: Annotated[int, Field(ge=1, le=65535)]
-    path: Annotated[str, Field(pattern=r"^/")] = "/metrics"
+    path: Annotated[str, Field(pattern=r"^/"), AfterValidator(checked_path)] = "/metrics"
     series: dict[Name, Series] = {}
 
 

@@ -157,4 +157,4 @@ def test_prometheus_sees_the_systems_that_serve_metrics():
     etcd = read_system("etcd")
     silent = etcd.model_copy(update={"metrics": None})
     targets = monitoring_vars({"etcd": etcd, "silent": silent})["testbed_metrics"]
-    assert targets == [{"system": "etcd", "port": 2379, "path": "/metrics"}]
+    assert targets == [{"system": "etcd", "port": 2379, "path": "/metrics", "params": {}}]
