@@ -12,6 +12,7 @@ from ansible.plugins.loader import module_loader
 from ansible.template import accept_args_markers
 
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
+from ..plugin_utils.cluster.metrics_path import scrape_target
 
 
 def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -74,4 +75,5 @@ class FilterModule:
             "hosts_to": hosts_to,
             "is_installed": is_installed,
             "enrolment_plan": enrolment_plan,
+            "scrape_target": scrape_target,
         }

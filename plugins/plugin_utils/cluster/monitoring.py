@@ -12,7 +12,6 @@ from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
 from ..inputs.fields import short_name
 from ..records.plan import Plan
-from .metrics_path import scrape_target
 from .systems import System
 
 Entry = dict[str, Any]
@@ -143,7 +142,7 @@ def monitoring_vars(systems: Mapping[str, System]) -> Entry:
 
 def _targets(systems: Mapping[str, System]) -> Sequence[Entry]:
     return [
-        {"system": short_name(name), "port": system.metrics.port, **scrape_target(system.metrics.path)}
+        {"system": short_name(name), "port": system.metrics.port, "path": system.metrics.path}
         for name, system in systems.items()
         if system.metrics
     ]

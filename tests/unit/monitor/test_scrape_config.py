@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from pathlib import Path
 from urllib.parse import quote, urlencode
 
 import pytest
 import yaml
-from ansible.template import Templar, trust_as_template
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.metrics_path import scrape_target
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import monitoring_vars
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import Metrics, System
 from hypothesis import given
@@ -19,22 +21,25 @@ TEMPLATE = Path(__file__).parents[3] / "roles/observer/templates/prometheus.yml.
 TEXT = st.text(st.characters().filter(str.isprintable), max_size=8)
 
 
-def configuration(path, name="db", remote_write=()):
-    system = System(title=name, units=[], workloads=[], metrics=Metrics(port=80, path=path))
-    variables = {
-        **monitoring_vars({name: system}),
-        "ansible_managed": "",
+def test_ansible_writes_a_path_from_a_variable_and_keeps_other_text_as_text(tmp_path):
+    metrics = Metrics(port=80, path="/{{ testbed_id ~ '?a=no' }}&b=%7B%7B1%7D%7D&c=: %23\"\N{ROCKET}")
+    own = {
+        **monitoring_vars({"null": System(title="", units=[], workloads=[], metrics=metrics)}),
         "testbed_id": "t",
         "testbed_scrape_interval_s": 1.0,
-        "observer_remote_write": list(remote_write),
-        "groups": {"nodes": ["n1"], "observers": [], name: ["n1"]},
-        "hostvars": {"n1": {"testbed_address": "192.0.2.1"}},
+        "testbed_address": "192.0.2.1",
+        "observer_remote_write": [{"name": "a: \N{ROCKET} #b"}],
     }
-    return Templar(variables=variables).template(trust_as_template(TEMPLATE.read_text()))
-
-
-def job(path, name="db"):
-    return yaml.safe_load(configuration(path, name))["scrape_configs"][1]
+    groups = {name: {"hosts": {"n1": own}} for name in ("nodes", "observers", "null")}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump(groups))
+    task = ["-m", "template", "-a", f"src={TEMPLATE} dest={tmp_path / 'written'}"]
+    local = ["-c", "local", "-e", f"ansible_python_interpreter={sys.executable}"]
+    subprocess.run(["ansible", "n1", "-i", "hosts.yml", *local, *task], cwd=tmp_path, check=True)
+    written = yaml.safe_load((tmp_path / "written").read_text(encoding="utf-8"))
+    job = written["scrape_configs"][1]
+    assert (job["job_name"], job["metrics_path"]) == ("null", "/t")
+    assert job["params"] == {"a": ["no"], "b": ["{{1}}"], "c": [': #"\N{ROCKET}']}
+    assert written["remote_write"] == own["observer_remote_write"]
 
 
 @pytest.mark.parametrize(
@@ -43,24 +48,17 @@ def job(path, name="db"):
         ("/metrics", "/metrics", {}),
         ("/v1/metrics?format=prometheus", "/v1/metrics", {"format": ["prometheus"]}),
         ("/a%20b?c[]=1&c[]=no&all", "/a b", {"c[]": ["1", "no"], "all": [""]}),
-        ('/a: b #c "{{ 1 }}"', '/a: b #c "{{ 1 }}"', {}),
+        ('/a: b #c "[d]"', '/a: b #c "[d]"', {}),
     ],
 )
-def test_a_query_becomes_params_and_text_stays_text(written, path, params):
-    scraped = job(written)
-    assert (scraped["metrics_path"], scraped["params"]) == (path, params)
+def test_a_query_becomes_params(written, path, params):
+    assert scrape_target(written) == {"path": path, "params": params}
 
 
 @given(TEXT, st.dictionaries(TEXT, st.lists(TEXT, min_size=1, max_size=2), max_size=2))
 def test_any_path_and_query_reach_prometheus_unchanged(path, params):
-    scraped = job(f"/{quote(path)}?{urlencode(params, doseq=True)}")
-    assert (scraped["metrics_path"], scraped["params"]) == (f"/{path}", params)
-
-
-def test_a_systems_name_and_the_settings_of_remote_write_stay_text():
-    assert job("/metrics", "null")["job_name"] == "null"
-    remote_write = [{"name": "a: \N{ROCKET} #b"}]
-    assert yaml.safe_load(configuration("/", remote_write=remote_write))["remote_write"] == remote_write
+    written = f"/{quote(path)}?{urlencode(params, doseq=True)}"
+    assert scrape_target(written) == {"path": f"/{path}", "params": params}
 
 
 @pytest.mark.parametrize("path", ["/a%2Fb", "/a\nb", "/a?b=%FF"])
