@@ -83,7 +83,8 @@ def _unverified(address: str, port: int) -> tuple[http.client.HTTPSConnection, s
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
     connection = _open(address, port, tls)
-    return connection, hashlib.sha256(connection.sock.getpeercert(binary_form=True)).hexdigest()
+    certificate = connection.sock.getpeercert(binary_form=True) or b""
+    return connection, hashlib.sha256(certificate).hexdigest()
 
 
 def _open(address: str, port: int, tls: ssl.SSLContext) -> http.client.HTTPSConnection:
