@@ -60,7 +60,7 @@ class DiskWrites:
                     yield folder.name, own_limits.key_of(text, "write_bytes") or 0
 
 
-def figures(disk: DiskWrites, count: int) -> list[Figure]:
+def figures(disk: DiskWrites, count: int, every_s: float) -> list[Figure]:
     """Return name, type, description and value of each metric; the value is None if unknown."""
     return [
         (
@@ -76,6 +76,7 @@ def figures(disk: DiskWrites, count: int) -> list[Figure]:
         ("testbed_pids_limit", "gauge", "Tasks that this node may have.", own_limits.pids_limit()),
         ("testbed_disk_written_bytes_total", "counter", "Bytes this node wrote to disks.", disk.total()),
         ("testbed_figures_total", "counter", "Number of times these metrics were written.", count),
+        ("testbed_scrape_interval_seconds", "gauge", "Time between two scrapes.", every_s),
     ]
 
 
@@ -112,7 +113,7 @@ def main(arguments: list[str]) -> int:
     try:
         while child.poll() is None:
             count += 1
-            _replace(path, exposition(figures(disk, count)) + live_metrics(time.time()))
+            _replace(path, exposition(figures(disk, count, every_s)) + live_metrics(time.time()))
             with contextlib.suppress(subprocess.TimeoutExpired):
                 child.wait(every_s - time.monotonic() % every_s)
         return child.returncode or 1

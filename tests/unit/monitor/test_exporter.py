@@ -34,7 +34,7 @@ def test_a_container_exports_nothing_of_its_host():
 
 
 def test_every_figure_that_a_standard_series_needs_is_written():
-    written = {name for name, *_rest in figures(DiskWrites(), 1)}
+    written = {name for name, *_rest in figures(DiskWrites(), 1, 1.0)}
     asked = {name for series in STANDARD for name in re.findall(r"testbed_\w+", series["query"])}
     assert asked <= written
 

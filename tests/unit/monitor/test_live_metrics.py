@@ -57,5 +57,17 @@ def test_a_dead_generator_has_no_metrics(samples_at):
 
 
 def test_the_dashboard_asks_for_metrics_that_exist(samples_at):
-    names = {one[0] for one in (*samples_at(2.5), *exporter.figures(exporter.DiskWrites(), 1))}
+    names = {one[0] for one in (*samples_at(2.5), *exporter.figures(exporter.DiskWrites(), 1, 1.0))}
     assert set(re.findall(r"testbed_\w+", DASHBOARD.read_text())) <= names
+
+
+def test_the_dashboards_rates_span_four_of_the_testbeds_scrape_intervals():
+    """A fixed range is empty at longer intervals, and `$__rate_interval` knows only the data source's."""
+    dashboard = json.loads(DASHBOARD.read_text())
+    queries = [target["expr"] for panel in dashboard["panels"] for target in panel["targets"]]
+    assert {span for query in queries for span in re.findall(r"\[(.+?)\]", query)} == {"${window}s"}
+    (window,) = (one for one in dashboard["templating"]["list"] if one["name"] == "window")
+    assert "4 * max(last_over_time(testbed_scrape_interval_seconds" in window["query"]
+    assert re.findall(window["regex"].strip("/"), "{} 40 1700000000000") == ["40"]
+    written = exporter.exposition(exporter.figures(exporter.DiskWrites(), 1, 10.0))
+    assert "\ntestbed_scrape_interval_seconds 10.0\n" in written
