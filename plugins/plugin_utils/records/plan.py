@@ -228,7 +228,7 @@ class PlannedSeries(Strict):
 
 
 class PlannedMonitor(Strict):
-    """The endpoints that the first observer probes, and the series it fetches from Prometheus at the end."""
+    """The endpoints that the first observer probes, and the series it fetches from Prometheus."""
 
     system: str
     endpoints: dict[str, str]

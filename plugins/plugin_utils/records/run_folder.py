@@ -20,6 +20,7 @@ from typing import Any
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed
 from ..inputs.validation import InputError
+from .metric_pieces import join_pieces
 from .plan import Plan
 from .run_records import write_json, write_text
 
@@ -166,12 +167,24 @@ def missing_hosts(folder: Path) -> list[str]:
 
 def _merge_monitoring(folder: Path, parts: list[Path]) -> None:
     """Merge the monitoring records, which only one observer writes, if any."""
-    for path in _files(parts, "metrics.json"):
+    for path in _files(parts, "metrics.json"):  # from the agent of an earlier release
         shutil.move(path, folder / path.name)
+    with contextlib.suppress(InputError):  # the judge reports a plan that cannot be read
+        _merge_metrics(folder, Plan.read(folder), parts)
     probes = _files(parts, "probes.jsonl")
     if probes:
         lines = [line for path in probes for line in _whole_lines(path)]
         write_text(folder / "probes.jsonl", "".join(f"{line}\n" for line in sorted(lines, key=_time_of)))
+
+
+def _merge_metrics(folder: Path, plan: Plan, parts: list[Path]) -> None:
+    """Write metrics.json from the first observer's pieces; if it ran and left none, the file says so."""
+    own = [part for part in parts if part.name == plan.observers[0].name]
+    pieces = _files(own, "metrics.jsonl")
+    if pieces or (_files(own, "ledger.jsonl") and not (folder / "metrics.json").exists()):
+        planned = [series.model_dump() for series in plan.monitor.series]
+        metrics = join_pieces(planned, (line for path in pieces for line in _whole_lines(path)))
+        write_text(folder / "metrics.json", json.dumps(metrics))
 
 
 def _files(parts: Iterable[Path], pattern: str) -> list[Path]:

@@ -42,6 +42,7 @@ class _Series(BaseModel):
 
 class _Metrics(BaseModel):
     series: list[_Series]
+    problems: list[str] = []
 
 
 OBJECT, OBJECTS, METRICS = TypeAdapter(Entry), TypeAdapter(list[Entry]), TypeAdapter(_Metrics)

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
@@ -31,6 +32,13 @@ def verdict_table(results: Results) -> str:
         rows = [*rows[: room - 1], (f"… and {len(rows) - room + 1} more", "", "", "", "")]
     table = _aligned([("name", "threshold", "actual", "unit", "verdict"), *rows])
     return "\n".join([head, *table, *reasons])
+
+
+def missing_metrics(metrics: Mapping[str, Any]) -> list[str]:
+    """Return a line about the problems in `metrics.json`, if any; a run can pass despite them."""
+    problems = metrics.get("problems") or []
+    more = f" And {len(problems) - 1} more in the report." if len(problems) > 1 else ""
+    return [f"metrics {printable(problem, 300)}{more}" for problem in problems[:1]]
 
 
 def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:

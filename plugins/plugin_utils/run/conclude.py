@@ -24,7 +24,7 @@ from ..report.junit import junit_xml
 from ..report.markdown import summary
 from ..report.page import write_report
 from ..report.sentence import sentence
-from ..report.summary import verdict_table
+from ..report.summary import missing_metrics, verdict_table
 
 STATUS_OF_VERDICT = {
     "pass": ExitStatus.PASS,
@@ -49,7 +49,8 @@ def conclude(folder: Path, preflight: Sequence[str] = (), status: ExitStatus | N
             results.overhead_s = round(wall_s - records.plan.duration_s, 3)
             results.write(folder)
     status = STATUS_OF_VERDICT[results.verdict] if status is None else status
-    return announce(folder, results, records, status, earlier_verdicts(folder))
+    notes = [*missing_metrics(records.metrics), *earlier_verdicts(folder)]
+    return announce(folder, results, records, status, notes)
 
 
 def announce(

@@ -148,5 +148,6 @@ def test_the_monitor_ends_when_told_and_leaves_its_records(tmp_path, monkeypatch
     assert run_monitor(str(tmp_path), adapter(Register)) == 0
     assert asked() == {"r/probe/n1", "r/probe/n2"}
     assert (tmp_path / "probes.jsonl").stat().st_size > 0
-    result = json.loads((tmp_path / "metrics.json").read_text())
-    assert "cpu: Prometheus on the observer did not answer" in result["problems"][0]
+    piece = json.loads((tmp_path / "metrics.jsonl").read_text())
+    assert piece["last"]
+    assert "Prometheus on the observer did not answer" in piece["problem"]

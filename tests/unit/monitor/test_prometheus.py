@@ -13,7 +13,6 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.monitor import prometheus
-from ansible_collections.foundation.testbed.plugins.module_utils.monitor.main import metrics
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import (
     STANDARD,
     at_interval,
@@ -29,6 +28,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.admission import admit
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
+from hypothesis import given
+from hypothesis import strategies as st
 
 NOBODY = "http://127.0.0.1:1"
 
@@ -41,10 +42,8 @@ def server():
         def do_POST(self):
             body = self.rfile.read(int(self.headers["Content-Length"])).decode()
             query = urllib.parse.parse_qs(body)["query"][0]
-            kind = "matrix" if self.path.endswith("query_range") or query == "table" else "vector"
-            values = [[100.0, "1"], [101.0, "NaN"], [102.0, "+Inf"]]
-            series = [{"metric": {"node": node}, "values": values} for node in ("n2", "n1")]
-            status, answer = 200, {"data": {"resultType": kind, "result": series}}
+            kind = "matrix" if query == "table" else "vector"
+            status, answer = 200, {"data": {"resultType": kind, "result": []}}
             if query == "bad(":
                 status, answer = 400, {"errorType": "bad_data", "error": "unclosed left parenthesis"}
             self.send_response(status)
@@ -68,40 +67,31 @@ def test_points_count_from_the_start_and_are_numbers():
     assert prometheus.points(values, 100.0) == [[0.0, 1.5], [2.0, top], [3.0, -top]]
 
 
-@pytest.mark.parametrize(
-    ("labels", "expected"),
-    [
-        ([{"node": "n1", "job": "node"}, {"node": "n2"}], ["n1", "n2"]),
-        ([{"node": "n1", "to": "a"}, {"node": "n1", "to": "b"}], ["node=n1, to=a", "node=n1, to=b"]),
-        ([{}], ["all"]),
-    ],
-)
-def test_a_series_is_named_by_its_node_where_that_is_enough(labels, expected):
-    answer = [{"label": "", "labels": each} for each in labels]
-    prometheus.label_all(answer)
-    assert [line["label"] for line in answer] == expected
-
-
 def test_a_mistake_is_told_and_silence_is_none(server):
     assert prometheus.query_problem(server, "up") is None
     assert prometheus.query_problem(server, "bad(") == "unclosed left parenthesis"
     assert "returns a matrix" in prometheus.query_problem(server, "table")
     assert prometheus.query_problem(NOBODY, "bad(") is None
+    assert prometheus.query_problem(server, "broken") is None
 
 
-def test_what_cannot_be_had_is_a_problem_beside_what_can(server):
-    series = [{"name": name, "query": name, "criterion": None} for name in ("up", "bad(", "broken")]
-    answer = metrics({"prometheus": server, "series": series}, 100.0, 102.0)
-    assert [len(each["lines"]) for each in answer["series"]] == [2, 0, 0]
-    assert [line["label"] for line in answer["series"][0]["lines"]] == ["n1", "n2"]
-    assert [problem.split(":")[0] for problem in answer["problems"]] == ["bad(", "broken"]
+@pytest.mark.parametrize(
+    ("query", "expected", "needs_end"),
+    [
+        ("a - a @ start()", "a - a @ 100.000", False),
+        ("rate(a[1m]@end ( )) > b @ 5", "rate(a[1m]@ 200.500) > b @ 5", True),
+    ],
+)
+def test_start_and_end_in_an_expression_are_those_of_the_run(query, expected, needs_end):
+    assert prometheus.anchored(query, 100.0, 200.5) == expected
+    assert prometheus.needs_end(query) is needs_end
 
 
-def test_without_prometheus_every_series_is_a_problem():
-    series = [{"name": str(i), "query": "up", "criterion": None} for i in range(20)]
-    answer = metrics({"prometheus": NOBODY, "series": series}, 100.0, 102.0)
-    assert len(answer["problems"]) == 20
-    assert all("did not answer" in problem for problem in answer["problems"])
+@given(st.lists(st.sampled_from(["@ end()", '"', "'", "`", "\\", "a"])).map("".join))
+def test_a_string_in_an_expression_is_left_alone(text):
+    query = f"a{{b={json.dumps(text)}, c={text!r}, d=`{text.replace('`', '')}`}}"
+    assert prometheus.anchored(f"{query} @ start()", 1.0, 2.0) == f"{query} @ 1.000"
+    assert not prometheus.needs_end(query)
 
 
 SCENARIO = {"name": "x", "title": "x", "description": "", "system": "etcd", "options": {}}
@@ -157,4 +147,4 @@ def test_prometheus_sees_the_systems_that_serve_metrics():
     etcd = read_system("etcd")
     silent = etcd.model_copy(update={"metrics": None})
     targets = monitoring_vars({"etcd": etcd, "silent": silent})["testbed_metrics"]
-    assert targets == [{"system": "etcd", "port": 2379, "path": "/metrics", "params": {}}]
+    assert targets == [{"system": "etcd", "port": 2379, "path": "/metrics"}]

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import sys
 import time
 from types import SimpleNamespace
@@ -262,6 +263,15 @@ def test_the_end_of_a_run_is_verdict_report_and_status(finished):
     wall_s = json.loads((finished / "run.json").read_text())["wall_s"]
     conclude(finished)  # judging again does not make the run longer
     assert json.loads((finished / "run.json").read_text())["wall_s"] == wall_s
+
+
+def test_missing_metrics_are_reported_in_the_terminal_and_the_report(finished, tmp_path, capsys):
+    folder = shutil.copytree(finished, tmp_path / "run")
+    problems = ["cpu: no answer.", "memory: no answer."]
+    (folder / "metrics.json").write_text(json.dumps({"series": [], "problems": problems}))
+    conclude(folder)
+    assert "metrics cpu: no answer. And 1 more in the report." in capsys.readouterr().out
+    assert problems[1] in (folder / "report.html").read_text()
 
 
 def test_a_run_that_never_started_keeps_its_own_status(finished):

@@ -51,7 +51,8 @@ def files_in(folder):
 def test_records_and_logs_are_unpacked(home):
     names = [
         "./history.observer1.jsonl", "load.observer1.json", "ledger.jsonl", "samples.jsonl", "probes.jsonl",
-        "metrics.json", "logs/etcd.service.log", "./logs/var_log_etcd/member 1/a.log", "./logs/" + 150 * "a",
+        "metrics.json", "metrics.jsonl",
+        "logs/etcd.service.log", "./logs/var_log_etcd/member 1/a.log", "./logs/" + 150 * "a",
     ]  # fmt: skip
     unpack(archive(home, *(entry(name, content=b"{}\n") for name in names)), home)
     assert files_in(home) == sorted(name.removeprefix("./") for name in names)

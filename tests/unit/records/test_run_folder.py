@@ -144,3 +144,26 @@ def test_parts_stay_until_every_host_is_collected(tmp_path):
         run_folder.merge(tmp_path)
         assert (tmp_path / "nodes").exists() == bool(missing)
     assert (tmp_path / "ledger.jsonl").read_text() == '{"t_s": 1}\n{"t_s": 2}\n'
+
+
+PIECE = {"series": 0, "from_s": 0, "to_s": 0, "last": True, "lines": [{"labels": {}, "points": [[0, 1]]}]}
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "problems"),
+    [
+        ("metrics.jsonl", PIECE, []),
+        ("metrics.json", {"problems": ["of an earlier release"]}, ["of an earlier release"]),
+        ("samples.jsonl", {}, ["cpu: the observer left no record."]),
+    ],
+)
+def test_metrics_are_merged_once_or_reported_as_missing(tmp_path, name, content, problems):
+    cpu = {"name": "cpu", "title": "CPU", "unit": "", "query": "up", "criterion": None}
+    monitor = {"system": "etcd", "endpoints": {}, "prometheus": "", "series": [cpu]}
+    planned = plan(observers=[{"name": "o1"}], monitor=monitor)
+    (tmp_path / "plan.json").write_text(planned.model_dump_json(by_alias=True))
+    (part(tmp_path, "o1") / "ledger.jsonl").touch()
+    (part(tmp_path, "o1") / name).write_text(json.dumps(content) + "\n")
+    for _again in range(2):
+        run_folder.merge(tmp_path)
+        assert json.loads((tmp_path / "metrics.json").read_text())["problems"] == problems
