@@ -8,7 +8,7 @@ minor_changes:
   - Every stored record states its format, and a run states the testbed's version. ``testbed --version`` prints it.
   - If judging a run again changes its verdict, the earlier results and report are kept beside the new ones.
   - Client options of a ``client.py`` without ``client_options`` are accepted again, with a warning in the terminal and the report.
-  - A system may use the workloads of foundation and mabeam again.
+  - A system may use the workloads of another one again.
   - The Molecule scenarios are in ``molecule/`` again; ``extensions/molecule`` links to it.
   - "``ansible-doc`` marks internal plugins."
 breaking_changes:

@@ -1,8 +1,8 @@
 ---
 DOCUMENTATION:
   name: scrape_target
-  short_description: Prometheus's settings for the path of a system's metrics
-  version_added: 0.2.0
+  short_description: Prometheus's settings for the path of a system's metrics (internal)
+  version_added: 0.3.0
   author: Foundation Testbed contributors (@foundation)
   description: Splits a path with an optional query, as written in a URL, and decodes both parts.
   options:

@@ -19,7 +19,6 @@ from typing import Any, ClassVar, Optional
 COLLECTION = str(__package__).rsplit(".", 2)[0]
 GENERAL = Path(__file__).with_name("workloads")
 ROLES = Path(__file__).parents[2] / "roles"
-SHIPPED = ("etcd", "foundation", "mabeam")
 ADDED_ROLES: dict[str, Path] = {}
 """Roles of other projects that this process uses, by the name of their system."""
 
@@ -119,9 +118,9 @@ class Workload:
 
 
 def workload_class(name: str, system: str) -> type[Workload]:
-    """Return a workload of this system, else a general one or a shipped system's; raises LookupError."""
-    own, *shipped = (f"{COLLECTION}.roles.{role}.workloads" for role in (system, *SHIPPED))
-    for package in (own, f"{__package__}.workloads", *shipped):
+    """Return a workload of this system, else a general one, else another system's; raises LookupError."""
+    own, *others = (f"{COLLECTION}.roles.{role}.workloads" for role in (system, *role_folders()))
+    for package in (own, f"{__package__}.workloads", *others):
         module = f"{package}.{name}"
         try:
             workload: type[Workload] = importlib.import_module(module).WORKLOAD

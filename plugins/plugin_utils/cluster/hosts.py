@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.workload import SHIPPED
+from ...module_utils.workload import ADDED_ROLES
 from ..inputs.fields import short_name
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
@@ -85,7 +85,7 @@ def _declared(systems: dict[str, System]) -> dict[str, Any]:
     own = {
         name: [sorted(system.packages), sorted(system.client_packages), system.client and system.client.type]
         for name, system in systems.items()
-        if name not in SHIPPED
+        if short_name(name) in ADDED_ROLES
     }
     return {"applications": sorted(systems), **({"system.yml": own} if own else {})}
 

@@ -212,13 +212,6 @@ def read_system(name: str) -> System:
     if bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
         raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
-    for workload in system.workloads:
-        try:
-            workload_class(workload, name)
-        except LookupError:
-            allowed = f"those of the testbed, and those in roles/{name}/workloads"
-            problem = f"workloads: given {workload!r}, a workload of another system; allowed: {allowed}"
-            raise source.refused([problem]) from None
     return system
 
 

@@ -88,12 +88,17 @@ def require_readable(folder: Path) -> None:
         raise InputError([f"{folder}: cannot be judged, and was not changed: {problem}"])
 
 
+def require_known_formats(folder: Path) -> None:
+    """Raise UnknownFormat if a record of a run has a format that this release cannot read."""
+    for name in ("run.json", "plan.json", "results.json"):
+        with contextlib.suppress(OSError, UnicodeError, json.JSONDecodeError, RecursionError):
+            require_known_format(json.loads((folder / name).read_bytes()), name)
+
+
 def _unreadable(folder: Path) -> str:
     """Return why a folder cannot be judged; empty if it can. Damaged results are simply replaced."""
     try:
-        for name in ("run.json", "plan.json", "results.json"):
-            with contextlib.suppress(OSError, UnicodeError, json.JSONDecodeError, RecursionError):
-                require_known_format(json.loads((folder / name).read_bytes()), name)
+        require_known_formats(folder)
         Plan.read(folder)
     except (UnknownFormat, InputError) as error:
         return str(error)

@@ -14,7 +14,7 @@ from ..records.plan import Plan
 def hosts_to(folder: Path, step: str) -> list[str]:
     """Return the hosts that take a step of the run in `folder`; none if there is no readable run."""
     try:
-        run_folder.require_readable(folder)
+        run_folder.require_known_formats(folder)
         plan, record = Plan.read(folder), run_folder.read(folder)
     except (InputError, OSError, ValueError):
         return []

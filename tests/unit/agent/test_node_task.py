@@ -65,7 +65,7 @@ def controller(module, stdout, **arguments):
     commands = []
 
     def execute(command, in_data):
-        commands.append((command, json.loads(in_data)))
+        commands.append((command, json.loads(in_data) if in_data.startswith(b"{") else "an agent"))
         return {"stdout": stdout, "stderr": "", "rc": 0}
 
     action = SimpleNamespace(

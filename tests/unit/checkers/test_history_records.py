@@ -27,7 +27,7 @@ from hypothesis import strategies as st
 
 
 def header(generator: str = "g0", fields: tuple[str, ...] = FIELDS) -> str:
-    return json.dumps({"format": 1, "generator": generator, "start_wall_ns": 0, "fields": list(fields)})
+    return json.dumps({"format": 1, "generator": generator, "refusals": [], "fields": list(fields)})
 
 
 def line(kind: str, op: int, f: str = "write", value: Any = 5, time_ns: int = 10, **other: Any) -> str:

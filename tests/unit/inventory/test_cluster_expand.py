@@ -163,21 +163,16 @@ def test_a_wrong_system_file_is_named(project):
         raise AssertionError("it was taken")
 
 
-@pytest.mark.parametrize(
-    ("workload", "words"),
-    [
-        ("registers", "workloads[0]: given 'registers'; allowed: agents, auctions, bank,"),
-        ("auctions", "workloads: given 'auctions', a workload of another system; allowed: general ones"),
-    ],
-)
-def test_a_workload_that_a_system_cannot_run_is_refused_in_its_own_file(project, workload, words):
+def test_an_unknown_workload_is_refused_in_the_systems_own_file(project):
     (project / "roles/kv/files").mkdir(parents=True)
     (project / "roles/kv/files/client.py").touch()
-    (project / "roles/kv/system.yml").write_text(f"title: KV\nunits: [kv.service]\nworkloads: [{workload}]\n")
+    (project / "roles/kv/system.yml").write_text("title: KV\nunits: [kv.service]\nworkloads: [registers]\n")
     with pytest.raises(InputError) as caught:
         read_system("kv")
     (problem,) = caught.value.problems
-    assert problem.startswith(f"{project}/roles/kv/system.yml:3: {words}")
+    assert problem.startswith(
+        f"{project}/roles/kv/system.yml:3: workloads[0]: given 'registers'; allowed: agents,"
+    )
 
 
 def test_every_system_of_the_collection_is_described_right():

@@ -150,7 +150,7 @@ def test_placeholders_are_replaced_once_and_keep_their_type_when_alone(key, valu
 @pytest.mark.parametrize("name", sorted(path.name for path in (EXAMPLES_DIR / "roles").iterdir()))
 def test_every_example_is_described_right(project, monkeypatch, name):
     monkeypatch.chdir(EXAMPLES_DIR)
-    assert read_system(name).client_packages
+    assert read_system(name).load_packages
 
 
 def test_all_typos_of_a_scenario_are_reported_at_once(change):

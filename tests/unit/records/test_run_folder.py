@@ -95,7 +95,12 @@ def test_a_new_run_is_the_latest_and_an_older_one_can_still_be_found(tmp_path):
     assert run_folder.find_run(tmp_path / "runs", "latest") == second
     assert run_folder.find_run(tmp_path / "runs", older.name) == older
     assert run_folder.find_run(tmp_path / "elsewhere", str(older)) == older
-    assert json.loads((second / "run.json").read_text()) == {"run": second.name, "seed": 2, "steps": []}
+    assert json.loads((second / "run.json").read_text()) == {
+        "format": 2,
+        "run": second.name,
+        "seed": 2,
+        "steps": [],
+    }
     assert (second / "scenario.yml").read_text() == "name: x\n"
     assert not list((tmp_path / "runs").glob(".*"))
 

@@ -80,7 +80,7 @@ def test_a_key_is_refused_under_both_of_its_names(role):
         read_system("old")
 
 
-def test_a_system_may_use_the_workload_of_a_shipped_one(role):
+def test_a_system_may_use_the_workload_of_another_one(role):
     read_system("old")
     assert workload_class("registry", "old") is workload_class("registry", "foundation")
 

@@ -69,7 +69,8 @@ class Machine:
 
 
 @pytest.fixture
-def lab(tmp_path):
+def lab(tmp_path, monkeypatch):
+    monkeypatch.setattr(hosts, "ADDED_ROLES", {"kv": tmp_path})
     machine = Machine(tmp_path)
     machine.provision()
     return machine
