@@ -103,11 +103,11 @@ def _unreadable(folder: Path) -> str:
     except (UnknownFormat, InputError) as error:
         return str(error)
     try:
-        missing = [key for key in ("began_wall_ns", "steps") if key not in read(folder)]
+        record = read(folder)
     except (OSError, ValueError, TypeError, RecursionError) as error:
         return f"run.json cannot be read: {error}"
-    if missing:
-        return f"run.json: {missing[0]}: is required but missing"
+    if "wall_s" not in record and not {"began_wall_ns", "steps"} <= set(record):
+        return "run.json has neither the duration of the run nor its steps"
     return "" if os.access(folder, os.W_OK) else "the folder is read-only; judge a copy of it"
 
 
