@@ -14,11 +14,5 @@
       loop_control:
         loop_var: step
 
-    - name: Wait until each system is healthy
-      foundation.testbed.healthy:
-        testbed_id: "{{ testbed_id }}"
-        system: "{{ system }}"
-      loop: "{{ testbed_applications }}"
-      loop_control:
-        loop_var: system
-      when: not ansible_check_mode
+- name: Wait until every system is healthy
+  ansible.builtin.import_playbook: healthy.yml

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import resource
+import shlex
 import shutil
 import tempfile
 from pathlib import Path
@@ -13,8 +14,10 @@ from pathlib import Path
 from ansible.utils.display import Display
 
 from ..module_utils.paths import packed_run, run_dir
+from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.node_archive import MOST_BYTES, BadArchive, unpack
 from ..plugin_utils.records.run_folder import COLLECTED
+from ..plugin_utils.records.uncollected import note_uncollected
 from ..plugin_utils.run.step import Step
 
 
@@ -25,6 +28,12 @@ class ActionModule(Step):
     """
 
     def take(self):
+        result = self._collect()
+        if not self._task.check_mode:
+            note_uncollected(self.folder, self.host, result.get("msg", "") if result.get("failed") else "")
+        return result
+
+    def _collect(self):
         run = self.folder.name
         archive, folder = packed_run(run), self.folder / "nodes" / self.host
         result = self.ask(
@@ -33,6 +42,7 @@ class ActionModule(Step):
             units=list(self.variables["testbed_units"]),
             log_paths=list(self.variables["testbed_log_paths"]),
             since_wall_ns=self.start_wall_ns,
+            **self._comeback(),
         )
         if result.get("failed") or self._task.check_mode:
             return result
@@ -50,6 +60,22 @@ class ActionModule(Step):
             return {**result, "failed": True, "msg": msg}
         self._low_level_execute_command(f"rm {archive}; touch {run_dir(run) / 'collected'}")
         return {**result, "folder": str(folder)}
+
+    def _comeback(self):
+        """Return, as an argument, how a member of the system waits for its server to be healthy again."""
+        plan, record = self.plan, run_folder.read(self.folder)
+        # Later, as with report.yml, a server's health says nothing about the run.
+        if self.host not in plan.members or run_folder.ends_early(record) or "wall_s" in record:
+            return {}
+        comeback = {
+            "system": plan.scenario.system,
+            "units": plan.logs.units,
+            "wait_s": plan.recovery_wait_s,
+            "step": shlex.split(
+                self.variables.get("testbed_recovery_steps", {}).get(plan.scenario.system, "")
+            ),
+        }
+        return {"comeback": comeback}
 
 
 def unpack_whole(archive: Path, folder: Path) -> None:

@@ -56,15 +56,18 @@ class ActionModule(ActionBase):
         for name, reason in chosen.left_out.items():
             Display().display(f"left out: {name}, {reason}")
         with Child() as child:
-            runs = _run_all(child, chosen, Path(options["runs_dir"]), Path(options["playbook"]))
+            resets = any(
+                task_vars["hostvars"][node].get("testbed_reset") for node in task_vars["groups"]["nodes"]
+            )
+            runs = _run_all(child, chosen, Path(options["runs_dir"]), Path(options["playbook"]), resets)
         if self._task.check_mode:
             statuses = [run.exit_status for run in runs if run.exit_status]
             return {**result, "failed": bool(statuses), "testbed_exit": next(iter(statuses), 0)}
         return {**result, **_finish(Path(options["runs_dir"]), chosen, runs, child.stopped)}
 
 
-def _run_all(child, chosen, runs_dir, playbook):
-    """Run each scenario, even if others fail."""
+def _run_all(child, chosen, runs_dir, playbook, resets):
+    """Run each scenario, even if others fail; `resets` says whether a broken system can be reset."""
     runs = []
     for number, (title, path, variables) in enumerate(chosen.runs, 1):
         if child.stopped:
@@ -79,7 +82,17 @@ def _run_all(child, chosen, runs_dir, playbook):
             child.run(_arguments(playbook.with_name("heal.yml"), run=max(made).name), suite.OVERHEAD_S)
             # The system may still have the scenario's options, with which the next one could not run.
             child.run(_arguments(playbook.with_name("deploy.yml")), suite.OVERHEAD_S)
+        if resets and made and number < len(chosen.runs) and outcome.may_have_broken(max(made)):
+            _reset_if_broken(child, playbook, title)
     return runs
+
+
+def _reset_if_broken(child, playbook, title):
+    """Reset the systems if they do not become healthy; the next run would be refused."""
+    broken = not child.stopped and child.run(_arguments(playbook.with_name("healthy.yml")), suite.OVERHEAD_S)
+    if broken == ExitStatus.TESTBED_FAILED and not child.stopped:
+        Display().display(f"Resetting, which erases all data: {title} left a system unhealthy")
+        child.run(_arguments(playbook.with_name("reset.yml")), suite.OVERHEAD_S)
 
 
 def _arguments(playbook, **variables):

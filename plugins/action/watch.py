@@ -12,6 +12,7 @@ from ansible.utils.display import Display
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.run import main_process
+from ..plugin_utils.run.hypervisor_cpu import HypervisorCpu
 from ..plugin_utils.run.step import Step
 from ..plugin_utils.run.watching import Progress, Watch, give_up_s, pause_s, read_progress
 
@@ -44,8 +45,14 @@ class ActionModule(Step):
         every_s = max(LINE_EVERY_S, plan.duration_s / 5) if main_process.is_quiet() else LINE_EVERY_S
         progress, watch = Progress(folder), Watch(plan, every_s, Display())
         finished = stopped = False
+        local_vms = self.variables["testbed_provider"] == "vm" and not self.task_vars["groups"].get(
+            "testbed_hypervisors"
+        )
+        cpu = HypervisorCpu(folder, plan.testbed_id) if local_vms and own == hosts[0] else None
         while not (finished or stopped):
             now_s = time.time() - self.start_wall_ns / 1e9
+            if cpu and 0 <= now_s <= plan.duration_s:
+                cpu.record(now_s)
             began_s = time.monotonic()
             progress.post(own, *self._look(folder.name))
             took_s = time.monotonic() - began_s

@@ -180,6 +180,11 @@ class Fault:
         return False
 
     @staticmethod
+    def corrupts_data(params: Mapping[str, Any]) -> bool:
+        """Whether it damages stored data on purpose; a correct server may then refuse to start."""
+        return False
+
+    @staticmethod
     def boots(params: Mapping[str, Any]) -> bool:
         """Whether it reboots its nodes, which ends other faults there early."""
         return False

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import tarfile
 import time
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from ..log_end import log_end
@@ -40,8 +40,20 @@ def pack(run: str, units: Iterable[str], log_paths: Iterable[str], since_wall_ns
             (logs / f"{unit}.log").write_bytes(journal.stdout + log_end(journal.stdout))
     with tarfile.open(packed_run(run), "w:gz", compresslevel=1, format=tarfile.GNU_FORMAT) as archive:
         archive.add(folder, arcname=".")
-        for path in filter(Path.exists, map(Path, log_paths)):
-            archive.add(path, arcname=f"logs/{str(path).strip('/').replace('/', '_')}")
+        for name, path in archive_names(log_paths, [each.name for each in logs.iterdir()]).items():
+            if path.exists():
+                archive.add(path, arcname=f"logs/{name}")
+
+
+def archive_names(log_paths: Iterable[str], taken: Collection[str]) -> dict[str, Path]:
+    """Return each log path once, by a name that no other log has."""
+    names: dict[str, Path] = {}
+    for path in dict.fromkeys(map(Path, log_paths)):
+        name = str(path).strip("/").replace("/", "_")
+        while name in names or name in taken:
+            name += "_"
+        names[name] = path
+    return names
 
 
 def forget_old_runs() -> None:

@@ -16,19 +16,23 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ..linux import service_units
+from ..linux import own_limits, service_units
+from ..linux.cpu_time import machine_cpu
 from ..linux.files import Lines, sync, write_json
 from ..paths import AGENT
 from ..run_clock import TOO_LATE, RunClock
 from . import enrolment, system
 from .ledger import STOPPED_EARLY, Ledger
 from .lifecycle import FaultRun
+from .lock import read_lock
 from .undo import UndoJournal
 
 # Faults start and end at whole seconds. Samples are taken halfway between, so that they do not interfere.
 SAMPLE_OFFSET_S = 0.5
 # Seconds between syncs of the records to disk: a power cut loses at most this much of them.
 SYNC_EVERY_S = 1.0
+# Seconds between two readings of the CPU time; a power cut loses the time since the last one.
+CPU_EVERY_S = 2.3
 # Overlapping faults each block a thread of their own.
 THREADS = 64
 # Seconds to wait at the end for space on a full disk, to write the records that are still in memory.
@@ -83,7 +87,7 @@ class Agent:
             self._flush()
             return 0
         if stopped:
-            self.ledger.write("error", message=STOPPED_EARLY)
+            self.ledger.write("error", message=STOPPED_EARLY, lock=read_lock())
         self.ledger.write("end")
         self._flush()
         write_json(self.folder / "done.json", {"t_s": self.clock.now_s()}, durable=True)
@@ -130,6 +134,7 @@ class Agent:
         work = [
             self._mark_start(),
             self._sample(),
+            self._sample_cpu(),
             self.clock.until(self.program["duration_s"]),
             *(fault.live() for fault in faults),
             *(self._generate(load) for load in self.program["load"] if not self.resumed),
@@ -173,6 +178,18 @@ class Agent:
             answer = await loop.run_in_executor(None, system.status, self.program["systems"][0])
             self.samples.append({"node": self.program["node"], "t_s": at_s, **answer})
             at_s = round(at_s + self.sample_every_s, 3)
+
+    async def _sample_cpu(self) -> None:
+        """Record the CPU time of this host and of its machine, from the start to the end of the load."""
+        lines, at_s = Lines(self.folder / "cpu.jsonl"), max(0.0, self.clock.now_s())
+        while True:
+            await self.clock.until(at_s)
+            with contextlib.suppress(OSError, ValueError):
+                times = {"used_s": own_limits.cpu_used_s(), **machine_cpu()}
+                lines.append({"node": self.program["node"], "t_s": round(self.clock.now_s(), 3), **times})
+            if at_s >= self.program["duration_s"]:
+                return
+            at_s = min(at_s + CPU_EVERY_S, self.program["duration_s"])
 
     async def _sync_records(self) -> None:
         """Sync the records to disk at regular intervals; disk errors are ignored."""

@@ -21,6 +21,7 @@ from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault
 from .claim import NodeBusy, claimed
+from .comeback import await_comeback
 from .enrolment import NotEnrolled, require
 from .problems import TaskFailed
 from .states import holds
@@ -172,13 +173,16 @@ def collect(
     units: list[str],
     log_paths: list[str],
     since_wall_ns: int,
+    comeback: Optional[dict[str, Any]] = None,
 ) -> Answer:
-    """Pack the records of a run, for the controller to fetch."""
+    """Pack the records of a run, for the controller to fetch; with `comeback`, wait for the server first."""
     folder = run_dir(run)
     if not folder.is_dir():
         raise TaskFailed(f"this node has no records of the run {run}: {folder} does not exist")
     finished = records.finished(folder, 0 if check else FINISHED_TIMEOUT_S)
     if not check:
+        if comeback and finished:
+            await_comeback(folder, **comeback)
         records.pack(run, units, log_paths, since_wall_ns)
         records.forget_old_runs()
     return {"changed": True, "finished": finished}

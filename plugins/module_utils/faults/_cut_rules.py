@@ -38,17 +38,13 @@ def ruleset(
       forwards packets.
     """
     window = f"meta time >= {window_s[0]} meta time < {window_s[1]} " if window_s else ""
-    elements = ", ".join(f"{peer} timeout {timeout_ms}ms" for peer in sorted(peers))
     parts = [
         "  counter dropped_in { }",
         "  counter dropped_out { }",
-        f"  set peers {{\n    type ipv4_addr\n    flags timeout\n    elements = {{ {elements} }}\n  }}",
+        _set("peers", "ipv4_addr", peers, timeout_ms),
     ]
     if links:
-        ends = ", ".join(f"{link} timeout {timeout_ms}ms" for link in sorted(links))
-        parts.append(
-            f"  set links {{\n    type ether_addr\n    flags timeout\n    elements = {{ {ends} }}\n  }}"
-        )
+        parts.append(_set("links", "ether_addr", links, timeout_ms))
     for hook, rules_here in drops(direction, links).items():
         rules = "".join(
             f"    {window}{one}{what} counter name dropped_{way} drop\n"
@@ -59,6 +55,13 @@ def ruleset(
             f"  chain {hook} {{\n    type filter hook {hook} priority -300; policy accept;\n{rules}  }}"
         )
     return f"table {FAMILY} {table} {{\n" + "\n".join(parts) + "\n}\n"
+
+
+def _set(name: str, kind: str, members: Sequence[str], timeout_ms: int) -> str:
+    """Return a set whose members time out. That of a bridge is empty, and nft refuses an empty list."""
+    elements = ", ".join(f"{member} timeout {timeout_ms}ms" for member in sorted(members))
+    content = f"    elements = {{ {elements} }}\n" if members else ""
+    return f"  set {name} {{\n    type {kind}\n    flags timeout\n{content}  }}"
 
 
 def drops(direction: str, links: Optional[Sequence[str]]) -> dict[str, list[tuple[str, str]]]:

@@ -151,7 +151,7 @@ class DiskFill(Fault):
         ),
         Row(
             "inodes used up",
-            "target: 100, resource: inodes",
+            "target: 100, resource: inodes, nodes: [n1]",
             "empty files in the testbed's folder, held at the target",
             "inodes used before and now; at 100, a test file cannot be created",
         ),

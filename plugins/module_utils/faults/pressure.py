@@ -130,7 +130,7 @@ class Pressure(Fault):
         ),
         Row(
             "pressure: OOM kill of a service",
-            "resource: oom, unit: etcd.service",
+            "resource: oom, unit: etcd.service, nodes: [n1]",
             "the service's own memory.max if it has one; otherwise its process is made the first victim and "
             "the node's memory is used up to its limit",
             "the process is gone; the kernel's count of kills; the result reported by systemd",

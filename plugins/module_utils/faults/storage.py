@@ -107,19 +107,19 @@ class Storage(Fault):
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "storage: a path becomes read-only",
-            "action: read_only, path: /var/lib/etcd",
+            "action: read_only, path: /var/lib/etcd, nodes: [n1]",
             "a bind mount of the path on itself, remounted read-only",
             "test writes that return EROFS, also as the service sees the path; the testbed's mount on top",
         ),
         Row(
             "storage: a file is truncated",
-            "action: truncate, file: /var/lib/etcd/testbed/member/wal/*.wal, bytes: 64K",
+            "action: truncate, file: /var/lib/etcd/testbed/member/wal/*.wal, bytes: 64K, nodes: [n1]",
             "truncation in place after a durable backup",
             "the file read again through a new descriptor",
         ),
         Row(
             "storage: bits of a file are flipped",
-            "action: bit_flip, file: /var/lib/etcd/testbed/member/snap/db, bits: 8",
+            "action: bit_flip, file: /var/lib/etcd/testbed/member/snap/db, bits: 8, nodes: [n1]",
             "bytes overwritten in place, after a durable backup",
             "the same",
         ),
@@ -158,6 +158,11 @@ class Storage(Fault):
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
         """Return True: data is damaged, or writes may fail."""
         return True
+
+    @staticmethod
+    def corrupts_data(params: Mapping[str, Any]) -> bool:
+        """Return whether a file is truncated or has its bits flipped."""
+        return bool(params["action"] != "read_only")
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:

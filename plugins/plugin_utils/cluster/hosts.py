@@ -70,6 +70,9 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             needed | for_load,
         )
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
+        host["vars"]["testbed_recovery_steps"] = {
+            short_name(name): system.recovery_step for name, system in own.items() if system.recovery_step
+        }
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -34,6 +35,14 @@ def _regular_expression(text: str) -> str:
         re.compile(text)
     except re.error as error:
         raise ValueError(f"given {quoted(text)}; allowed: a regular expression ({error})") from None
+    return text
+
+
+def _command(text: str) -> str:
+    try:
+        shlex.split(text)
+    except ValueError as error:
+        raise ValueError(f"given {quoted(text)}; allowed: a command ({error})") from None
     return text
 
 
@@ -85,6 +94,7 @@ class System(BaseModel):
     data_paths: list[str] = []
     config_paths: list[str] = []
     reset: list[str] = []
+    recovery_step: Annotated[str, AfterValidator(_command)] = ""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = {}
     workloads: list[WorkloadName]
     states: list[str] = []

@@ -9,6 +9,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils.agent.ledger import STOPPED_EARLY
+from ..inputs.printable import printable
+from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedAbort
 
 Sample = Mapping[str, Any]
@@ -48,7 +50,17 @@ def ended_early(plan: Plan, run: Mapping[str, Any], ledger: Sequence[Mapping[str
     ended = {entry.get("node") for entry in ledger if entry.get("event") == "end"}
     cut_short = {entry.get("node") for entry in ledger if entry.get("message") == STOPPED_EARLY}
     went_on = stopped.get("by") == "user" and set(plan.hosts) <= ended - cut_short
-    return None if went_on else stopped.get("reason")
+    return None if went_on else stopped.get("reason") or _locked(ledger)
+
+
+def _locked(ledger: Sequence[Mapping[str, Any]]) -> str | None:
+    """Return that an operator's lock ended the run, if it did."""
+    for entry in ledger:
+        if entry.get("message") == STOPPED_EARLY and isinstance(lock := entry.get("lock"), Mapping):
+            by, reason = (printable(lock.get(key) or "unknown", 100) for key in ("by", "reason"))
+            after = f"after {number(entry.get('t_s'), 0.0):.0f} s"
+            return f"The run was ended by lock.yml {after}: {by} locked the hosts ({reason})."
+    return None
 
 
 def abort_reason(conditions: Sequence[PlannedAbort], samples: Sequence[Sample]) -> str | None:

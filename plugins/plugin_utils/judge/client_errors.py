@@ -63,7 +63,7 @@ def untested(plan: Plan, operations: Sequence[Operation]) -> list[str]:
         for f, count in attempts.items()
         if count >= ENOUGH_ATTEMPTS and not successes[f]
     ]
-    if attempts and not problems and not set(successes) - _read_only(plan):
+    if attempts and not problems and not set(successes) - read_only_operations(plan):
         problems.append("Nothing was written, so the reads prove nothing.")
     return problems
 
@@ -82,7 +82,8 @@ def answered_meanwhile(columns: Columns, plan: Plan, fault: JudgedFault) -> dict
     return shares
 
 
-def _read_only(plan: Plan) -> set[str]:
+def read_only_operations(plan: Plan) -> set[str]:
+    """Return the operations of a plan's workloads that change nothing."""
     names: set[str] = set()
     for part in plan.load:
         with contextlib.suppress(LookupError):  # the check reports it

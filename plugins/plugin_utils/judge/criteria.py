@@ -147,6 +147,9 @@ def evaluate(wanted: PlannedCriterion, evidence: Evidence) -> JudgedCriterion:
         judged.reason += " The generator was overloaded and may be the cause."
     if judged.verdict == "fail" and not criterion.decisive:
         judged.verdict = "unknown"
+    if judged.verdict == "fail" and evidence.starvation and not criterion.final:
+        judged.verdict = "unknown"
+        judged.reason += f" {evidence.starvation}"
     return judged
 
 

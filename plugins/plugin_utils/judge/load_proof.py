@@ -179,7 +179,7 @@ def _final_read_problems(name: str, final: Any) -> list[str]:
     unread = [str(key) for key in final.get("unread") or []]
     if not unread and read >= keys:
         return []
-    named = f" ({', '.join(unread[:5])}{', …' if len(unread) > 5 else ''})" if unread else ""
+    named = f"; not read: {', '.join(unread[:5])}{', …' if len(unread) > 5 else ''}" if unread else ""
     return [f"The final read is incomplete: generator {name} read {read} of {keys} keys{named}."]
 
 

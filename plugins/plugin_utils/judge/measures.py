@@ -48,6 +48,8 @@ class Evidence:
     """Why the record of the load is incomplete; empty if it is complete."""
     overloaded: bool = False
     """Whether a generator sent its operations too late to measure the system."""
+    starvation: str = ""
+    """Why the machine may be the cause of slow or missing answers; empty if it is not."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +77,7 @@ def system_availability(evidence: Evidence) -> Measurement:
 
 
 def error_rate(evidence: Evidence) -> Measurement:
-    """Share of all operations due that got no answer; ratio."""
+    """Share of all operations due that failed or got no answer; ratio."""
     if not len(evidence.columns):
         return _no_operations("was due")
     return Measurement(float((~evidence.columns.answered).mean()))

@@ -33,17 +33,19 @@ def judged(
     ]
 
 
-def after_verdicts(plan: Plan, steady: SteadyStates) -> list[tuple[Verdict, str]]:
-    """Return verdict and reason of each condition after the run."""
+def after_verdicts(plan: Plan, steady: SteadyStates, starvation: str = "") -> list[tuple[Verdict, str]]:
+    """Return verdict and reason of each condition after the run; a `starvation` may explain a late one."""
     if plan.steady_state and not steady.after:
         return [("unknown", "The steady state was not checked after the run.")]
     within = f"within {plan.recovery_wait_s:g} s of the end"
+    missed: Verdict = "unknown" if starvation else "fail"
+    excuse = starvation and f" {starvation}"
     return [
         ("pass", "")
         if entry.held
         else ("unknown", f"The steady state could not be checked {within}: {entry.reason}.")
         if entry.held is None
-        else ("fail", f"The system did not return to its steady state {within}: {entry.reason}.")
+        else (missed, f"The system did not return to its steady state {within}: {entry.reason}.{excuse}")
         for entry in steady.after
     ]
 

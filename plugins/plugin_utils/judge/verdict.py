@@ -17,18 +17,22 @@ from ..checkers.findings import Checker
 from ..records.columns import to_columns
 from ..records.earlier_results import keep_earlier_result
 from ..records.plan import Plan
-from ..records.results import JudgedCheck, JudgedFault, Results, SteadyStates
+from ..records.results import JudgedCheck, JudgedCriterion, JudgedFault, Results, SteadyStates
 from ..records.run_records import RunRecords, read_run
 from . import criteria, measures, steady_state
 from .abort import ended_early
 from .checks import run_checks
 from .client_errors import answered_meanwhile, untested
+from .comeback import down_servers, recovery_steps
 from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
 from .faults import fault_results
 from .limit import load_steps
 from .load_proof import fault_load_problems, late_seconds, load_problems, load_results, overloaded, shortened
+from .machine import full_processors, machine_load, starvation
 from .measured import switched_off
+
+NOTHING_ANSWERED = "No operation was answered."
 
 
 def judge(
@@ -79,7 +83,8 @@ def decide(
         reasons = [*preflight, *records.problems]
         return Results(run=name, scenario=str(run.get("scenario", "")), verdict="unknown", reasons=reasons)
     faults = [] if preflight else fault_results(plan, records.ledger, records.start_wall_ns)
-    evidence = _evidence(plan, records, faults, checks)
+    machine = machine_load(plan, run.get("provider"), records.cpu)
+    evidence = _evidence(plan, records, faults, checks, starvation(plan, machine))
     for fault in faults:
         fault.recovery_s = measures.fault_recovery(evidence, fault).value
         fault.answered = answered_meanwhile(evidence.columns, plan, fault)
@@ -90,11 +95,17 @@ def decide(
     if aborted:
         for item in judged:
             item.verdict, item.reason = "unknown", f"{item.name} applies to the whole run, which ended early."
+    if not preflight and not evidence.columns.answered.any():
+        _withdraw_passes([*judged, *checks])
     steady = SteadyStates.model_validate(run.get("steady_state") or {})
     stopped = bool(preflight or aborted)
-    judgements = [(check.verdict, check.reason) for check in checks]
+    down = (
+        [] if stopped else down_servers(plan, records.ledger, faults, records.last_lines, evidence.starvation)
+    )
+    judgements = [(one.verdict, one.reason) for one in down]
+    judgements += [(check.verdict, check.reason) for check in checks]
     judgements += [(item.verdict, item.reason) for item in judged]
-    judgements += [] if stopped else steady_state.after_verdicts(plan, steady)
+    judgements += [] if stopped else steady_state.after_verdicts(plan, steady, evidence.starvation)
     failures = [reason for verdict, reason in judgements if verdict == "fail"]
     problems = list(preflight) or _problems(plan, records, evidence, aborted)
     doubts = [fault.reason for fault in faults if not fault.proved]
@@ -110,11 +121,27 @@ def decide(
         load=load,
         overhead_s=round(run["wall_s"] - plan.duration_s, 3) if "wall_s" in run else None,
         aborted=aborted, steady_state=steady, would_have_caught=records.would_have_caught or [],
+        down=down, machine=machine,
+        notes=[
+            *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
+            *(full_processors(machine) if failures else ()),
+        ],
     )  # fmt: skip
 
 
+def _withdraw_passes(items: Sequence[JudgedCriterion | JudgedCheck]) -> None:
+    """Make what passed unknown, for a run in which nothing was answered."""
+    for item in items:
+        if item.verdict == "pass":
+            item.verdict, item.reason = "unknown", NOTHING_ANSWERED
+
+
 def _evidence(
-    plan: Plan, records: RunRecords, faults: Sequence[JudgedFault], checks: Sequence[JudgedCheck]
+    plan: Plan,
+    records: RunRecords,
+    faults: Sequence[JudgedFault],
+    checks: Sequence[JudgedCheck],
+    starved: str,
 ) -> measures.Evidence:
     members, applied = list(plan.monitor.endpoints), applied_by(records.ledger)
     return measures.Evidence(
@@ -129,6 +156,7 @@ def _evidence(
         },
         incomplete=shortened(plan, records),
         overloaded=bool(late_seconds(plan, records) if plan.find_limit else overloaded(plan, records)),
+        starvation=starved,
     )
 
 

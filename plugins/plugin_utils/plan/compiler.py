@@ -69,6 +69,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         ),
         "logs": logs,
         "recovery_wait_s": scenario.recovery_wait,
+        **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         "abort_conditions": [condition.planned() for condition in scenario.abort_conditions],
         "minimum_load": {
             "operations": _least_operations(scenario, cluster),

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
@@ -24,6 +25,12 @@ MOST_LINES = 20_000
 """The most lines that are taken from one file."""
 LONGEST_LINE = 1 << 16
 LONGEST_TEXT = 170
+_NOTABLE = re.compile(
+    r"\b(error|panic|fatal|corrupt\w*|exited|killed|started|stopped|shutting down|elected|promot\w+|demot\w+"
+    r"|failover|switch-master|(became|becomes|becoming|is now|lost|changed|new)( \w+)? "
+    r"(leader|follower|candidate|primary|master|replica|standby)|stepp\w+ down)\b",
+    re.IGNORECASE,
+)
 
 
 class LogLine(NamedTuple):
@@ -32,6 +39,12 @@ class LogLine(NamedTuple):
     at_s: float
     node: str
     text: str
+
+    @property
+    def notable(self) -> bool:
+        """Whether the line reports an error or a change of the server's state."""
+        message = self.text.partition(" · ")[0]
+        return bool(_NOTABLE.search(message) or re.search(r"\blevel (error|panic|fatal)\b", self.text))
 
 
 def log_lines(folder: Path, records: RunRecords, instants_s: Sequence[float]) -> list[LogLine]:

@@ -17,7 +17,7 @@ MOST_FILES, MOST_BYTES = 10_000, 4 * 2**30
 # The longest name of a file; tarfile reads it into memory.
 MOST_NAME_BYTES = 2**16
 RECORDS = re.compile(
-    r"(\./)?((history|load)\.[\w.-]+|(ledger|samples|probes|metrics)\.jsonl|metrics\.json"
+    r"(\./)?((history|load)\.[\w.-]+|(cpu|ledger|samples|probes|metrics)\.jsonl|metrics\.json"
     r"|logs(/(?!\.\.?(/|$))[ -.0-~]+)+)",
     re.ASCII,
 )

@@ -264,6 +264,7 @@ class Plan(Strict):
     criteria: Annotated[list[PlannedCriterion], Field(min_length=1)]
     steady_state: list[PlannedSteadyState]
     recovery_wait_s: Seconds
+    excuse_starvation: bool = True
     abort_conditions: list[PlannedAbort]
     minimum_load: MinimumLoad
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])

@@ -274,6 +274,32 @@ class Detection(Part):
         return round(max(low, 0.0), 4), round(min(high, 1.0), 4)
 
 
+class DownServer(Part):
+    """A server that was still unhealthy `waited_s` after the run, and its last log lines."""
+
+    node: str
+    server: str
+    exited: bool
+    waited_s: float
+    error: str = ""
+    lines: list[str] = []
+    verdict: Verdict
+    reason: str
+
+
+class MachineLoad(Part):
+    """How the machine's CPU time was used during the load, as shares of all its processors."""
+
+    lab: float
+    outside: float
+    steal: float
+
+    @property
+    def idle(self) -> float:
+        """The share that nothing used."""
+        return max(0.0, 1.0 - self.lab - self.outside - self.steal)
+
+
 class Results(Part):
     """All results of one run."""
 
@@ -291,6 +317,10 @@ class Results(Part):
     aborted: str | None = None
     steady_state: SteadyStates = SteadyStates()
     would_have_caught: list[Detection] = []
+    down: list[DownServer] = []
+    machine: MachineLoad | None = None
+    notes: list[str] = []
+    """What a reader should know, although it changes no verdict."""
 
     @classmethod
     def read(cls, folder: Path) -> Results:

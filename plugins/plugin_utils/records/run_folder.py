@@ -139,9 +139,9 @@ def mark_step(folder: Path, name: str | None) -> None:
 def merge(folder: Path) -> None:
     """Merge the records collected in `nodes/<host>/`, then remove `nodes/`.
 
-    Writes history.jsonl.gz, load.json, ledger.jsonl, samples.jsonl, logs/<host>/ and, if the run was
-    monitored, probes.jsonl and metrics.json. If records of a host are missing, `nodes/` stays for the next
-    merge.
+    Writes history.jsonl.gz, load.json, ledger.jsonl, samples.jsonl, cpu.jsonl, logs/<host>/ and, if the run
+    was monitored, probes.jsonl and metrics.json. If records of a host are missing, `nodes/` stays for the
+    next merge.
     """
     parts = sorted(path for path in (folder / "nodes").glob("*") if path.is_dir())
     with gzip.open(folder / "history.jsonl.gz", "wb", compresslevel=6) as merged:
@@ -149,7 +149,7 @@ def merge(folder: Path) -> None:
             with path.open("rb") as source:
                 shutil.copyfileobj(source, merged)
     write_json(folder / "load.json", _whole_objects(_files(parts, "load.*.json")))
-    for name in ("ledger.jsonl", "samples.jsonl"):
+    for name in ("ledger.jsonl", "samples.jsonl", "cpu.jsonl"):
         lines = [line for path in _files(parts, name) for line in _whole_lines(path)]
         write_text(folder / name, "".join(f"{line}\n" for line in sorted(lines, key=_time_of)))
     _merge_monitoring(folder, parts)

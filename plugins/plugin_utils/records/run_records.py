@@ -15,8 +15,10 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 from ..inputs.validation import InputError
 from .format_1 import with_checksums
 from .history import Operation, read_with_parts
+from .last_lines import last_lines
 from .log_errors import log_errors
 from .plan import Plan
+from .uncollected import uncollected
 
 if TYPE_CHECKING:
     from .results import Detection
@@ -63,6 +65,9 @@ class RunRecords:
     metrics: Entry = field(default_factory=dict)
     probes: list[Entry] = field(default_factory=list)
     log_errors: list[Entry] = field(default_factory=list)
+    last_lines: dict[str, list[str]] = field(default_factory=dict)
+    """The end of the logs of each node whose server did not come back."""
+    cpu: list[Entry] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
     """Planted violations; the judge adds them if the run has passed otherwise."""
@@ -85,7 +90,7 @@ class RunRecords:
 
 def read_run(folder: Path) -> RunRecords:
     """Read all records of a run folder."""
-    records = RunRecords()
+    records = RunRecords(problems=uncollected(folder))
     try:
         records.plan = Plan.read(folder)
     except InputError as error:
@@ -104,8 +109,13 @@ def read_run(folder: Path) -> RunRecords:
         records.metrics = _json(folder / "metrics.json", records.problems, METRICS) or {}
     if (folder / "probes.jsonl").exists():
         records.probes = _lines(folder / "probes.jsonl", records.problems)
+    records.cpu = _lines(folder / "cpu.jsonl", [])  # without it, the machine excuses nothing
     if records.plan:
         records.log_errors = log_errors(folder, records.plan.logs, records.problems)
+        down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
+        records.last_lines = {
+            node: last_lines(folder / "logs" / node) for node in records.plan.members if node in down
+        }
     return records
 
 

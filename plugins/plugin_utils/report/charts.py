@@ -33,6 +33,12 @@ class Timeline:
     leaders: Sequence[Span]
     faults: Sequence[Span]
 
+    @property
+    def nodes(self) -> list[str]:
+        """The nodes that run the system, and others only if a fault hit them."""
+        shown = {*self.plan.members, *(span.node for span in self.faults)}
+        return [node.name for node in self.plan.nodes if node.name in shown or not self.plan.members]
+
     def __bool__(self) -> bool:
         records = self.records
         return bool(len(self.columns) or self.health or records.metrics.get("series") or records.probes)
@@ -54,7 +60,7 @@ def charts(timeline: Timeline) -> Charts:
     drawn = load_charts(timeline.columns, plan.duration_s) if len(timeline.columns) else {}
     if results.load.steps:
         drawn["limit"] = limit_chart(results.load.steps)
-    nodes = [node.name for node in plan.nodes]
+    nodes = timeline.nodes
     if timeline.health or timeline.faults:
         drawn["lanes"] = lane_chart(nodes, timeline.health, timeline.leaders, timeline.faults)
     spans = probe_spans(records.probes, plan.duration_s)

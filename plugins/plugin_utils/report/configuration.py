@@ -9,6 +9,7 @@ from typing import Any
 
 from ...module_utils.words import duration
 from ..records.plan import Plan, PlannedClient, PlannedFault, PlannedHost, PlannedLoad
+from ..records.results import MachineLoad
 from .fault_words import detail, on_state
 from .timeline import abort_words, load_words, scale_words, timeout_words
 from .words import amount, condition, plainly
@@ -44,6 +45,14 @@ def versions(run: Entry) -> list[Pair]:
     ]
     pairs.append(("Clock offsets", ", ".join(clocks)))
     return [(name, text) for name, text in pairs if text]
+
+
+def machine_pairs(load: MachineLoad | None) -> list[Pair]:
+    """Return who used the machine's processors during the load, if that was recorded."""
+    if load is None:
+        return []
+    shares = f"lab {load.lab:.0%}, other processes {load.outside:.0%}, steal {load.steal:.0%}"
+    return [("CPU time", f"{shares}, idle {load.idle:.0%}")]
 
 
 def fault_text(fault: PlannedFault) -> str:

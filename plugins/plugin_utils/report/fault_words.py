@@ -8,9 +8,20 @@ from collections.abc import Sequence
 
 from ...module_utils.values import Parameter
 from ...module_utils.words import listed, plain
-from ..records.plan import PlannedFault, PlannedState
+from ..records.plan import Plan, PlannedFault, PlannedState
+from ..records.results import JudgedFault
 
 PLAIN = Parameter(plain, "a parameter that its type no longer has")
+
+
+def as_applied(plan: Plan, faults: Sequence[JudgedFault]) -> Plan:
+    """Return the plan with the nodes that were hit as the targets of faults that a state selects them for."""
+    hit = {one.id: list(one.evidence.nodes) for one in faults if one.evidence.nodes and one.evidence.idle}
+    narrowed = [
+        fault.model_copy(update={"targets": hit[fault.id]}) if fault.id in hit else fault
+        for fault in plan.faults
+    ]
+    return plan.model_copy(update={"faults": narrowed})
 
 
 def detail(fault: PlannedFault) -> str:
@@ -84,7 +95,10 @@ def _split(sides: Sequence[Sequence[str]]) -> str:
 def _affected(fault: PlannedFault) -> tuple[str, bool]:
     """Return the nodes that a fault affects, and whether that is more than one."""
     if fault.where and fault.where.state == "leader":
-        return ("the leader", False) if fault.where.is_ is True else ("the followers", True)
+        known = len(fault.targets) < len(fault.nodes)  # see `as_applied`
+        many = len(fault.targets) > 1 if known else fault.where.is_ is not True
+        role = f"the {'leader' if fault.where.is_ is True else 'follower'}{'s' * many}"
+        return f"{role} {listed(fault.targets)}" if known else role, many
     if len(fault.targets) > 3:
         return f"{len(fault.targets)} nodes", True
     return listed(fault.targets) or "a node", len(fault.targets) > 1

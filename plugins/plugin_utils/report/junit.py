@@ -72,9 +72,11 @@ def _cases(results: Results) -> list[Case]:
     """Return all cases; the case ``run`` has the reasons that belong to no other."""
     cases: list[Case] = [(f"criterion {one.name}", one.verdict, one.reason) for one in results.criteria]
     cases += [(f"check {one.name}", one.verdict, one.reason) for one in results.checks]
+    cases += [(f"{one.server} on {one.node} comes back", one.verdict, one.reason) for one in results.down]
     cases += [(f"fault {one.id}", "pass" if one.proved else "unknown", one.reason) for one in results.faults]
     cases += [_steady("before", item, "unknown") for item in results.steady_state.before]
-    cases += [_steady("after", item, "fail") for item in results.steady_state.after]
+    missed: Verdict = "fail" if results.verdict == "fail" else "unknown"  # a starved machine may excuse it
+    cases += [_steady("after", item, missed) for item in results.steady_state.after]
     reasons = [reason for _, _, reason in cases if reason]
     rest = [reason for reason in results.reasons if not any(own in reason for own in reasons)]
     return [*cases, ("run", "unknown" if rest else "pass", " ".join(rest))]

@@ -13,6 +13,7 @@ from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedFault
 from .fault_words import with_parameters
+from .refusals import REFUSES
 
 Entry = Mapping[str, Any]
 
@@ -96,7 +97,7 @@ def _label(planned: PlannedFault, node: str) -> str:
 
 
 def _health(sample: Entry) -> str:
-    return "up" if sample.get("healthy") else "not healthy"
+    return "not healthy" if not sample.get("healthy") else REFUSES if sample.get(REFUSES) else "up"
 
 
 def _by_node(samples: Iterable[Entry]) -> Iterator[tuple[str, list[tuple[float, Entry]]]]:

@@ -76,7 +76,8 @@ def _errors(per_second: Rates) -> Chart:
     shares = error_shares(per_second)
     top = float(max(sum(shares.values()).max(), 0.01))  # type: ignore[union-attr]
     return Chart(
-        "Error rate", "operations without an answer", "bars", 190, (0.0, min(1.0, top * 1.15)),
+        "Error rate", "operations that were refused, failed or got no answer", "bars", 190,
+        (0.0, min(1.0, top * 1.15)),
         [Series(name, OUTCOMES[name]) for name in shares], _tips(shares, "{0.0%}"),
         table=_table(per_second.middle_s, shares), bar_width_s=per_second.width_s * 0.94,
         y_label="share of all due operations", number_format="0.[0]%",

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
-from .fault_words import detail
+from .fault_words import as_applied, detail
 from .sentence import further_reasons, sentence
 from .words import NOTHING, VERDICT_WORDS, amount, seconds, steady_rows, threshold
 
@@ -26,7 +26,7 @@ def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
     parts = [
         f"## {MARKS[results.verdict].split()[0]} {VERDICT_WORDS[results.verdict]}: {plain(title)}",
         f"**{plain(sentence(results, plan))}**",
-        bullets(further_reasons(results)),
+        bullets([*further_reasons(results), *results.notes]),
         f"**Aborted.** {plain(results.aborted)}" if results.aborted else "",
         table(("criterion", "required", "measured", "verdict"), _criteria(results)),
         table(("fault", "from, s", "to, s", "recovery", "proof"), _faults(results, plan)),
@@ -50,7 +50,9 @@ def _criteria(results: Results) -> Iterator[Sequence[str]]:
 
 
 def _faults(results: Results, plan: Plan | None) -> Iterator[Sequence[str]]:
-    planned = {fault.id: f": {detail(fault)}" for fault in plan.faults} if plan else {}
+    planned = (
+        {fault.id: f": {detail(fault)}" for fault in as_applied(plan, results.faults).faults} if plan else {}
+    )
     for fault in results.faults:
         yield (
             f"{fault.id}{planned.get(fault.id, '')}", seconds(fault.applied_s, 1),

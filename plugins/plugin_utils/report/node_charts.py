@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from .figure import (
+    BLUE,
     BROWN,
     GOLD,
     GREEN,
@@ -22,16 +23,17 @@ from .figure import (
     Table,
 )
 from .lanes import Span, tracks
+from .refusals import REFUSES
 
 STATES = {
     "up": GREEN, "not healthy": RED, "silent": GREY, "leader": GOLD, "partitioned": PURPLE, "down": SLATE,
-    "paused": SKY, "pressured": ORANGE, "impaired": PINK, "damaged": BROWN,
+    "paused": SKY, "pressured": ORANGE, "impaired": PINK, "damaged": BROWN, REFUSES: BLUE,
 }  # fmt: skip
 HATCHES = {
     "partitioned": "right_diagonal_line", "down": "cross", "paused": "vertical_line", "pressured": "dot",
     "impaired": "left_diagonal_line", "damaged": "diagonal_cross",
 }  # fmt: skip
-ANSWERS = {"answered": GREEN, "in part": ORANGE, "no answer": RED}
+ANSWERS = {"answered": GREEN, "in part": ORANGE, "refused": BLUE, "no answer": RED}
 Row = tuple[float, float]
 """The middle of a bar and its height within a lane of height one."""
 

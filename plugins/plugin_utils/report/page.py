@@ -20,9 +20,11 @@ from ..records.plan import Plan
 from ..records.results import NodeEvidence, Results
 from ..records.run_records import RunRecords, read_run, write_json, write_text
 from . import charts, lanes, metric_charts, words
-from .configuration import configuration, fault_text, versions
+from .configuration import configuration, fault_text, machine_pairs, versions
+from .lane_story import lane_sentences
 from .ledger import ledger_rows
 from .probes import availability
+from .refusals import REFUSES, with_refusals
 from .sentence import further_reasons, sentence
 from .series import as_record
 from .story import stories
@@ -65,14 +67,15 @@ def render(
     """
     ledger = ledger_rows(records.ledger)
     described = {check.reason for check in results.checks if check.anomalies}
+    described |= {one.reason for one in results.down if one.verdict == "fail" and not results.anomalies}
     context = {
         "results": results, "run": records.run, "plan": records.plan, "scenario_text": scenario,
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
         "reasons": [reason for reason in further_reasons(results) if reason not in described],
-        "notes": [*notes, *(records.run.get("warnings") or ())],
+        "notes": [*results.notes, *notes, *(records.run.get("warnings") or ())],
         "stories": stories(results, records, lines),
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
-        "generators": records.load, "versions": versions(records.run),
+        "generators": records.load, "versions": [*versions(records.run), *machine_pairs(results.machine)],
         "configuration": (records.run.get("history") or {}).items(),
     }  # fmt: skip
     if records.plan and columns is not None:
@@ -122,6 +125,7 @@ def _planned(timeline: charts.Timeline) -> dict[str, Any]:
         "metric_problems": [
             *(metrics.get("problems") or []), *metric_charts.left_out(metrics, plan.duration_s)
         ],
+        "lane_sentences": lane_sentences(timeline.health, timeline.leaders, plan.sample_every_s),
         "topology": drawing(plan), "lanes": _lane_rows(timeline), "configuration": configuration(plan),
     }  # fmt: skip
 
@@ -133,9 +137,11 @@ def _drawn(drawn: charts.Charts) -> dict[str, Any]:
 
 
 def _timeline(plan: Plan, results: Results, records: RunRecords, columns: Columns) -> charts.Timeline:
-    names = {node.name for node in plan.nodes}
+    names = plan.members or [node.name for node in plan.nodes]
     samples = [sample for sample in records.samples if sample.get("node") in names]
-    health = lanes.health_spans(samples, plan.duration_s, plan.sample_every_s)
+    health = lanes.health_spans(
+        with_refusals(samples, plan, records.operations), plan.duration_s, plan.sample_every_s
+    )
     leaders = lanes.leader_spans(samples, plan.duration_s, plan.sample_every_s)
     faults = lanes.fault_spans(plan, results.faults)
     return charts.Timeline(plan, results, records, columns, health, leaders, faults)
@@ -148,13 +154,15 @@ def _lane_rows(timeline: charts.Timeline) -> list[dict[str, Any]]:
         {
             "node": node,
             "fault": _spans(timeline.faults, node, ""),
-            "trouble": _spans([span for span in timeline.health if span.kind != "up"], node, "none"),
+            "trouble": _spans(
+                [span for span in timeline.health if span.kind not in ("up", REFUSES)], node, "none"
+            ),
             "leader": _spans(timeline.leaders, node, "never"),
             "answered": ", ".join(
                 f"{kind}s {words.amount(share, 'ratio')}" for kind, share in answered.get(node, {}).items()
             ),
         }
-        for node in (host.name for host in timeline.plan.nodes)
+        for node in timeline.nodes
     ]
 
 

@@ -1,9 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether each node answered its probes, as spans of time: answered, in part, no answer."""
+"""Whether each node answered its probes, as spans of time: answered, in part, refused, no answer."""
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from itertools import groupby
@@ -14,9 +15,11 @@ from .lanes import Span
 from .series import bucket_width_s
 
 KINDS = ("read", "write")
+# Errors of a probe that did not reach its server, or got nothing back; all others are the server's own.
+_NO_ANSWER = re.compile(r"^None$|^refused$|time ?d? ?out|unreachable|connect|errno|closed|bad-answer", re.I)
 
 Entry = Mapping[str, Any]
-Tally = dict[tuple[str, str], dict[int, list[bool]]]
+Tally = dict[tuple[str, str], dict[int, list[str]]]
 
 
 def probe_spans(probes: Iterable[Entry], duration_s: float) -> dict[str, list[Span]]:
@@ -26,9 +29,7 @@ def probe_spans(probes: Iterable[Entry], duration_s: float) -> dict[str, list[Sp
     for probe in probes:
         at_s = number(probe.get("t_s"), -1.0)
         if probe.get("kind") in KINDS and 0 <= at_s < duration_s:
-            tally[str(probe["kind"]), str(probe.get("node"))][int(at_s // width_s)].append(
-                probe.get("ok") is True
-            )
+            tally[str(probe["kind"]), str(probe.get("node"))][int(at_s // width_s)].append(_outcome(probe))
     return {
         kind: [
             span for (of, node), slots in tally.items() if of == kind for span in _spans(node, slots, width_s)
@@ -48,7 +49,7 @@ def availability(probes: Iterable[Entry], duration_s: float) -> dict[str, dict[s
     }
 
 
-def _spans(node: str, slots: Mapping[int, list[bool]], width_s: float) -> list[Span]:
+def _spans(node: str, slots: Mapping[int, list[str]], width_s: float) -> list[Span]:
     """Join neighbouring slots with the same answer."""
     rows = [(slot, _state(slots[slot]), place) for place, slot in enumerate(sorted(slots))]
     spans = []
@@ -58,5 +59,13 @@ def _spans(node: str, slots: Mapping[int, list[bool]], width_s: float) -> list[S
     return spans
 
 
-def _state(answers: list[bool]) -> str:
-    return "answered" if all(answers) else "in part" if any(answers) else "no answer"
+def _outcome(probe: Entry) -> str:
+    if probe.get("ok") is True:
+        return "answered"
+    return "no answer" if _NO_ANSWER.search(str(probe.get("error"))) else "refused"
+
+
+def _state(outcomes: list[str]) -> str:
+    if "answered" in outcomes:
+        return "answered" if set(outcomes) == {"answered"} else "in part"
+    return "refused" if set(outcomes) == {"refused"} else "no answer"

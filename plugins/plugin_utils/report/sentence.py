@@ -10,13 +10,13 @@ from collections.abc import Sequence
 from ...module_utils.words import listed
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
-from .fault_words import happened, type_words
+from .fault_words import as_applied, happened, type_words
 from .words import COMPARISON_WORDS, amount
 
 MEASURED = {
     "system_availability": "{actual} of the requests that could go to any node were answered in time",
     "recovery_time": "it recovered in {actual}",
-    "error_rate": "{actual} of all requests got no answer",
+    "error_rate": "{actual} of all requests failed or got no answer",
     "average_response_time": "the average response time was {actual}",
     "p95_response_time": "5 % of the answers took longer than {actual}",
     "throughput": "it answered {actual}",
@@ -27,7 +27,11 @@ NAMED_FAULTS = 2
 
 def sentence(results: Results, plan: Plan | None) -> str:
     """Return the verdict in one sentence; without a plan it names neither system nor faults."""
+    plan = plan and as_applied(plan, results.faults)
     system, faults = (plan.scenario.system, plan.faults) if plan else ("The system", [])
+    if not results.anomalies and (down := [one for one in results.down if one.verdict == "fail"]):
+        after = _while(faults).replace(" while ", " after ", 1).replace(" under ", " after ", 1)
+        return f"{down[0].server} on {listed([one.node for one in down])} did not come back{after}."
     if results.verdict == "unknown":
         return _inconclusive(results.reasons)
     if results.verdict == "fail":

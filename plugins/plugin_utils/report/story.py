@@ -8,19 +8,19 @@ import math
 import re
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ...module_utils.words import duration, listed
 from ..checkers.findings import MOST_OPERATIONS
 from ..records.log_lines import AROUND_S, LogLine
 from ..records.results import Anomaly, Explanation, Results
 from ..records.run_records import FaultPeriod, RunRecords
-from .fault_words import happened
+from .fault_words import as_applied, happened
 from .spacetime import Diagram, diagram, label
 
 MOST_STORIES = 20
-MOST_MESSAGES = 6
-"""The most different log messages of one node."""
+MOST_MESSAGES, MOST_NOTABLE = 6, 2
+"""The most different log messages of one node that are folded away, and that are shown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +33,8 @@ class Story:
     diagram: Diagram | None
     lines: dict[LogLine, int]
     more_lines: int = 0
+    folded: dict[LogLine, int] = field(default_factory=dict)
+    """The lines that are neither errors nor changes of state."""
 
 
 def stories(results: Results, records: RunRecords, lines: Sequence[LogLine]) -> list[Story]:
@@ -54,7 +56,8 @@ def _at_s(anomaly: Anomaly) -> float:
 def _faults(results: Results, records: RunRecords) -> list[FaultPeriod]:
     if records.plan is None:
         return records.history_faults
-    applied = ((one, records.plan.fault(one.id)) for one in results.faults if one.applied_s is not None)
+    plan = as_applied(records.plan, results.faults)
+    applied = ((one, plan.fault(one.id)) for one in results.faults if one.applied_s is not None)
     return [FaultPeriod(*one.window(planned), happened(planned)) for one, planned in applied]
 
 
@@ -69,10 +72,13 @@ def _story(check: str, anomaly: Anomaly, faults: Sequence[FaultPeriod], lines: S
             {},
         )
     near = [line for line in lines if abs(line.at_s - why.at_s) <= AROUND_S]
-    chosen = _different(near, why.at_s)
+    chosen = _different([line for line in near if line.notable], why.at_s, MOST_NOTABLE)
+    shown = set(map(_pattern, chosen))
+    folded = _different([line for line in near if _pattern(line) not in shown], why.at_s, MOST_MESSAGES)
     sentences = [_what(why), f"It is impossible because {why.cause}.", _meanwhile(faults, why.at_s)]
     drawn = diagram([*why.others[-MOST_OPERATIONS:], why.first], why.first, faults, list(chosen))
-    return Story(check, anomaly, sentences, drawn, chosen, len(near) - sum(chosen.values()))
+    more = len(near) - sum(chosen.values()) - sum(folded.values())
+    return Story(check, anomaly, sentences, drawn, chosen, more, folded)
 
 
 def _what(why: Explanation) -> str:
@@ -111,10 +117,14 @@ def _about(seconds: float) -> str:
     return duration(float(f"{seconds:.3g}"))
 
 
-def _different(lines: Sequence[LogLine], at_s: float) -> dict[LogLine, int]:
+def _different(lines: Sequence[LogLine], at_s: float, most: int) -> dict[LogLine, int]:
     """Count lines that start alike but for numbers; keep those of each node nearest to an instant."""
-    nodes: defaultdict[str, dict[str, list[LogLine]]] = defaultdict(dict)
+    nodes: defaultdict[str, dict[tuple[str, str], list[LogLine]]] = defaultdict(dict)
     for line in sorted(lines, key=lambda line: abs(line.at_s - at_s)):
-        nodes[line.node].setdefault(re.sub(r"\w*\d\w*", "", line.text)[:50], []).append(line)
-    groups = (group for own in nodes.values() for group in list(own.values())[:MOST_MESSAGES])
+        nodes[line.node].setdefault(_pattern(line), []).append(line)
+    groups = (group for own in nodes.values() for group in list(own.values())[:most])
     return dict(sorted((group[0], len(group)) for group in groups))
+
+
+def _pattern(line: LogLine) -> tuple[str, str]:
+    return line.node, re.sub(r"\w*\d\w*", "", line.text)[:50]

@@ -19,13 +19,14 @@ REASONS = 4
 ERRORS = 4
 TRACEBACK_LINES = 6
 DETECTIONS = 3
+NOTES = 2
 
 
 def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_reasons(results.reasons), *_errors(results), *_detections(results)]
+    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results), *_detections(results)]
     rows = list(_rows(results))
     room = MAX_LINES - len(reasons) - 2
     if len(rows) > room:
@@ -48,8 +49,17 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
     for check in results.checks:
         keys = f"of {check.detail.keys} keys"
         yield f"check {check.name}", "0 anomalies", str(len(check.anomalies)), keys, check.verdict
+    for one in results.down:
+        yield (
+            f"{one.server} on {one.node}",
+            "comes back",
+            "no",
+            "excused" * (one.verdict == "pass"),
+            one.verdict,
+        )
     for fault in results.faults:
         proved, verdict = ("yes", "pass") if fault.proved else ("no", "unknown")
+        verdict = "-" if fault.proved and not results.load.answered else verdict  # it tested nothing
         yield f"fault {fault.id}", "proved", proved, f"skew {amount(fault.skew_ms, 'ms')}", verdict
 
 
@@ -74,6 +84,10 @@ def _errors(results: Results) -> list[str]:
     counted = ", ".join(f"{one.f}: {one.error} ({one.count})" for one in errors[:ERRORS])
     more = f", and {len(errors) - ERRORS} more" if len(errors) > ERRORS else ""
     return [f"errors  {counted}{more}", *results.load.traceback[-TRACEBACK_LINES:]]
+
+
+def _notes(results: Results) -> list[str]:
+    return [f"note    {printable(note, 200)}" for note in results.notes[:NOTES]]
 
 
 def _detections(results: Results) -> list[str]:

@@ -167,7 +167,7 @@ def _state(axis: Axis, node: str) -> str:
         if node in fault.targets and fault.start_s <= axis.now_s < fault.end_s
     ]
     answers = None if len(axis.samples) < 2 else answering(node, axis.samples[-2], axis.samples[-1])
-    word = {True: "answers", False: "no answer", None: "not checked"}[answers]
+    word = {True: "answers", False: "failing", None: "not checked"}[answers]
     return ", ".join([word, *active])
 
 
@@ -192,4 +192,4 @@ def _error_words(samples: Sequence[Sample]) -> str:
         return "none yet"
     share = error_rate(samples[-2], samples[-1]) if len(samples) > 1 else None
     now = "" if share is None else f", {share:.0%} now"
-    return f"{samples[-1]['unanswered']} without an answer{now}"
+    return f"{samples[-1]['unanswered']} failed or unanswered{now}"

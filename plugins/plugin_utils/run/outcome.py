@@ -64,6 +64,17 @@ def run_of(folder: Path, scenario: str, exit_status: int) -> Run:
     return Run(scenario, results.verdict, folder.name, exit_status, about.get("wall_s"), results.reasons)
 
 
+def may_have_broken(folder: Path) -> bool:
+    """Whether a run may have left its system broken: it started, and did not end with healthy servers."""
+    try:
+        if "refused" in run_folder.read(folder):
+            return False
+        results = Results.read(folder)
+    except (OSError, ValueError):
+        return True
+    return bool(results.down or results.aborted)
+
+
 def worst(runs: Sequence[Run]) -> Verdict:
     """Return the worst verdict; `unknown` if there are no runs."""
     return min((run.verdict for run in runs), key=list(VERDICTS).index, default="unknown")

@@ -16,7 +16,7 @@ def progress_line(plan: Plan, now_s: float, sample: Mapping[str, Any] | None) ->
     if now_s < 0:
         return when_words(plan, now_s)
     load = load_words([] if sample is None else [sample])
-    errors = "" if sample is None else f", {sample['unanswered']} without an answer"
+    errors = "" if sample is None else f", {sample['unanswered']} failed or unanswered"
     return f"{when_words(plan, now_s)} | {active_faults(plan.faults, now_s)} | {load}{errors}"
 
 

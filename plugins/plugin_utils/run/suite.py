@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import Any
 from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
 from ..cluster.systems import all_systems
+from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..plan.importing import Importing, compiled
 from ..scenario.scenario import ALL, Scenario, find_scenario, load_scenario, own_scenarios
@@ -20,6 +22,7 @@ from .outcome import Run, report_path, worst
 
 # Seconds that a run may take to prepare, collect and judge, in addition to its scenario; then it has hung.
 OVERHEAD_S = 3600
+REASON_WIDTH = 200
 
 
 @dataclass
@@ -152,7 +155,7 @@ def table(record: dict[str, Any]) -> str:
     """Return the suite as a table for a terminal."""
     rows = list(_rows(record))
     widths = [max(len(row[i]) for row in rows) for i in range(3)]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)) for row in rows]
+    lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
     return "\n".join([f"suite {record['suite']}  verdict {record['verdict'].upper()}", *lines])
 
 
@@ -160,6 +163,8 @@ def _rows(record: dict[str, Any]) -> Iterator[tuple[str, str, str]]:
     yield "scenario", "verdict", "report, or reason"
     for run in record["runs"]:
         yield run["scenario"], run["verdict"], report_path(run) or " ".join(run["reasons"])
+        if report_path(run) and run["reasons"]:
+            yield "", "", textwrap.shorten(printable(run["reasons"][0], 1000), REASON_WIDTH, placeholder=" …")
     for entry in record["left_out"]:
         yield entry["scenario"], "left out", entry["reason"]
 

@@ -53,12 +53,15 @@ class Scenario(Strict):
         Field(description="State that the system must be in before the run, and again after it."),
     ] = Field(default=[])
     recovery_wait: Annotated[
-        Instant, Field(description="How long to wait after the end for the steady state to return.")
+        Instant, Field(description="How long to wait after the end for the servers and the steady state.")
     ] = 30.0
     abort_conditions: Annotated[
         list[AbortCondition], Field(description="Limits that end the run early; all faults are reverted.")
     ] = Field(default=[])
     success_criteria: Criteria = Field(default={})
+    excuse_starvation: Annotated[
+        bool, Field(description="Whether a timing criterion that is missed on a starved machine is unknown.")
+    ] = True
 
     _source: Source | None = PrivateAttr(default=None)
     _locustfile: dict[str, Any] = PrivateAttr(default={})

@@ -24,6 +24,7 @@ SLOW = {
     "duration": "10s",
     "workload": {"type": "registry", "rate": 20, "operation_timeout": "5s"},
     "options": {"faulty": "slow_answers"},
+    "excuse_starvation": False,
 }
 STALE = {
     **yaml.safe_load((HERE / "scenarios/registry_partition.yml").read_text()),

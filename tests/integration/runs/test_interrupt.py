@@ -70,7 +70,7 @@ def nothing_left(lab: Lab) -> None:
 @pytest.mark.safety
 def test_ctrl_c_in_mid_cut_heals_at_once_judges_and_is_unknown(whole):
     terminal = Terminal(whole, "to_interrupt")
-    terminal.wait_for("no answer, partition (split)")  # the live view shows the partition
+    terminal.wait_for("failing, partition (split)")  # the live view shows the partition
     assert whole.tables("n3")
     terminal.press(CTRL_C)
     pressed_at = time.monotonic()
@@ -102,7 +102,7 @@ def test_ctrl_c_before_the_start_begins_nothing(whole):
 @pytest.mark.slow
 def test_a_second_ctrl_c_stops_at_once_and_says_what_is_left_to_do(whole):
     terminal = Terminal(whole, "to_interrupt")
-    terminal.wait_for("no answer, partition (split)")
+    terminal.wait_for("failing, partition (split)")
     terminal.press(CTRL_C)
     terminal.wait_for("Press Ctrl-C again to stop at once", 10)
     terminal.press(CTRL_C)

@@ -129,7 +129,7 @@ def test_the_view_tells_each_node_its_lane():
     assert "25 s left" in answer[0]
     assert answer[1].startswith("cut") and "partition n1 | n2, 5 s more" in answer[1]
     assert answer[-2].endswith("  answers") and "░" not in answer[-2]
-    assert answer[-1].endswith("  no answer, partition (cut)") and "▆░" in answer[-1]
+    assert answer[-1].endswith("  failing, partition (cut)") and "▆░" in answer[-1]
 
 
 def test_colours_are_left_out_where_they_are_not_wanted():

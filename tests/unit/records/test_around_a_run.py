@@ -127,7 +127,7 @@ def cut(**more):
 
 
 LOAD = "100 operations/s, 50 sent"
-UNANSWERED = "4 without an answer"
+UNANSWERED = "4 failed or unanswered"
 GENERATOR = {
     "ops_per_s": 99.6,
     "sent": 50,

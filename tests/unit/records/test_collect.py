@@ -10,6 +10,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.action.collect import ActionModule, file_size_limit
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.records import archive_names
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
 
 RUN = "20260101T000000Z-etcd"
 ARCHIVE = f"/var/lib/foundation-testbed/{RUN}.tar.gz"
@@ -42,6 +44,7 @@ class Node:
 
 @pytest.fixture
 def folder(tmp_path):
+    (tmp_path / RUN).mkdir()
     return tmp_path / RUN
 
 
@@ -51,6 +54,7 @@ def collect(node, folder, monkeypatch, /, **answer):
     action = ActionModule(task, node, None, None, None, None)
     action.start_wall_ns, action.variables = 0, {"testbed_units": [], "testbed_log_paths": []}
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
+    monkeypatch.setattr(action, "_comeback", dict)
     monkeypatch.setattr(action, "ask", lambda *_module, **_arguments: {"changed": True, **answer})
     monkeypatch.setattr(action, "_low_level_execute_command", node.commands.append)
     return action.run(task_vars={"inventory_hostname": "n1"})
@@ -85,7 +89,7 @@ def test_records_that_are_not_whole_do_not_count_as_collected(folder, monkeypatc
     result = collect(node, folder, monkeypatch)
     assert result["failed"] and f"run playbooks/report.yml with -e run={RUN}" in result["msg"]
     assert not node.commands, "the archive stays on the node"
-    assert [path.name for path in folder.rglob("*")] == ["nodes", "n1", "watched.json"]
+    assert [path.name for path in (folder / "nodes").rglob("*")] == ["n1", "watched.json"]
 
 
 def test_an_endless_file_is_not_fetched(tmp_path):
@@ -96,3 +100,17 @@ def test_an_endless_file_is_not_fetched(tmp_path):
     ):
         file.write(b"x" * 2**17)
     (tmp_path / "y").write_bytes(b"x" * 2**17)
+
+
+def test_the_first_reason_says_why_records_are_missing_until_they_are_collected(folder, monkeypatch):
+    collect(Node(b"garbage"), folder, monkeypatch)
+    assert read_run(folder).problems[0].startswith("Collecting from n1 failed: its records were not unpacked")
+    collect(Node(packed(ledger="{}\n")), folder, monkeypatch)
+    assert not any("Collecting" in problem for problem in read_run(folder).problems)
+
+
+def test_every_log_path_is_packed_once_under_a_name_of_its_own():
+    paths = ["/var/log/db", "/var/log/db/", "/var/log_db", "/db.service.log"]
+    assert {name: str(path) for name, path in archive_names(paths, ["db.service.log"]).items()} == {
+        "var_log_db": "/var/log/db", "var_log_db_": "/var/log_db", "db.service.log_": "/db.service.log",
+    }  # fmt: skip

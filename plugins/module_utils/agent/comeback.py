@@ -1,0 +1,71 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""After a run, wait until this node's server is healthy again, and record in the ledger if it is not."""
+
+from __future__ import annotations
+
+import subprocess
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ..linux import service_units
+from ..linux.files import Lines
+from ..linux.service_units import UnitState
+from ..paths import unit_name
+from . import system as systems
+from .heal import active_units
+from .ledger import STOPPED_EARLY
+from .recover import ledger_of, read_program
+
+POLL_S = 0.5
+# The longest wait; two of them and the operator's step must fit into the time for collecting.
+LONGEST_WAIT_S = 600.0
+STEP_TIMEOUT_S = 120.0
+# Seconds after the planned end from which the server's state no longer says anything about the run.
+TOO_LATE_S = 900.0
+
+
+def await_comeback(folder: Path, system: str, units: list[str], wait_s: float, step: list[str]) -> None:
+    """Wait for the server, and if need be again after the operator's `step`."""
+    program = read_program(folder)
+    ledger = ledger_of(folder, program)
+    stopped = any(entry.get("message") == STOPPED_EARLY for entry in Lines(ledger.path).records())
+    disturbed = set(active_units()) - {unit_name(program["run"])}
+    if stopped or disturbed or ledger.clock.now_s() > program["duration_s"] + TOO_LATE_S:
+        return
+    trouble = _trouble_after(min(wait_s, LONGEST_WAIT_S), system, units)
+    if trouble and step:
+        ledger.write("recovery_step", command=step, outcome=_run(step))
+        trouble = _trouble_after(min(wait_s, LONGEST_WAIT_S), system, units)
+    if trouble:
+        ledger.write("unhealthy", **trouble)
+
+
+def _trouble_after(wait_s: float, system: str, units: Sequence[str]) -> dict[str, Any]:
+    """Return what is wrong with a server that stays unhealthy for this long; empty once it is healthy."""
+    began_s, first = time.monotonic(), None
+    while not (health := systems.status(system)).get("healthy"):
+        states = service_units.show(units)
+        first = first or states
+        if time.monotonic() - began_s >= wait_s:
+            exited = [now.name for before, now in zip(first, states) if has_exited(before, now)]
+            return {"waited_s": wait_s, "error": health.get("error"), "exited": exited}
+        time.sleep(POLL_S)
+    return {}
+
+
+def has_exited(before: UnitState, now: UnitState) -> bool:
+    """Whether a unit was started and exited again: systemd gave up, will restart it, or has done so. Pure."""
+    restarted = before.invocation not in ("", now.invocation)
+    return now.active == "failed" or now.sub.startswith("auto-restart") or restarted
+
+
+def _run(command: Sequence[str]) -> str:
+    """Run a command, and return how it ended."""
+    try:
+        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=STEP_TIMEOUT_S)
+    except (OSError, ValueError, subprocess.TimeoutExpired) as error:
+        return str(error)
+    return f"exit status {done.returncode} {done.stderr.strip()[-200:]}".strip()

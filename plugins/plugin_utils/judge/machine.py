@@ -1,0 +1,73 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Who used the machine's processors during the load, and whether that may explain slow answers. Pure."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
+
+from ..records.ledger_entry import Entry, number
+from ..records.plan import Plan
+from ..records.results import MachineLoad
+
+HYPERVISOR = "_hypervisor"
+STARVED_SHARE = 0.25
+"""A machine is starved if others took more than this share of its CPU time, and less than this was idle.
+
+Steal time of more than this share is enough by itself, as it counts only while the machine has work to do."""
+FULL_SHARE = 0.9
+
+
+def machine_load(plan: Plan, provider: object, readings: Iterable[Entry]) -> MachineLoad | None:
+    """Return the shares of the lab's machine, or of the bare-metal host with the most steal time."""
+    by_host: defaultdict[str, list[Entry]] = defaultdict(list)
+    for reading in readings:
+        by_host[str(reading.get("node"))].append(reading)
+    hosts = [by_host[name] for name in plan.hosts]
+    if provider == "vm":  # a guest's steal time includes the lab's other machines
+        return _shares(by_host[HYPERVISOR], [by_host[HYPERVISOR]])
+    if provider == "container":  # every host sees the whole machine, and observers have no faults
+        return _shares(by_host[plan.observers[0].name], hosts)
+    return max(filter(None, (_shares(own, [own]) for own in hosts)), key=lambda one: one.steal, default=None)
+
+
+def _shares(machine: Sequence[Entry], hosts: Sequence[Sequence[Entry]]) -> MachineLoad | None:
+    """Return the shares from the readings of a machine and of the lab's hosts; None if any are missing."""
+    total_s = _growth(machine, "total_s")
+    if not total_s or not all(len(own) > 1 and own[0].get("used_s") is not None for own in hosts):
+        return None
+    busy_s = _growth(machine, "busy_s")
+    lab_s = min(sum(_growth(own, "used_s") for own in hosts), busy_s)
+    parts = {"lab": lab_s, "outside": busy_s - lab_s, "steal": _growth(machine, "steal_s")}
+    return MachineLoad(**{name: round(min(seconds / total_s, 1.0), 3) for name, seconds in parts.items()})
+
+
+def _growth(readings: Sequence[Entry], key: str) -> float:
+    """Return by how much a counter grew; it starts from 0 again at a boot."""
+    values = [max(number(reading.get(key), 0.0), 0.0) for reading in readings]
+    return sum(
+        after if after < before / 2 else max(after - before, 0.0) for before, after in pairwise(values)
+    )
+
+
+def starvation(plan: Plan, load: MachineLoad | None) -> str:
+    """Return why the machine may be the cause of slow or missing answers; empty if it is not."""
+    if load is None or not plan.excuse_starvation:
+        return ""
+    crowded = load.outside + load.steal > STARVED_SHARE and load.idle < STARVED_SHARE
+    if not crowded and load.steal <= STARVED_SHARE:
+        return ""
+    return (
+        f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its CPU "
+        f"time and its hypervisor {load.steal:.0%}; the limit is {STARVED_SHARE:.0%} together."
+    )
+
+
+def full_processors(load: MachineLoad | None) -> list[str]:
+    """Return a sentence if the machine had no CPU time to spare."""
+    if load is None or load.idle > 1 - FULL_SHARE:
+        return []
+    others = load.outside + load.steal
+    return [f"The machine's processors were full: the lab used {load.lab:.0%} of them, others {others:.0%}."]

@@ -1,0 +1,40 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the last lines that a node's server logged. The text may be hostile."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+from pathlib import Path
+
+from ...module_utils.paths import UNIT_PREFIX
+from ..inputs.printable import printable
+
+MOST_FILES, LINES_OF_FILE, LONGEST_TEXT = 3, 4, 300
+TAIL_BYTES = 1 << 16
+# Time, host and process at the start of a line of the journal.
+_JOURNAL = re.compile(r"\d{4}-\d\d-\d\dT\S+ \S+ (?P<process>[^\s\[]+)\[\d+\]: ")
+
+
+def last_lines(logs: Path) -> list[str]:
+    """Return the ends of a node's logs: its log files, then its journals without systemd's own lines."""
+    files = [path for path in sorted(logs.rglob("*")) if path.is_file() and UNIT_PREFIX not in path.name]
+    ends = filter(None, map(_end, sorted(files, key=_is_journal)))
+    return [printable(line, LONGEST_TEXT) for end in list(ends)[-MOST_FILES:] for line in end]
+
+
+def _is_journal(path: Path) -> bool:
+    return path.name.endswith(".service.log")
+
+
+def _end(path: Path) -> list[str]:
+    lines: list[str] = []
+    with contextlib.suppress(OSError), path.open("rb") as stream:
+        stream.seek(max(0, stream.seek(0, os.SEEK_END) - TAIL_BYTES))
+        lines = [] if b"\0" in (tail := stream.read()) else tail.decode("utf-8", "replace").splitlines()
+    if _is_journal(path):
+        matches = filter(None, map(_JOURNAL.match, lines))
+        lines = [match.string[match.end() :] for match in matches if match["process"] != "systemd"]
+    return [line for line in lines if line.strip()][-LINES_OF_FILE:]

@@ -1,0 +1,64 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Every example of a fault in the docs is proved in a whole scenario, on all the nodes that it names."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
+from ansible_collections.foundation.testbed.tests.support.documented_faults import documented, in_sequence
+from support import HERE, Lab, deployed, record
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+# Containers have no kernel of their own; tests/integration/machines/test_vm.py has these faults.
+NEEDS_A_KERNEL = ("step", "skew", "strobe", "panic")
+
+
+@pytest.fixture(scope="module")
+def five(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("five")
+    cluster = yaml.safe_load((HERE / "inventory/cluster.yml").read_text())
+    cluster |= {"testbed_id": "idocs", "node_count": 5, "subnet": "10.77.18.0/24"}
+    (folder / "cluster.yml").write_text(yaml.safe_dump(cluster))
+    with deployed(Lab(folder, folder / "runs")) as lab:
+        yield lab
+
+
+def run(lab, conditions, **times):
+    path = lab.runs_dir.with_name("documented.yml")
+    path.write_text(yaml.safe_dump(in_sequence(conditions, **times)))
+    return lab.playbook("run", "-e", f"scenario={path}")
+
+
+def scenarios():
+    """Yield the examples of each fault type; one that may leave its node broken gets its own run."""
+    for kind in fault_kinds():
+        conditions = [each for each in documented(kind) if each.get("action") not in NEEDS_A_KERNEL]
+        if fault_class(kind).corrupts_data({"action": ""}):
+            yield from (pytest.param([each], id=f"{kind}-{n}") for n, each in enumerate(conditions))
+        elif conditions:
+            yield pytest.param(conditions, id=kind)
+
+
+@pytest.mark.parametrize("conditions", list(scenarios()))
+def test_the_examples_of_a_fault_type_are_proved(five, conditions):
+    for node in {node for each in conditions if "pattern" in each for node in each["nodes"]}:
+        five.on(
+            node, "systemd-run -p Restart=always bash -c 'exec -a \"java -cp x QuorumPeerMain\" sleep 900'"
+        )
+    takes_down = fault_class(conditions[0]["type"]).may_take_down()
+    outcome = run(five, conditions, pause_s=15 if takes_down else 4)
+    try:
+        assert outcome.status in (0, 11), outcome.output[-4000:]
+        faults = record(five.newest(), "results.json")["faults"]
+        assert (
+            len(faults) >= len(conditions) and [each["reason"] for each in faults if not each["proved"]] == []
+        )
+    finally:
+        assert five.playbook("reset").status == 0
+
+
+def test_the_examples_that_need_a_kernel_are_refused_with_the_reason(five):
+    outcome = run(five, documented("clock"))
+    assert outcome.status == 12 and "share the host's clock" in " ".join(outcome.output.split())
