@@ -11,18 +11,21 @@ from pathlib import Path
 
 from ...module_utils.paths import UNIT_PREFIX
 from ..inputs.printable import printable
+from .log_message import message_first
 
 MOST_FILES, LINES_OF_FILE, LONGEST_TEXT = 3, 4, 300
 TAIL_BYTES = 1 << 16
 # Time, host and process at the start of a line of the journal.
 _JOURNAL = re.compile(r"\d{4}-\d\d-\d\dT\S+ \S+ (?P<process>[^\s\[]+)\[\d+\]: ")
+# A line of a stack trace, which would hide the error before it: indented, or as Go prints it.
+_FRAME = re.compile(r"\s|\S+\(.*\)$|created by |goroutine \d+ ")
 
 
 def last_lines(logs: Path) -> list[str]:
     """Return the ends of a node's logs: its log files, then its journals without systemd's own lines."""
     files = [path for path in sorted(logs.rglob("*")) if path.is_file() and UNIT_PREFIX not in path.name]
     ends = filter(None, map(_end, sorted(files, key=_is_journal)))
-    return [printable(line, LONGEST_TEXT) for end in list(ends)[-MOST_FILES:] for line in end]
+    return [printable(message_first(line), LONGEST_TEXT) for end in list(ends)[-MOST_FILES:] for line in end]
 
 
 def _is_journal(path: Path) -> bool:
@@ -37,4 +40,4 @@ def _end(path: Path) -> list[str]:
     if _is_journal(path):
         matches = filter(None, map(_JOURNAL.match, lines))
         lines = [match.string[match.end() :] for match in matches if match["process"] != "systemd"]
-    return [line for line in lines if line.strip()][-LINES_OF_FILE:]
+    return [line for line in lines if line and not _FRAME.match(line)][-LINES_OF_FILE:]

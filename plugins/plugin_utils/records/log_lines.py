@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import re
 from collections.abc import Iterator, Sequence
 from datetime import datetime
@@ -15,9 +14,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ...module_utils.paths import unit_name
-from ...module_utils.words import plain
 from ..inputs.printable import printable
 from .ledger_entry import number
+from .log_message import message_first
 from .run_records import RunRecords
 
 AROUND_S = 1.0
@@ -71,15 +70,8 @@ def _around(path: Path, start_s: float, instants_s: Sequence[float]) -> Iterator
                     continue
                 at_s = time.timestamp() - start_s
                 if any(abs(at_s - instant_s) <= AROUND_S for instant_s in instants_s):
-                    yield LogLine(at_s, path.parent.name, printable(_message(text.strip()), LONGEST_TEXT))
-
-
-def _message(text: str) -> str:
-    """Remove the journal's prefix; of a line in JSON, put the message first."""
-    text = text.split("]: ", 1)[-1]
-    try:
-        fields = json.loads(text)
-        rest = {name: fields[name] for name in fields if name not in ("msg", "ts", "caller")}
-        return f"{fields['msg']} · {plain(rest)}"
-    except (ValueError, TypeError, LookupError, RecursionError):
-        return text
+                    yield LogLine(
+                        at_s,
+                        path.parent.name,
+                        printable(message_first(text.strip().split("]: ", 1)[-1]), LONGEST_TEXT),
+                    )

@@ -21,7 +21,7 @@ def five(tmp_path_factory):
     cluster = yaml.safe_load((HERE / "inventory/cluster.yml").read_text())
     cluster |= {"testbed_id": "idocs", "node_count": 5, "subnet": "10.77.18.0/24"}
     (folder / "cluster.yml").write_text(yaml.safe_dump(cluster))
-    with deployed(Lab(folder, folder / "runs")) as lab:
+    with deployed(Lab(folder, tmp_path_factory.mktemp("runs"))) as lab:
         yield lab
 
 

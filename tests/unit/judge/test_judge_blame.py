@@ -214,6 +214,8 @@ def test_only_deliberate_corruption_excuses_a_server(run, kind, action, verdict)
 def test_the_last_lines_are_the_servers_own(tmp_path):
     (tmp_path / "db.service.log").write_text(
         "2026-01-01T00:00:01.000000+0000 n1 db[7]: cannot read \x1b[2J\n"
+        "2026-01-01T00:00:01.000000+0000 n1 db[7]: main.open(0xc000, 0x1)\n"
+        "2026-01-01T00:00:01.000000+0000 n1 db[7]:         main.go:74 +0x58\n"
         "2026-01-01T00:00:02.000000+0000 n1 systemd[1]: db.service: Failed with result 'exit-code'.\n"
         "# end of the log, checksum 00000000\n"
     )
