@@ -8,7 +8,7 @@ minor_changes:
   - A suite resets a system that a run left unhealthy, and its table gives the reason of each run that did not pass.
   - The playbook ``healthy`` checks that every system is healthy.
 bugfixes:
-  - A partition of the shape ``bridge`` works.
+  - Partitions of the shapes ``bridge`` and ``one_way`` can be proved in a scenario.
   - Two systems with the same ``log_paths`` no longer lose their node's records. If records cannot be collected, the verdict says why.
   - A run that ``lock.yml`` ended says so. No criterion or check passes if nothing was answered.
   - Refused requests are no longer called unanswered, and a node that refuses every write is not drawn as up.

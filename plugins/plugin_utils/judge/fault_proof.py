@@ -83,11 +83,9 @@ def _lacks_hold(node: NodeActs) -> list[str]:
         lacks.append(f"it was not in place at {number(absent.get('t_s'), 0.0):.1f} s{why}")
     if gap := _gap(node, [number(entry.get("t_s"), 0.0) for entry in held]):
         lacks.append(f"there is no evidence from {gap[0]:.1f} s to {gap[1]:.1f} s")
-    if node.blocked:
-        lacks += _lacks_blocked(node, held)
-    else:
-        lacks += _lacks_effect(node, held)
-    return lacks
+    if node.only_receives:
+        return lacks
+    return lacks + (_lacks_blocked if node.blocked else _lacks_effect)(node, held)
 
 
 def _lacks_effect(node: NodeActs, held: Sequence[Entry]) -> list[str]:

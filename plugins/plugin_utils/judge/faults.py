@@ -73,6 +73,7 @@ def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | Non
             start_s=start_s,
             end_s=end_s,
             blocked=blocked,
+            only_receives=program.get("direction") == "in",
             entries=entries,
             start_wall_ns=start_wall_ns,
             asked=frozenset((name, *blocked, *program.get("affected", ()))),

@@ -35,6 +35,8 @@ class NodeActs:
     asked: frozenset[str] = frozenset()
     others: tuple[tuple[float, float], ...] = ()
     cut_as_planned: bool = False
+    only_receives: bool = False
+    """Whether it is the receiving side of a one-way cut: the sender drops the packets before they arrive."""
 
     def excused(self, at_s: float) -> bool:
         """Whether another fault explains why no probe passed between the end of this one and ``at_s``."""

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
@@ -21,6 +23,7 @@ def five(tmp_path_factory):
     cluster = yaml.safe_load((HERE / "inventory/cluster.yml").read_text())
     cluster |= {"testbed_id": "idocs", "node_count": 5, "subnet": "10.77.18.0/24"}
     (folder / "cluster.yml").write_text(yaml.safe_dump(cluster))
+    shutil.copytree(HERE / "inventory/group_vars", folder / "group_vars")
     with deployed(Lab(folder, tmp_path_factory.mktemp("runs"))) as lab:
         yield lab
 
@@ -47,8 +50,11 @@ def test_the_examples_of_a_fault_type_are_proved(five, conditions):
         five.on(
             node, "systemd-run -p Restart=always bash -c 'exec -a \"java -cp x QuorumPeerMain\" sleep 900'"
         )
+    timed = [
+        {"for": "60s", **each} if "loss_burst" in each else each for each in conditions
+    ]  # bursts are rare
     takes_down = fault_class(conditions[0]["type"]).may_take_down()
-    outcome = run(five, conditions, pause_s=15 if takes_down else 4)
+    outcome = run(five, timed, **({"for_s": 12, "pause_s": 10} if takes_down else {"pause_s": 6}))
     try:
         assert outcome.status in (0, 11), outcome.output[-4000:]
         faults = record(five.newest(), "results.json")["faults"]

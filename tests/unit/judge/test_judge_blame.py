@@ -251,3 +251,13 @@ def test_the_keys_of_an_incomplete_final_read_are_called_unread(run):
     records, judged = run
     records.load = [records.load[0] | {"final_read": {"keys": 10, "read": 8, "unread": ["a", "b"]}}]
     assert judged().reasons[0].endswith("read 8 of 10 keys; not read: a, b.")
+
+
+@pytest.mark.parametrize(("direction", "proved"), [("in", True), ("out", False)])
+def test_only_the_receiver_of_a_one_way_cut_need_not_drop_anything(run, direction, proved):
+    records, judged = run
+    records.plan.faults[0].nodes["n4"]["direction"] = direction
+    records.ledger = [
+        entry | {"packets": {}, "probes": {}} if entry["node"] == "n4" else entry for entry in records.ledger
+    ]
+    assert judged().faults[0].proved is proved
