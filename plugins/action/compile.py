@@ -18,6 +18,7 @@ from ..plugin_utils.cluster.power_switches import unreadable_settings
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.plan.client_options import used_settings
 from ..plugin_utils.plan.importing import Importing, compiled
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.plan import Plan
@@ -62,7 +63,8 @@ class ActionModule(ActionBase):
             Display().warning(f"{path.name}: left out: {line}")
         for line in read.warnings:
             Display().warning(line)
-        Display().display(timeline(plan) if self._task.check_mode else overview(plan))
+        settings = used_settings(read.plan, cluster)
+        Display().display((timeline if self._task.check_mode else overview)(plan, settings))
         if self._task.check_mode:
             return {**result, "changed": True}
         folder = run_folder.create(
@@ -77,6 +79,7 @@ class ActionModule(ActionBase):
                 "command": command_to_repeat({"scenario": options["scenario"], **overrides}, task_vars),
                 "provider": task_vars["hostvars"][next(iter(cluster.nodes))]["testbed_provider"],
                 "warnings": list(read.warnings),
+                "client_settings": settings,
                 "versions": {
                     "testbed": VERSION,
                     "ansible": ansible.release.__version__,

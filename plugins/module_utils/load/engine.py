@@ -54,7 +54,7 @@ class Engine:
         self.tally, self.flights = Tally(), {}  # type: Tally, dict[int, Flight]
         self.groups: dict[str, Group] = {}
         self.namespace = program.get("namespace", "")
-        self._module, self._numbers, self._start_mono_ns = module, Numbers(program), start_mono_ns
+        self.module, self._numbers, self._start_mono_ns = module, Numbers(program), start_mono_ns
         self._arrivals, self._operations = arrivals_of(program), Operations(program)
         self._alarm_ns: Optional[int] = None
         self._flush_due = False
@@ -64,7 +64,7 @@ class Engine:
 
     def add_group(self, spec: dict[str, Any]) -> Group:
         """Make the clients of one group."""
-        group = Group(self._module, spec, self.program["operation_timeout_s"], self._numbers)
+        group = Group(self.module, spec, self.program["operation_timeout_s"], self._numbers)
         self.groups[group.name] = group
         return group
 

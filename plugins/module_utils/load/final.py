@@ -17,13 +17,17 @@ PAUSE_S = 0.1
 NOTHING: dict[str, Any] = {"keys": 0, "read": 0, "unread": []}
 
 
-def failover_spec(clients: list[dict[str, Any]]) -> dict[str, Any]:
-    """Return the client group for the final read: the failover group, else one over all endpoints."""
+def failover_spec(clients: list[dict[str, Any]], with_options: bool) -> dict[str, Any]:
+    """Return the client group for the final read: the failover group, else one over all endpoints.
+
+    That one has the first group's options if `with_options`, since they may say where the data is.
+    """
     for spec in clients:
         if not spec["pinned"]:
             return spec
     endpoints = {name: address for spec in clients for name, address in spec["endpoints"].items()}
-    return {"name": "failover", "pinned": False, "endpoints": endpoints, "options": {}}
+    options = clients[0]["options"] if with_options else {}
+    return {"name": "failover", "pinned": False, "endpoints": endpoints, "options": options}
 
 
 class FinalRead:
@@ -33,7 +37,7 @@ class FinalRead:
     """
 
     def __init__(self, engine: Engine, first_number: int) -> None:
-        spec = failover_spec(engine.program["clients"])
+        spec = failover_spec(engine.program["clients"], hasattr(engine.module, "OPTIONS_IN_FINAL_READ"))
         self._engine, self._numbers = engine, count(first_number)
         self._group: Group = engine.groups.get(spec["name"]) or engine.add_group(spec)
         self._todo = engine.workload.final_reads()

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal
@@ -12,12 +13,24 @@ from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, Validati
 
 from ...module_utils.values import not_allowed
 from ..inputs.fields import Strict, one_of
-from ..inputs.validation import Mistakes, problems_of
+from ..inputs.validation import Mistakes, problems_of, word
 
 PLACEHOLDERS = ("$key", "$value", "$1", "$2", "$3", "$$")
 Password = Annotated[str, BeforeValidator(lambda given: str(given))]  # so that no error repeats it
 Status = Annotated[int, Field(ge=200, le=599)]
+# In a saved plan, the keys of a mapping are text.
+StatusKey = Annotated[Status, BeforeValidator(lambda given: int(given) if str(given).isdecimal() else given)]
 Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isinstance(given, str) else given)]
+
+
+def _headers(given: Any) -> Any:
+    """Return headers unchanged; raises ValueError without repeating a value, as it may be a secret."""
+    if not isinstance(given, dict):
+        raise ValueError("given no mapping; allowed: a mapping of names to text")
+    for name, text in given.items():
+        if not isinstance(text, str) or re.search(r"[\r\n]", f"{name}{text}"):
+            raise ValueError(f"{word(name)}: given another type or a line break; allowed: one line of text")
+    return given
 
 
 class Operation(Strict):
@@ -51,7 +64,7 @@ class Request(Operation):
     body: JsonValue = None
     value: Annotated[str, Field(pattern=r"^\.")] | None = None
     missing: list[Status] = Field(default=[])
-    refusals: dict[Status, str] = Field(default={})
+    refusals: dict[StatusKey, str] = Field(default={})
 
     @property
     def missing_for_a_value(self) -> str:
@@ -100,6 +113,16 @@ class Client(Strict):
     operations: Mapping[str, Operation]
     packages: ClassVar[list[str]]
 
+    @property
+    def settable(self) -> list[str]:
+        """The keys that a scenario can set."""
+        return [key for key in type(self).model_fields if key != "type"]
+
+    @property
+    def settings(self) -> dict[str, Any]:
+        """All its keys with their values, as they are in JSON."""
+        return dict(json.loads(json.dumps(self.model_dump())))
+
     @model_validator(mode="after")
     def _has_a_health_check(self) -> Client:
         if not {"read", "health"} & set(self.operations):
@@ -112,7 +135,7 @@ class Client(Strict):
 class Http(Client):
     """A client for JSON over HTTP."""
 
-    headers: dict[str, str] = Field(default={})
+    headers: Annotated[dict[str, str], BeforeValidator(_headers)] = Field(default={})
     failures: list[Status] = Field(default=[])
     operations: dict[str, Request]
     packages: ClassVar = ["python3-httptools", "python3-uvloop"]
@@ -154,7 +177,8 @@ class Amqp(Client):
 TYPES: dict[str, type[Client]] = {"http": Http, "sql": Sql, "redis": Redis, "amqp": Amqp}
 
 
-def _client(given: Any) -> Client:
+def parse_client(given: Any) -> Client:
+    """Return the ready-made client that a mapping describes; raises ValueError."""
     name = given.get("type") if isinstance(given, dict) else None
     if name not in list(TYPES):
         raise ValueError(f"type: {not_allowed(name, TYPES)}")
@@ -164,4 +188,4 @@ def _client(given: Any) -> Client:
         raise Mistakes(problems_of(TYPES[name], error)) from None
 
 
-AnyClient = Annotated[Client | None, PlainValidator(_client)]
+AnyClient = Annotated[Client | None, PlainValidator(parse_client)]

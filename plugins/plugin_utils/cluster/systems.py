@@ -9,19 +9,20 @@ import re
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any, cast
 
 from ansible import constants as C
 from ansible import context
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, PrivateAttr, model_validator
 
+from ...module_utils.load.client_settings import with_options
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
-from .clients import AnyClient, Operation
+from .clients import AnyClient, Client, Operation, parse_client
 from .metrics_path import checked_path
 from .system_options import Option
 
@@ -124,6 +125,14 @@ class System(BaseModel):
         """The packages of a node that generates no load; a ready-made client also checks its health."""
         return [*self.packages, *(self.load_packages if self.client else ())]
 
+    def client_with(self, options: Mapping[str, Any]) -> Client:
+        """Return the ready-made client as a scenario's options change it; raises ValueError."""
+        own = cast("Client", self.client)
+        client = parse_client(with_options(own.settings, options, own.settable))
+        if problems := [each.removeprefix("client.") for each in self._client_problems(client.operations)]:
+            raise Mistakes(problems)
+        return client
+
     def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
         if "client" not in self.ports:
             yield "ports.client: is required but missing; the client connects to it"
@@ -146,7 +155,8 @@ def client_source(name: str) -> str:
         return ""
     workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
     description = {
-        **system.client.model_dump(),
+        **system.client.settings,
+        "settable": system.client.settable,
         "port": system.ports["client"],
         "states": system.states,
         "read_only": sorted({"read"}.union(*(workload.read_only for workload in workloads))),

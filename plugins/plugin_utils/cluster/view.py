@@ -47,6 +47,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
             for system, description in descriptions.items()
         },
         operations={system: each.client.operations for system, each in descriptions.items() if each.client},
+        described={system: each for system, each in descriptions.items() if each.client},
         warnings={system: description.warnings for system, description in descriptions.items()},
         ports={system: description.ports for system, description in descriptions.items()},
         log_errors={system: description.log_errors for system, description in descriptions.items()},

@@ -10,12 +10,13 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.record_format import FORMAT
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.values import not_allowed
 from ..cluster.monitoring import at_interval, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
+from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .load import compile_load, default_criteria, load_problems
 
@@ -28,6 +29,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         raise scenario.source(scenario_id).refused(problems)
     logs = _judged_logs(scenario.system, cluster, faults)
     load = compile_load(scenario, cluster, _running(scenario.system, cluster))
+    for client in (client for part in load for client in part["clients"]):
+        client["options"] = planned_options(client["options"], scenario.system, cluster)
     criteria = dict(scenario.success_criteria or default_criteria(load))
     limit = scenario.workload.find_limit and scenario.workload.find_limit.criterion
     if limit:
@@ -121,10 +124,8 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         for each in scenario.workload.workloads:
             if each.type not in cluster.workloads[scenario.system]:
                 yield f"workload.type: {not_allowed(each.type, cluster.workloads[scenario.system])}"
-            elif operations := cluster.operations.get(scenario.system):
-                mixes = [group.mix or each.shares for group in scenario.workload.clients]
-                for f in sorted({f for mix in mixes for f in mix if mix[f]} - set(operations)):
-                    yield f"workload.mix: {not_allowed(f, operations)}, the operations in system.yml"
+            else:
+                yield from dict.fromkeys(_missing_operations(scenario, each.shares, cluster))
     if "log_errors" in scenario.success_criteria and not cluster.log_errors.get(scenario.system):
         yield f"success_criteria.log_errors: {scenario.system} has no log_errors in its system.yml"
     for name, wrong in wrong_options(scenario.options, cluster.options.get(scenario.system, {})):
@@ -138,23 +139,15 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     for i, group in enumerate(scenario.workload.clients):
         if group.to not in ("each", "any") and group.to not in runs_system:
             yield f"workload.clients[{i}].to: {not_allowed(group.to, ['each', 'any', *runs_system])}"
-        for name, wrong in wrong_client_options(group.options, scenario.system, cluster):
-            yield f"workload.clients[{i}].options.{word(name)}: {wrong}"
+        for problem in wrong_client_options(group.options, scenario.system, cluster):
+            yield f"workload.clients[{i}].options.{problem}"
 
 
-def wrong_client_options(
-    options: Mapping[str, Any], system: str, cluster: ClusterView
-) -> Iterator[tuple[str, str]]:
-    """Yield the name and the problem of each option that the system's client does not allow."""
-    if not cluster.checks_client_options(system):
-        return
-    declared = cluster.client_options.get(system, {})
-    for name, value in options.items():
-        if name not in declared:
-            yield name, f"unknown key; {not_allowed(name, declared)}"
-        elif json.dumps(value) not in map(json.dumps, declared[name]):  # as JSON, since True == 1
-            allowed = ", ".join(json.dumps(each).strip('"') for each in declared[name])
-            yield name, f"given {quoted(value)}; allowed: {allowed}"
+def _missing_operations(scenario: Scenario, mix: Mapping[str, float], cluster: ClusterView) -> Iterator[str]:
+    for group in scenario.workload.clients:
+        if operations := operations_of(group.options, scenario.system, cluster):
+            for f in sorted({f for f, share in (group.mix or mix).items() if share} - set(operations)):
+                yield f"workload.mix: {not_allowed(f, operations)}, the operations in system.yml"
 
 
 def _running(system: str, cluster: ClusterView) -> dict[str, str]:

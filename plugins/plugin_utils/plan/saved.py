@@ -20,7 +20,8 @@ from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
 from ..records.plan import Plan, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
-from .compiler import plan_text, wrong_client_options
+from .client_options import wrong_client_options
+from .compiler import plan_text
 
 _HERE = "as in the inventory"
 
@@ -156,8 +157,8 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"
         for j, client in enumerate(part.clients):
             yield from _unknown(f"load[{i}].clients[{j}].endpoints", client.endpoints, cluster.nodes)
-            for name, wrong in wrong_client_options(client.options, system, cluster):
-                yield f"load[{i}].clients[{j}].options.{word(name)}: {wrong}"
+            for problem in wrong_client_options(client.options, system, cluster):
+                yield f"load[{i}].clients[{j}].options.{problem}"
 
 
 def _unknown(key: str, names: Iterable[str], allowed: Iterable[str]) -> Iterator[str]:

@@ -23,7 +23,7 @@ def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]
 
 
 def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
-    """Yield the warnings about a plan's system, and about client options that could not be checked."""
+    """Yield the warnings about a plan's system, and about client options that may have no effect."""
     system = plan["scenario"]["system"]
     yield from cluster.warnings.get(system, ())
     options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}
@@ -31,4 +31,10 @@ def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
         yield (
             f"These client options were not checked, so a misspelt one has no effect: "
             f"{listed(sorted(map(word, options)))}. Declare them as client_options in {system}'s system.yml."
+        )
+    described = cluster.described.get(system)
+    if described and (ignored := options - set(described.client.settable)):
+        yield (
+            f"These client options have no effect, as the {described.client.type} client has no such key: "
+            f"{listed(sorted(map(word, ignored)))}."
         )

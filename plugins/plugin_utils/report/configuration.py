@@ -8,17 +8,22 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.words import duration
-from ..records.plan import Plan, PlannedClient, PlannedFault, PlannedHost, PlannedLoad
+from ..inputs.secrets import without_secrets
+from ..records.plan import Plan, PlannedFault, PlannedHost, PlannedLoad
 from .fault_words import detail, on_state
 from .timeline import abort_words, load_words, scale_words, timeout_words
-from .words import amount, condition, plainly
+from .words import amount, condition, plainly, settings_words
 
 Entry = Mapping[str, Any]
 Pair = tuple[str, str]
 
 
-def configuration(plan: Plan) -> list[Pair]:
-    """Return the plan in words."""
+def configuration(plan: Plan, run: Entry) -> list[Pair]:
+    """Return the plan and the settings of the clients in words."""
+    # Runs of earlier releases recorded only the options.
+    settings = run.get("client_settings") or {
+        client.name: without_secrets(client.options) for part in plan.load for client in part.clients
+    }
     pairs = [
         ("Duration", duration(plan.duration_s) + scale_words(plan)),
         ("Seed", str(plan.seed)),
@@ -26,6 +31,7 @@ def configuration(plan: Plan) -> list[Pair]:
         ("Observers", _hosts(plan.observers)),
         ("Options", ", ".join(plainly(plan.scenario.options))),
         *((f"Load {part.workload}", _load(part, hosts)) for part, hosts in plan.workloads()),
+        ("Client settings", "; ".join(settings_words(settings))),
         *((f"Fault {fault.id}", fault_text(fault)) for fault in plan.faults),
         ("Steady state", "; ".join(map(condition, plan.steady_state))),
         ("Aborted when", "; ".join(map(abort_words, plan.abort_conditions))),
@@ -72,10 +78,5 @@ def _hosts(hosts: Iterable[PlannedHost]) -> str:
 def _load(part: PlannedLoad, hosts: Sequence[str]) -> str:
     mix = ", ".join(f"{name} {share / sum(part.mix.values()):.0%}" for name, share in part.mix.items())
     what = f"{part.locustfile.module}.py" if part.locustfile else f"{mix}; {part.keys} keys at once"
-    clients = "; ".join(map(_client, part.clients))
+    clients = ", ".join(client.name for client in part.clients)
     return f"{load_words(part)} from {', '.join(hosts)}; {what}; {timeout_words(part)}; clients {clients}"
-
-
-def _client(client: PlannedClient) -> str:
-    options = ", ".join(plainly(client.options))
-    return f"{client.name} ({options})" if options else client.name

@@ -12,6 +12,7 @@ from jinja2 import ChainableUndefined, Environment, FileSystemLoader
 from markupsafe import Markup
 from pydantic_core import to_json
 
+from ..inputs.secrets import scenario_without_secrets
 from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
@@ -122,7 +123,8 @@ def _planned(timeline: charts.Timeline) -> dict[str, Any]:
         "metric_problems": [
             *(metrics.get("problems") or []), *metric_charts.left_out(metrics, plan.duration_s)
         ],
-        "topology": drawing(plan), "lanes": _lane_rows(timeline), "configuration": configuration(plan),
+        "topology": drawing(plan), "lanes": _lane_rows(timeline),
+        "configuration": configuration(plan, timeline.records.run),
     }  # fmt: skip
 
 
@@ -185,6 +187,6 @@ def _evidence(node: NodeEvidence) -> str:
 
 def _scenario_text(folder: Path) -> str:
     try:
-        return (folder / "scenario.yml").read_text(encoding="utf-8")
+        return scenario_without_secrets((folder / "scenario.yml").read_text(encoding="utf-8"))
     except (OSError, UnicodeDecodeError):
         return ""  # a run of a saved plan may have no scenario file; the plan has the same content

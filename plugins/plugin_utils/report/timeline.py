@@ -12,7 +12,7 @@ from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
 from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
 from .fault_words import detail, on_state
-from .words import condition
+from .words import Settings, condition, settings_words
 
 WIDTH = 100
 # The most rows that a table or a chart shows.
@@ -21,24 +21,24 @@ NAME_WIDTH = 16
 QUIET, SEVERAL = ".", "#"
 
 
-def overview(plan: Plan) -> str:
+def overview(plan: Plan, settings: Settings | None = None) -> str:
     """Describe the plan in a few lines, before it runs."""
     faults = [
         f"fault     {fault.id}: {fault.start_s:g} s to {fault.end_s:g} s{on_state(fault)}, {detail(fault)}"
         for fault in plan.faults
     ]
-    return "\n".join([*_head(plan), *_capped(faults, MAX_FAULTS, "faults"), *_promises(plan)])
+    return "\n".join([*_head(plan, settings), *_capped(faults, MAX_FAULTS, "faults"), *_promises(plan)])
 
 
-def timeline(plan: Plan) -> str:
+def timeline(plan: Plan, settings: Settings | None = None) -> str:
     """Return the whole plan as text: a summary, a table of its events, and a chart of its nodes."""
     events = _capped(event_lines(plan.faults), MAX_EVENTS, "events")
     return "\n".join([
-        *_head(plan), *_promises(plan), "", *(events or ["no fault"]), "", *chart(plan),
+        *_head(plan, settings), *_promises(plan), "", *(events or ["no fault"]), "", *chart(plan),
     ])  # fmt: skip
 
 
-def _head(plan: Plan) -> Iterator[str]:
+def _head(plan: Plan, settings: Settings | None) -> Iterator[str]:
     scenario = plan.scenario
     yield (
         f"scenario  {printable(scenario.title)} ({scenario.name}), seed {plan.seed}, "
@@ -52,6 +52,7 @@ def _head(plan: Plan) -> Iterator[str]:
             f"{timeout_words(part)}, clients: {', '.join(client.name for client in part.clients)}"
         )
         yield from _left_out(part)
+    yield from (f"clients   {printable(line)}" for line in settings_words(settings or {}))
 
 
 def _left_out(part: PlannedLoad) -> Iterator[str]:

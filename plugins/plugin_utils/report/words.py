@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ...module_utils.words import DECIMAL, duration, rounded, size
+from ...module_utils.words import DECIMAL, duration, listed, rounded, size
 from ..records.plan import PlannedSteadyState
 from ..records.results import Detection, JudgedCriterion, JudgedSteadyState, SteadyStates
 
@@ -15,6 +15,8 @@ NOTHING = "\N{EN DASH}"
 VERDICT_WORDS = {"pass": "Passed", "fail": "Failed", "unknown": "Unknown"}
 COMPARISON_WORDS = {">=": "at least", "<=": "at most", ">": "above", "<": "below", "==": "exactly"}
 COMPARISON_SIGNS = {">=": "≥", "<=": "≤"}
+Settings = Mapping[str, Mapping[str, Any]]
+"""The settings of each client group."""
 
 
 def is_number(value: Any) -> bool:
@@ -83,6 +85,14 @@ def plainly(figures: Mapping[str, Any]) -> list[str]:
         for name, value in figures.items()
         if value not in (None, "", [], {})
     ]
+
+
+def settings_words(settings: Settings) -> list[str]:
+    """Return a line for the client groups that have the same settings, such as `n1 and n2: user=app`."""
+    groups: dict[str, list[str]] = {}
+    for group, own in settings.items():
+        groups.setdefault(", ".join(f"{name}={value}" for name, value in own.items()), []).append(group)
+    return [text if len(groups) == 1 else f"{listed(groups[text])}: {text}" for text in groups if text]
 
 
 def _name(name: str) -> str:

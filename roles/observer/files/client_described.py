@@ -14,11 +14,13 @@ import time
 from decimal import Decimal
 from typing import Any, Callable, ClassVar
 
+from ....plugins.module_utils.load.client_settings import with_options
 from ....plugins.module_utils.load.clients import ThreadClient
 from .client_connection import Completion, event_loop_policy, place_of
 
 PLACEHOLDER = re.compile(r"\$(\$|key|value|[1-3])")
 STATUS_TIMEOUT_S = 1.0
+STAND_INS = {"read": "health", "health": "read"}
 Data = dict[str, Any]
 
 
@@ -82,10 +84,12 @@ def reason_of(error: BaseException) -> str:
 class Described:
     """A client whose operations are data. It stays with one node until an operation fails there."""
 
-    description: ClassVar[Data]
+    description: Data
+    """Its settings: those of `system.yml` in the class, and with the scenario's options in a client."""
 
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
         self.endpoints, self.nodes, self.timeout_s = endpoints, list(endpoints), timeout_s
+        self.description = with_options(self.description, options, self.description["settable"])
 
     @property
     def node(self) -> str:
@@ -102,7 +106,8 @@ class Described:
 
     async def invoke(self, f: str, key: str, value: Any) -> Completion:
         """Send one operation, once."""
-        node, operation = self.node, self.description["operations"].get(f)
+        node, operations = self.node, self.description["operations"]
+        operation = operations.get(f) or operations.get(STAND_INS.get(f))
         if operation is None:
             return Completion("fail", value, f"system.yml has no operation {f}", node)
         try:
@@ -142,15 +147,14 @@ class Described:
     @classmethod
     def adapter(cls, description: Data) -> Data:
         """Return the members of a `client.py` for a description."""
-        given = description["operations"]
-        operations = {"read": given.get("health"), "health": given.get("read"), **given}
-        client: Any = type("Client", (cls,), {"description": {**description, "operations": operations}})
+        client: Any = type("Client", (cls,), {"description": description})
         return {
             "Client": client,
             "status": client.status,
             "version": client.version,
             "event_loop_policy": event_loop_policy,
-            "PROBES": [kind for kind in ("read", "write") if kind in operations],
+            "PROBES": ["read", "write"] if "write" in description["operations"] else ["read"],
+            "OPTIONS_IN_FINAL_READ": True,
         }
 
 

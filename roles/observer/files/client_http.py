@@ -66,8 +66,8 @@ class Client(Described):
             )
         except NoAnswer as error:
             raise Failed(error.word) if error.word in NEVER_SENT else error from None
-        if status in operation["refusals"]:
-            raise Refused(operation["refusals"][status])
+        if str(status) in operation["refusals"]:
+            raise Refused(operation["refusals"][str(status)])
         if status in operation["missing"]:
             return None
         if status >= 300:

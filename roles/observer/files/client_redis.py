@@ -38,8 +38,8 @@ class Session:
     def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send one command."""
         answer = decoded(self._ask(filled(operation["command"], arguments_of(key, value))))
-        if answer in list(operation["refusals"]):
-            raise Refused(operation["refusals"][answer])
+        if operation["refusals"] and as_text(answer) in operation["refusals"]:
+            raise Refused(operation["refusals"][as_text(answer)])
         return answer
 
     def _ask(self, command: list[Any]) -> Any:

@@ -1,0 +1,24 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How a scenario's client options change the settings of a ready-made client (docs/clients.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any
+
+
+def with_options(
+    settings: Mapping[str, Any], options: Mapping[str, Any], settable: Collection[str]
+) -> dict[str, Any]:
+    """Return the settings after each option that is `settable` has been applied."""
+    return {**settings, **{key: _merged(settings[key], options[key]) for key in options if key in settable}}
+
+
+def _merged(old: Any, new: Any) -> Any:
+    """Return the new value. Mappings are merged by name, whatever its case; null removes an entry."""
+    if not (isinstance(old, dict) and isinstance(new, dict)):
+        return new
+    replaced = {str(name).lower() for name in new}
+    kept = {name: value for name, value in old.items() if name.lower() not in replaced}
+    return {**kept, **{name: value for name, value in new.items() if value is not None}}

@@ -1,0 +1,53 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Keep passwords and tokens among a client's settings out of the terminal and the report."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import yaml
+
+HIDDEN = "(hidden)"
+_OPTIONS = ("workload", "clients", "options")
+_SECRET_NAME = re.compile(r"(?i)auth|cookie|credential|jwt|key(?![a-z])|pass|pwd|secret|session|sign|token")
+# A login in a header or a URL, or a long word with a digit.
+_SECRET_VALUE = re.compile(r"(?i)^(basic|bearer) |://[^/]*:[^/]*@|^(?=.*\d)[\w+/=.-]{20,}$")
+
+
+def is_secret(name: object, value: object = "") -> bool:
+    """Whether the name or the form of a setting suggests a secret."""
+    return bool(_SECRET_NAME.search(str(name)) or (isinstance(value, str) and _SECRET_VALUE.search(value)))
+
+
+def without_secrets(value: Any, name: object = "") -> Any:
+    """Return settings in which each secret is replaced."""
+    if is_secret(name, value) and value != "":
+        return HIDDEN
+    if isinstance(value, Mapping):
+        return {key: without_secrets(item, key) for key, item in value.items()}
+    return [without_secrets(item) for item in value] if isinstance(value, list) else value
+
+
+def scenario_without_secrets(text: str) -> str:
+    """Return a scenario file in which each secret among the client options is replaced."""
+    try:
+        spans = set(_secret_spans(yaml.compose(text, yaml.SafeLoader), ()))
+    except (yaml.YAMLError, RecursionError):
+        return "This file is not valid YAML, so its secrets cannot be hidden."
+    for start, end in sorted(spans, reverse=True):
+        text = text[:start] + HIDDEN + text[start + len(text[start:end].rstrip()) :]
+    return text
+
+
+def _secret_spans(node: yaml.Node | None, path: tuple[str, ...]) -> Iterator[tuple[int, int]]:
+    if isinstance(node, yaml.MappingNode):
+        for key, value in node.value:
+            yield from _secret_spans(value, path if key.value == "<<" else (*path, str(key.value)))
+    elif isinstance(node, yaml.SequenceNode):
+        for item in node.value:
+            yield from _secret_spans(item, path)
+    elif node and path[:3] == _OPTIONS and any(is_secret(name, node.value) for name in path[3:]):
+        yield node.start_mark.index, node.end_mark.index

@@ -1,0 +1,76 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The options of a scenario's clients: which are allowed, and the settings that result from them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.values import not_allowed, quoted
+from ..inputs.secrets import HIDDEN, is_secret, without_secrets
+from ..inputs.validation import reasons_of, word
+
+Options = Mapping[str, Any]
+
+
+def wrong_client_options(options: Options, system: str, cluster: ClusterView) -> list[str]:
+    """Return a problem for each option that the system's client does not allow, starting with its name."""
+    if not cluster.checks_client_options(system):
+        return []
+    described = cluster.described.get(system)
+    settable = described.client.settable if described else ()
+    problems = list(_undeclared(options, cluster.client_options.get(system, {}), settable))
+    if described and not problems:
+        try:
+            described.client_with(options)
+        except ValueError as error:
+            return reasons_of(error)
+    return problems
+
+
+def _undeclared(options: Options, declared: Options, settable: Collection[str]) -> Iterator[str]:
+    for name, value in options.items():
+        if name not in declared:
+            if name not in settable:
+                yield f"{word(name)}: unknown key; {not_allowed(name, {*declared, *settable})}"
+        elif json.dumps(value) not in map(json.dumps, declared[name]):  # as JSON, since True == 1
+            allowed = ", ".join(json.dumps(without_secrets(each, name)).strip('"') for each in declared[name])
+            given = HIDDEN if is_secret(name, value) else quoted(without_secrets(value))
+            yield f"{word(name)}: given {given}; allowed: {allowed}"
+
+
+def planned_options(options: Options, system: str, cluster: ClusterView) -> dict[str, Any]:
+    """Return valid options as the nodes need them: those of a ready-made client with their defaults."""
+    planned = dict(options)
+    if described := cluster.described.get(system):
+        client = described.client_with(options)
+        for key in options.keys() & set(client.settable):
+            value = client.settings[key]
+            planned[key] = {name: value.get(name) for name in options[key]} if type(value) is dict else value
+    return planned
+
+
+def operations_of(options: Options, system: str, cluster: ClusterView) -> Collection[str]:
+    """Return the operations of a ready-made client with these options; none if they are not known."""
+    if system not in cluster.described or wrong_client_options(options, system, cluster):
+        return ()
+    return list(cluster.described[system].client_with(options).operations)
+
+
+def used_settings(plan: Mapping[str, Any], cluster: ClusterView) -> dict[str, dict[str, Any]]:
+    """Return the settings of each client group of a plan, without secrets and empty values.
+
+    Of the operations, they name only those that the scenario has changed.
+    """
+    described, used = cluster.described.get(plan["scenario"]["system"]), {}
+    for client in (each for part in plan["load"] if not part.get("locustfile") for each in part["clients"]):
+        settings = options = client["options"]
+        if described:
+            changed = ", ".join(options.get("operations", ()))
+            settings = {**described.client_with(options).settings, "type": "", "operations": changed}
+        shown = {name: value for name, value in settings.items() if value not in ("", [], {})}
+        used[client["name"]] = without_secrets(shown)
+    return used
