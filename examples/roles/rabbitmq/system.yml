@@ -8,6 +8,7 @@ client:
   type: amqp
   user: guest
   password: guest
+  queue_arguments: {x-queue-type: quorum} # classic queues deliver messages again after a crash
   operations:
     health: {action: declare}
     enqueue: {action: publish}

@@ -7,6 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
+FRAMING_HEADERS = ("content-length", "transfer-encoding")
+"""Headers that a user cannot set, as the HTTP client decides where a body ends."""
+
 
 def with_options(
     settings: Mapping[str, Any], options: Mapping[str, Any], settable: Collection[str]

@@ -111,7 +111,12 @@ class Client(Strict):
 
     type: str
     operations: Mapping[str, Operation]
-    packages: ClassVar[list[str]]
+    libraries: ClassVar[list[str]]
+
+    @property
+    def packages(self) -> list[str]:
+        """The Debian packages that it needs."""
+        return self.libraries
 
     @property
     def settable(self) -> list[str]:
@@ -136,9 +141,10 @@ class Http(Client):
     """A client for JSON over HTTP."""
 
     headers: Annotated[dict[str, str], BeforeValidator(_headers)] = Field(default={})
+    successes: list[Status] = Field(default=[])
     failures: list[Status] = Field(default=[])
     operations: dict[str, Request]
-    packages: ClassVar = ["python3-httptools", "python3-uvloop"]
+    libraries: ClassVar = ["python3-httptools", "python3-uvloop"]
 
 
 class Sql(Client):
@@ -152,7 +158,12 @@ class Sql(Client):
         "serializable"
     )
     operations: dict[str, Transaction]
-    packages: ClassVar = ["python3-psycopg2", "python3-pymysql"]
+    libraries: ClassVar = ["python3-psycopg2", "python3-pymysql"]
+
+    @property
+    def packages(self) -> list[str]:
+        """The Debian packages that it needs; MySQL 8 asks for an encrypted password after each restart."""
+        return [*self.libraries, *(["python3-cryptography"] if self.server == "mysql" else [])]
 
 
 class Redis(Client):
@@ -160,7 +171,7 @@ class Redis(Client):
 
     password: Password = ""
     operations: dict[str, Command]
-    packages: ClassVar = ["python3-hiredis"]
+    libraries: ClassVar = ["python3-hiredis"]
 
 
 class Amqp(Client):
@@ -171,7 +182,7 @@ class Amqp(Client):
     virtual_host: str = "/"
     queue_arguments: dict[str, JsonValue] = Field(default={})
     operations: dict[str, Message]
-    packages: ClassVar = ["python3-pika"]
+    libraries: ClassVar = ["python3-pika"]
 
 
 TYPES: dict[str, type[Client]] = {"http": Http, "sql": Sql, "redis": Redis, "amqp": Amqp}

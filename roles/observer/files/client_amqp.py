@@ -29,7 +29,12 @@ class Session:
         self._arguments, self._declared = description["queue_arguments"], set[str]()
 
     def perform(self, operation: Data, key: str, value: Any) -> Any:
-        """Publish or get one message. A message is removed as it is delivered, in one step."""
+        """Publish or get one message.
+
+        A quorum queue stores that a message is removed before it delivers it. A classic queue does not, and
+        delivers it again after a crash. That is reported like any other message: `redelivered` does not
+        prove that a client has got it, so skipping it could lose a message or hide a duplicate.
+        """
         queue = filled(operation["queue"], arguments_of(key, value))
         if queue not in self._declared or operation["action"] == "declare":
             try:

@@ -240,13 +240,14 @@ def request_of(
     return message_of(method, target, f"Host: {host}\r\n", body)
 
 
-def message_of(method: str, target: str, headers: str, body: Any) -> bytes:
-    """Return the bytes of a request whose target is already quoted."""
+def message_of(method: str, target: str, headers: str, body: Any, typed: bool = False) -> bytes:
+    """Return the bytes of a request whose target is already quoted; `typed` headers have a Content-Type."""
     head = f"{method} {target} HTTP/1.1\r\n{headers}"
     if body is None:
         return f"{head}\r\n".encode() if method == "GET" else f"{head}Content-Length: 0\r\n\r\n".encode()
     data = json.dumps(body)  # ASCII, so it has as many bytes as characters
-    return f"{head}Content-Type: application/json\r\nContent-Length: {len(data)}\r\n\r\n{data}".encode()
+    content_type = "" if typed else "Content-Type: application/json\r\n"
+    return f"{head}{content_type}Content-Length: {len(data)}\r\n\r\n{data}".encode()
 
 
 @functools.lru_cache(maxsize=4096)

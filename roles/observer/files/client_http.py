@@ -8,8 +8,12 @@ import json
 import urllib.parse
 from typing import Any
 
+from ....plugins.module_utils.load.client_settings import FRAMING_HEADERS
 from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of
 from .client_described import Data, Described, Failed, Refused, arguments_of, filled
+
+ACCEPTED = 202
+"""The status of a request that the server may carry out later, or never."""
 
 
 class _Connection(Connection):
@@ -57,6 +61,11 @@ class Client(Described):
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
         super().__init__(endpoints, timeout_s, options)
         self._pool = _Pool(endpoints, self.description["port"], timeout_s)
+        self._headers = {
+            name.lower(): f"{name}: {text}\r\n"
+            for name, text in self.description["headers"].items()
+            if name.lower() not in FRAMING_HEADERS
+        }
 
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send the request, and interpret its answer."""
@@ -70,15 +79,17 @@ class Client(Described):
             raise Refused(operation["refusals"][str(status)])
         if status in operation["missing"]:
             return None
-        if status >= 300:
-            raise (Failed if status in self.description["failures"] else OSError)(f"status {status}")
+        if status in self.description["failures"]:
+            raise Failed(f"status {status}")
+        if (status >= 300 or status == ACCEPTED) and status not in self.description["successes"]:
+            raise OSError(f"status {status}")
         return operation["value"] and value_at(operation["value"], text)
 
     def _request(self, operation: Data, arguments: Data) -> bytes:
         target = filled(operation["path"], arguments, lambda text: urllib.parse.quote(text, safe=""))
-        headers = {"Host": self._pool.hosts[self.node], **self.description["headers"]}
-        lines = "".join(f"{name}: {text}\r\n" for name, text in headers.items())
-        return message_of(operation["method"], target, lines, filled(operation["body"], arguments))
+        headers = {"host": f"Host: {self._pool.hosts[self.node]}\r\n", **self._headers}
+        body, typed = filled(operation["body"], arguments), "content-type" in headers
+        return message_of(operation["method"], target, "".join(headers.values()), body, typed)
 
     async def close(self) -> None:
         """Close all connections."""

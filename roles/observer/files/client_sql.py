@@ -32,6 +32,11 @@ def _is_conflict(error: Exception) -> bool:
     return getattr(error, "pgcode", next(iter(error.args), None)) in CONFLICTS
 
 
+def _may_have_committed(error: Exception) -> bool:
+    """Whether an error of COMMIT is in doubt; YugabyteDB reports an expired transaction as a conflict."""
+    return not _is_conflict(error) or "expired" in str(error).lower()
+
+
 class Session:
     """One connection."""
 
@@ -43,24 +48,25 @@ class Session:
             "port": port,
             **{key: description[key] for key in ("user", "password", "database")},
         }
-        connect, words = (
-            (_mysql, "") if description["server"] == "mysql" else (_postgresql, "CHARACTERISTICS AS")
-        )
-        self._connection = connect(login, timeout_s)
+        mysql, level = description["server"] == "mysql", f"ISOLATION LEVEL {description['isolation']}"
+        self._connection = (_mysql if mysql else _postgresql)(login, timeout_s)
         self._cursor = self._connection.cursor()
-        self._cursor.execute(f"SET SESSION {words} TRANSACTION ISOLATION LEVEL {description['isolation']}")
+        # A pool such as PgBouncer drops the settings of a session, but MySQL's BEGIN takes no level.
+        self._begin = "BEGIN" if mysql else f"BEGIN {level}"
+        if mysql:
+            self._cursor.execute(f"SET SESSION TRANSACTION {level}")
 
     def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Run a transaction. Only an error of COMMIT can leave its outcome unknown."""
         committing = False
         try:
-            self._cursor.execute("BEGIN")
+            self._cursor.execute(self._begin)
             answer = self._work(operation, key, value)
             committing = True
             self._cursor.execute("COMMIT")
             return answer
         except Exception as error:
-            if committing and not _is_conflict(error):
+            if committing and _may_have_committed(error):
                 raise
             self._roll_back()
             if isinstance(error, Refused):

@@ -4,40 +4,15 @@
 
 from __future__ import annotations
 
-import contextlib
-import os
 import shutil
-import subprocess
-import sys
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from support import PLAYBOOK_TIMEOUT_S, ROOT, left_on_machine, record, traces_on_machine
+from own_project import call, cluster
+from support import ROOT, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 SERVERS = {"postgres": 1, "mariadb": 2, "redis": 3, "rabbitmq": 4}
-
-
-def call(folder, *arguments, status=0):
-    done = subprocess.run(
-        [sys.executable, "-m", command.__name__, *arguments],
-        cwd=folder, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, text=True, check=False,
-        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-        timeout=PLAYBOOK_TIMEOUT_S,
-    )  # fmt: skip
-    assert done.returncode == status, done.stdout
-    return done.stdout
-
-
-@contextlib.contextmanager
-def cluster(folder, name):
-    before = traces_on_machine(name)
-    try:
-        yield call(folder, "up", "-i", name)
-    finally:
-        call(folder, "down", "-i", name)
-    assert left_on_machine(before, name) == []
 
 
 def test_a_new_system_passes_quietly_and_fails_once_it_forgets(tmp_path):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.secrets import (
     scenario_without_secrets,
 )
@@ -20,6 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import write_report
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
 from ansible_collections.foundation.testbed.tests.support.own_files import (
+    SYSTEM,
     client_module,
     compile_scenario,
     run_generators,
@@ -96,6 +98,9 @@ def test_http_reads_an_answer_as_the_operation_says(invoke, http, keys, status, 
         ({}, 201, "ok"),
         ({}, 503, "info"),
         ({"failures": [503]}, 503, "fail"),
+        ({"failures": [204]}, 204, "fail"),
+        ({}, 202, "info"),
+        ({"successes": [202]}, 202, "ok"),
     ],
 )
 def test_the_status_decides_whether_a_write_happened(invoke, http, settings, status, outcome):
@@ -103,11 +108,48 @@ def test_the_status_decides_whether_a_write_happened(invoke, http, settings, sta
     assert invoke(HTTP, settings | write, "write", ports=http.ports).type == outcome
 
 
+@pytest.mark.parametrize(
+    ("name", "sent"), [("Content-Type", "9"), ("content-type", "9"), ("host", "9"), ("Content-Length", "1")]
+)
+def test_no_header_is_sent_twice(invoke, http, name, sent):
+    settings = {"headers": {name: "9"}, "operations": {"write": {"path": "/", "body": 7}}}
+    invoke(HTTP, settings, "write", ports=http.ports)
+    assert http.received[0].headers.get_all(name) == [sent]
+
+
 @pytest.mark.parametrize("level", ["serializable", "repeatable read", "read committed", "read uncommitted"])
 def test_mysql_gets_the_login_and_the_isolation_level(invoke, sql, level):
     invoke(SQL, {"server": "mysql", "user": "app", "password": 123, "database": "shop", "isolation": level})
     assert sql.logins == [("pymysql", "app", "123", "shop")]
     assert sql.received[0].split()[-len(level.split()) - 1 :] == ["LEVEL", *level.split()]
+
+
+@pytest.mark.parametrize("level", ["serializable", "repeatable read", "read committed", "read uncommitted"])
+def test_postgresql_gets_the_isolation_level_with_each_transaction(invoke, sql, level):
+    invoke(SQL, {"isolation": level})
+    assert sql.received == [f"BEGIN ISOLATION LEVEL {level}", "SELECT k", "COMMIT"]
+
+
+@pytest.mark.parametrize(
+    ("statement", "message", "outcome"),
+    [
+        ("COMMIT", "could not serialize access", "fail"),
+        ("COMMIT", "Transaction 8b expired or aborted by a conflict", "info"),
+        ("COMMIT", "Operation expired: Transaction aborted", "info"),
+        ("UPDATE", "Transaction 8b expired or aborted by a conflict", "fail"),
+    ],
+)
+def test_a_transaction_that_expires_during_its_commit_may_have_happened(
+    sql, invoke, statement, message, outcome
+):
+    sql.errors[statement] = type("Error", (Exception,), {"pgcode": "40001"})(message)
+    assert invoke(SQL, {"operations": {"write": {"sql": "UPDATE"}}}, "write").type == outcome
+
+
+@pytest.mark.parametrize(("server", "needed"), [("mysql", True), ("postgresql", False)])
+def test_only_mysql_needs_cryptography_to_log_in(project, server, needed):
+    write_system(client=SQL | {"server": server})
+    assert ("python3-cryptography" in read_system(SYSTEM).node_packages) == needed
 
 
 @pytest.mark.parametrize(
