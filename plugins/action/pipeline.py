@@ -23,7 +23,7 @@ from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.pipeline import plan
 from ..plugin_utils.pipeline.check import References
 from ..plugin_utils.pipeline.clusters import record_of
-from ..plugin_utils.pipeline.file import load_pipeline
+from ..plugin_utils.pipeline.file import load_pipeline, unused_parts
 from ..plugin_utils.pipeline.publish import summary
 from ..plugin_utils.pipeline.results import PipelineResult, newest, planned, sentence
 from ..plugin_utils.pipeline.run import PipelineRun
@@ -61,6 +61,8 @@ class ActionModule(ActionBase):
         """Return the pipeline's title, its jobs, and the place of the first one to run; raises InputError."""
         path, name = Path(options["pipeline"]).resolve(), options["context"]
         pipeline, source = load_pipeline(path, options["limit_scale"])
+        for warning in unused_parts(pipeline.stages):
+            Display().warning(source.located(warning))
         stages = plan.selected(pipeline.stages, name)
         first = plan.place_of(stages, options["start"]) if options["start"] else 0
         references = References(pipeline, source, path.parent, self._read_cluster)

@@ -172,6 +172,7 @@ from ansible import context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
+from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
 from ..plugin_utils.cluster.description import parse_cluster
 from ..plugin_utils.cluster.hosts import expand, lab_vars, nested_groups, provider_lab_vars, provider_vars
 from ..plugin_utils.cluster.monitoring import monitoring_vars
@@ -196,15 +197,18 @@ class InventoryModule(BaseInventoryPlugin):
 
     def parse(self, inventory, loader, path, cache=True):
         super().parse(inventory, loader, path, cache)
-        folder = Path(path).resolve().parent
+        folder, roles = Path(path).resolve().parent, all_systems()
         try:
-            cluster = parse_cluster(*read_source(Path(path)), set(all_systems()), folder)
+            data, source = read_source(Path(path))
+            cluster = parse_cluster(data, source, set(roles), folder)
             systems = {name: system_of(name, cluster.provider) for name in cluster.system_names()}
             hosts = expand(cluster, systems)
         except InputError as error:
             # After an AnsibleError, Ansible tries other plugins, whose errors would bury this one.
             Display().error(str(error), wrap_text=False)
             raise SystemExit(ExitStatus.BAD_INPUT) from None
+        for warning in cluster_warnings(cluster, roles):
+            Display().warning(source.located(warning))
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         for name, value in lab.items():

@@ -59,6 +59,8 @@ class Workload:
     """The model of a key (`model.py`), if linearizability is the only criterion."""
     initial: ClassVar[Any] = None
     """What a key holds before the first operation, for `serve`."""
+    ignores: ClassVar[frozenset[str]] = frozenset()
+    """Keys of a scenario's `workload` that have no effect on it; a scenario that sets one gets a warning."""
 
     def __init__(self, first: int, step: int) -> None:
         self._first, self._step = first, step

@@ -5,12 +5,18 @@
 from __future__ import annotations
 
 import json
+import shutil
 import time
+from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from types import ModuleType
 from typing import Any
 
 import yaml
+from ansible.inventory.data import InventoryData
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import client_source
@@ -34,22 +40,29 @@ def write_system(**keys: Any) -> None:
     (role / "system.yml").write_text(yaml.safe_dump(system | keys, sort_keys=False))
 
 
-def view_of(system: str = SYSTEM, nodes: int = 2) -> ClusterView:
-    """Return a cluster with one observer, whose hosts all have the address of this machine."""
-    groups = {"nodes": [f"n{number + 1}" for number in range(nodes)], "observers": ["observer1"]}
-    host = {
-        "testbed_id": "t", "testbed_provider": "container", "testbed_partition_tolerance": 1,
-        "testbed_address": "127.0.0.1", "testbed_applications": [system],
-    }  # fmt: skip
-    hostvars = dict.fromkeys([*groups["nodes"], *groups["observers"]], host)
-    return cluster_view({"groups": groups, "hostvars": hostvars})
+def read_inventory(**keys: Any) -> dict[str, Any]:
+    """Write `cluster.yml` in the current folder, and return the variables that Ansible gets from it."""
+    cluster = {"testbed_id": "t", "subnet": "10.0.0.0/24", "node_count": 2, "applications": [SYSTEM], **keys}
+    Path("cluster.yml").write_text(yaml.safe_dump(cluster, sort_keys=False))
+    inventory = InventoryData()
+    InventoryModule().parse(inventory, DataLoader(), "cluster.yml")
+    shared = inventory.groups["all"].vars
+    hostvars = {name: shared | host.vars for name, host in inventory.hosts.items()}
+    return {"groups": inventory.get_groups_dict(), "hostvars": hostvars}
 
 
-def compile_scenario(**keys: Any) -> Compiled:
-    """Write `scenario.yml` in the current folder, and compile it."""
+def view_of(**keys: Any) -> ClusterView:
+    """Return the view of a `cluster.yml` with these keys; all its nodes have this machine's address."""
+    view = cluster_view(read_inventory(**keys))
+    return replace(view, nodes=dict.fromkeys(view.nodes, "127.0.0.1"))
+
+
+def compile_scenario(cluster: Mapping[str, Any] | None = None, **keys: Any) -> Compiled:
+    """Write `scenario.yml` in the current folder, and compile it for a `cluster.yml`."""
     scenario = {"name": "s", "system": SYSTEM, "duration": "20s", "workload": {"rate": 10}, **keys}
     Path("scenario.yml").write_text(yaml.safe_dump(scenario, sort_keys=False))
-    return compiled(Path("scenario.yml"), view_of(scenario["system"]), Importing())
+    view = view_of(applications=[scenario["system"]], **(cluster or {}))
+    return compiled(Path("scenario.yml"), view, Importing())
 
 
 def client_module() -> ModuleType:
@@ -63,6 +76,7 @@ def client_module() -> ModuleType:
 def run_generators(plan_text: str, module: ModuleType) -> list[dict[str, Any]]:
     """Run each generator of a plan, one after the other, and return the events of their histories."""
     plan, events = Plan.model_validate_json(plan_text), []
+    shutil.rmtree("load", ignore_errors=True)
     for part in (part for host in plan.hosts for part in program_of(plan, host, "r", 0, [])["load"]):
         run_load(json.loads(json.dumps(part)), time.time_ns(), "load", module)
         lines = Path("load", f"history.{part['generator']}.jsonl").read_text().splitlines()

@@ -37,7 +37,8 @@ class FinalRead:
     """
 
     def __init__(self, engine: Engine, first_number: int) -> None:
-        spec = failover_spec(engine.program["clients"], hasattr(engine.module, "OPTIONS_IN_FINAL_READ"))
+        with_options = getattr(engine.module, "OPTIONS_IN_FINAL_READ", False)
+        spec = failover_spec(engine.program["clients"], with_options)
         self._engine, self._numbers = engine, count(first_number)
         self._group: Group = engine.groups.get(spec["name"]) or engine.add_group(spec)
         self._todo = engine.workload.final_reads()

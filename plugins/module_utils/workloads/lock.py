@@ -19,6 +19,7 @@ class Lock(Workload):
     mix = {"acquire": 0.5, "release": 0.5}
     read_only = returns_value = frozenset()
     refusals = frozenset({"held", "not_held"})
+    ignores = frozenset({"final_read_timeout"})
     criteria = {
         "mutual-exclusion": "Locks that two holders had at once, or that a holder lost. Unknown if no "
         "lock was acquired."

@@ -18,6 +18,7 @@ class UniqueIds(Workload):
     mix = {"new_id": 1.0}
     read_only = frozenset()
     returns_value = frozenset({"new_id"})
+    ignores = frozenset({"final_read_timeout"})
     criteria = {"unique-ids": "Sources that returned an id twice. Unknown if there was no id."}
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:

@@ -65,6 +65,7 @@ class Ycsb(Workload):
     final_read = "read_record"
     criteria = {"linearizable-record": "Records that were damaged, or whose history is not linearizable."}
     model = RecordModel()
+    ignores = frozenset({"operations_per_key"})
 
     def __init__(self, first: int, step: int) -> None:
         super().__init__(first, step)

@@ -25,6 +25,7 @@ from ..inputs.validation import InputError, Mistakes, parse_model
 from .clients import AnyClient, Client, Operation, parse_client
 from .metrics_path import checked_path
 from .system_options import Option
+from .system_warnings import system_warnings
 
 ROLES_DIR = ROLES.resolve()
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
@@ -97,7 +98,7 @@ class System(BaseModel):
 
     @property
     def warnings(self) -> list[str]:
-        """One line for each deprecated form in the system's files."""
+        """One line for each part of the system's files that is deprecated or has no effect."""
         return self._warnings
 
     @model_validator(mode="after")
@@ -218,6 +219,7 @@ def read_system(name: str) -> System:
     data, source = read_source(folder / "system.yml")
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, data, source)
+    warnings += map(source.located, system_warnings(system, data, folder))
     system._warnings = [*warnings, *_deprecated_imports(folder)]
     if bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"

@@ -19,6 +19,7 @@ from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import Duration, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import Mistakes, parse_model
+from .unused import unused_parts
 
 DEPRECATED_KEYS = {"requirement": None}
 BUILT_IN = frozenset({"unique", "large"})
@@ -188,7 +189,7 @@ class Contract(Strict):
 
     @property
     def warnings(self) -> list[str]:
-        """One line for each deprecated key in the contract's file."""
+        """One line for each key in the contract's file that is deprecated or has no effect."""
         return self._warnings
 
     @model_validator(mode="after")
@@ -298,5 +299,5 @@ def load_contract(path: Path) -> Contract:
     data, source = read_source(path, path.name)
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     contract = parse_model(Contract, data, source)
-    contract._warnings = warnings
+    contract._warnings = [*warnings, *map(source.located, unused_parts(contract))]
     return contract

@@ -117,6 +117,11 @@ def joined(key: str, message: str) -> str:
     return f"{key}: {message}" if key else message
 
 
+def no_effect(key: str, reason: str) -> str:
+    """Return the warning about a key that is accepted but changes nothing."""
+    return f"{key}: has no effect, as {reason}"
+
+
 def key_text(loc: tuple[Any, ...]) -> str:
     """Return the path of a key as error messages write it, such as workload.clients[0].to."""
     text = "".join(f"[{part}]" if isinstance(part, int) else f".{word(part)}" for part in loc)

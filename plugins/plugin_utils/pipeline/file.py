@@ -8,6 +8,7 @@ import math
 import re
 import shlex
 from collections.abc import Iterator
+from itertools import pairwise
 from pathlib import Path
 from typing import Annotated, Any, Literal, get_args
 
@@ -16,7 +17,7 @@ from pydantic import AfterValidator, Field, PlainValidator, WithJsonSchema, mode
 from ...module_utils.values import quoted
 from ..inputs.fields import Duration, Scalar, Strict
 from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Mistakes, Source, parse_model
+from ..inputs.validation import InputError, Mistakes, Source, no_effect, parse_model
 
 Context = Literal["feature", "main", "release"]
 CONTEXTS: tuple[Context, ...] = get_args(Context)
@@ -120,6 +121,23 @@ def _incomplete(stages: list[Stage]) -> Iterator[str]:
             yield f"stages[{number}]: given nothing to run; allowed: contracts, scenarios, tests or commands"
         if (stage.contracts or stage.scenarios) and not stage.cluster:
             yield f"stages[{number}].cluster: is required for contracts and scenarios but missing"
+
+
+def unused_parts(stages: list[Stage]) -> Iterator[str]:
+    """Yield a warning for each key of a stage that can have no effect, starting with the key."""
+    for number, stage in enumerate(stages):
+        if stage.variables and not stage.cluster:
+            yield no_effect(f"stages[{number}].variables", "a stage without a cluster runs no playbook")
+        if len(stage.required) < len(CONTEXTS):
+            for context in (each for each in stage.required if each not in stage.contexts):
+                yield no_effect(f"stages[{number}].required", f"the stage does not run in {context}")
+        if stage.parallel and not any(_next_to_parallel(stage, stages, each) for each in stage.contexts):
+            yield no_effect(f"stages[{number}].parallel", "no stage next to it is parallel")
+
+
+def _next_to_parallel(stage: Stage, stages: list[Stage], context: str) -> bool:
+    pairs = pairwise(each for each in stages if context in each.contexts)
+    return any(stage in pair and all(each.parallel for each in pair) for pair in pairs)
 
 
 def load_pipeline(path: Path, limit_scale: float = 1.0) -> tuple[Pipeline, Source]:

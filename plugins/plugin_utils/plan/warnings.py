@@ -13,13 +13,15 @@ from ..inputs.validation import word
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .load import generator_hosts
+from .unused import unused_parts
 
 
 def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
-    """Yield a line for each deprecated key of a scenario, starting with the key."""
+    """Yield a line for each key of a scenario that is deprecated or has no effect, starting with the key."""
     if each := scenario.workload.max_in_flight:
         users = min(each * len(generator_hosts(scenario.workload, cluster)), MOST_USERS)
         yield f"workload.max_in_flight: is deprecated; write `users: {users}`, the limit of all generators"
+    yield from unused_parts(scenario, cluster)
 
 
 def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:

@@ -46,6 +46,7 @@ class Agents(Workload):
     read_only = READ_ONLY
     returns_value = READ_ONLY | {"register", "beat"}
     refusals = frozenset({"closed", "superseded"})
+    ignores = frozenset({"keys", "operations_per_key"})
     criteria = {
         "agents-coordinated": "Groups that lost a step, were completed too early or opened again, "
         "allocations that exceed their pool or leave an agent without a share, and agents that disappeared. "

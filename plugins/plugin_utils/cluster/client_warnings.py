@@ -1,0 +1,56 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the parts of a ready-made client's description that can have no effect."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
+
+from ...module_utils.load.client_settings import FRAMING_HEADERS
+from ...module_utils.workload import Workload
+from ..inputs.validation import no_effect, word
+from .clients import Client, Http, Operation, Request, Transaction
+
+
+def client_warnings(
+    client: Client, workloads: Sequence[type[Workload]], of_nodes: Collection[str] = ()
+) -> Iterator[str]:
+    """Yield a line for each such part, starting with its key; `of_nodes` are operations that nodes send."""
+    with_value = (set(of_nodes) - {"write"}).union(*(workload.returns_value for workload in workloads))
+    for f, operation in client.operations.items():
+        key = f"operations.{word(f)}"
+        if f not in of_nodes and not any(_may_send(workload, f) for workload in workloads):
+            yield no_effect(key, "no workload uses this operation")
+            continue
+        yield from (f"{key}.{line}" for line in _of_operation(operation))
+        if operation.default is not None and f not in with_value:
+            yield no_effect(f"{key}.default", "the operation returns no value")
+    if isinstance(client, Http):
+        for name in (name for name in client.headers if name.lower() in FRAMING_HEADERS):
+            yield no_effect(f"headers.{name}", "the client sends the length of each body itself")
+        for status in client.successes:
+            if status in client.failures:
+                yield no_effect("successes", f"{status} is also in failures")
+
+
+def _may_send(workload: type[Workload], f: str) -> bool:
+    """Whether an operation is in a workload's mix, or named in its code, as `open` is in that of `bank`."""
+    own = (each for each in workload.__mro__ if each not in (Workload, object))
+    code = (Path(inspect.getfile(each)).read_text(encoding="utf-8") for each in own)
+    return f in workload.mix or any(f'"{f}"' in text or f"'{f}'" in text for text in code)
+
+
+def _of_operation(operation: Operation) -> Iterator[str]:
+    if isinstance(operation, Request):
+        for status in operation.missing:
+            if status in operation.refusals:
+                yield no_effect("missing", f"{status} is also in refusals")
+    if isinstance(operation, Transaction) and operation.steps:
+        for key in ("each", "returns", "no_rows"):
+            if getattr(operation, key):
+                yield no_effect(key, "the operation has steps")
+        for name, step in operation.steps.items():
+            for key in step.model_dump(include={"each", "default", "steps"}, exclude_defaults=True):
+                yield no_effect(f"steps.{word(name)}.{key}", "a step has only sql, returns and no_rows")

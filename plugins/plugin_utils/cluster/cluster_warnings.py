@@ -1,0 +1,37 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the parts of a `cluster.yml` that can have no effect."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ..inputs.fields import short_name
+from ..inputs.validation import no_effect, word
+from .description import Cluster
+from .role_files import never_reads
+
+
+def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[str]:
+    """Yield a line for each such part, starting with its key; `roles` are the folders of the systems."""
+    nodes, latency = cluster.node_specs(), cluster.network_latency
+    for i, node in enumerate(nodes):
+        systems = cluster.applications if node.applications is None else node.applications
+        for name in node.config_overrides:
+            if all(never_reads(roles[system], name) for system in systems):
+                reason = f"no file of {' or '.join(map(short_name, systems))} reads this variable"
+                yield no_effect(f"nodes[{i}].config_overrides.{word(name)}", reason)
+    if cluster.applications and all(node.applications is not None for node in nodes):
+        yield no_effect("applications", "every node has its own")
+    for key in cluster.resource_limits.model_dump(exclude_none=True):
+        if all(getattr(node.resource_limits, key) is not None for node in nodes):
+            yield no_effect(f"resource_limits.{key}", "every node has its own")
+    for key in sorted(cluster.image.given.keys() - {"release"}):  # observers use the release
+        if all(key in node.image.given for node in nodes):
+            yield no_effect(f"image.{key}", "every node has its own")
+    if latency and cluster.links and all(link.latency is not None for link in cluster.links):
+        yield no_effect("network_latency", "every link has its own")
+    elif latency and latency.min == latency.max:
+        for key in sorted(latency.model_fields_set & {"seed", "symmetrical"}):
+            yield no_effect(f"network_latency.{key}", "min and max are equal")

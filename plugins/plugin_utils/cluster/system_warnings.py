@@ -1,0 +1,61 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the parts of a `system.yml` that can have no effect."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from ...module_utils.workload import workload_class
+from ..inputs.validation import key_text, no_effect
+from .client_warnings import client_warnings
+from .clients import Client
+from .role_files import never_reads
+
+if TYPE_CHECKING:
+    from .systems import System
+
+TEMPLATE = re.compile(r"\{\{\s*[A-Za-z_].*?\}\}")
+# These keys are used only as variables of a host, which Ansible expands.
+EXPANDED = ("config_paths", "log_paths", "reset")
+PROBES = ("health", "read", "write", "version")
+
+
+def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[str]:
+    """Yield a line for each such part, starting with its key; `data` is the file as it was written."""
+    for path in _templates({key: data[key] for key in data if key not in EXPANDED}):
+        yield f"{key_text(path)}: {{{{ ... }}}} is not expanded here; it is used as it is written"
+    if system.log_errors and not system.units:
+        yield no_effect("log_errors", "only the journals of units are searched, and there are none")
+    for name, option in system.options.items():
+        if never_reads(role, option.variable):
+            yield no_effect(f"options.{name}", f"no file of the role reads {option.variable}")
+    if system.client:
+        workloads = [workload_class(name, role.name) for name in system.workloads]
+        lines = client_warnings(system.client, workloads, [*PROBES, *system.states])
+        yield from (f"client.{line}" for line in lines)
+        yield from _of_client_options(system, system.client)
+
+
+def _templates(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
+    """Yield the path of each text with a Jinja expression."""
+    if isinstance(value, (dict, list)):
+        for key, item in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from _templates(item, (*path, key))
+    elif isinstance(value, str) and TEMPLATE.search(value):
+        yield path
+
+
+def _of_client_options(system: System, client: Client) -> Iterator[str]:
+    for name, option in system.client_options.items():
+        if name not in client.settable:
+            reason = f"the {client.type} client has only the keys {', '.join(client.settable)}"
+            yield no_effect(f"client_options.{name}", reason)
+        for place, value in enumerate(option.values):
+            try:
+                system.client_with({name: value})
+            except ValueError as error:
+                yield f"client_options.{name}.values[{place}]: no scenario can use this value: {error}"
