@@ -19,4 +19,7 @@ def never_reads(role: Path, variable: str) -> bool:
     folders = ("defaults", "handlers", "meta", "tasks", "templates", "vars")
     files = (path for folder in folders for path in (role / folder).rglob("*") if path.is_file())
     texts = (definition.sub(b"", path.read_bytes()) for path in files)
-    return not any(name.search(text) or _ELSEWHERE.search(text) for text in texts)
+    try:
+        return not any(name.search(text) or _ELSEWHERE.search(text) for text in texts)
+    except OSError:
+        return False

@@ -26,8 +26,7 @@ PROBES = ("health", "read", "write", "version")
 
 def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[str]:
     """Yield a line for each such part, starting with its key; `data` is the file as it was written."""
-    for path in _templates({key: data[key] for key in data if key not in EXPANDED}):
-        yield f"{key_text(path)}: {{{{ ... }}}} is not expanded here; it is used as it is written"
+    yield from template_warnings({key: data[key] for key in data if key not in EXPANDED})
     if system.log_errors and not system.units:
         yield no_effect("log_errors", "only the journals of units are searched, and there are none")
     for name, option in system.options.items():
@@ -40,13 +39,13 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
         yield from _of_client_options(system, system.client)
 
 
-def _templates(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
-    """Yield the path of each text with a Jinja expression."""
+def template_warnings(value: Any, path: tuple[Any, ...] = ()) -> Iterator[str]:
+    """Yield a line for each text with a Jinja expression, starting with its key."""
     if isinstance(value, (dict, list)):
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
-            yield from _templates(item, (*path, key))
+            yield from template_warnings(item, (*path, key))
     elif isinstance(value, str) and TEMPLATE.search(value):
-        yield path
+        yield f"{key_text(path)}: {{{{ ... }}}} is not expanded here; it is used as it is written"
 
 
 def _of_client_options(system: System, client: Client) -> Iterator[str]:

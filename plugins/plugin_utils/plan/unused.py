@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.words import listed
 from ...module_utils.workload import workload_class
 from ..cluster.client_warnings import client_warnings
+from ..cluster.system_warnings import template_warnings
 from ..inputs.validation import no_effect
 from ..judge.criteria import GENERAL, all_criteria
 from ..scenario.promises import threshold
@@ -47,18 +49,20 @@ def _of_load(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
 
 
 def _of_clients(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
-    """Yield the warnings about what the options change in a ready-made client."""
+    for i, group in enumerate(scenario.workload.clients):
+        lines = [*template_warnings(group.options), *_of_options(group.options, scenario, cluster)]
+        yield from (f"clients[{i}].options.{line}" for line in lines)
+
+
+def _of_options(options: Mapping[str, Any], scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+    """Yield the warnings about those parts of a ready-made client that the options change."""
     if described := cluster.described.get(scenario.system):
         workloads = [workload_class(each.type, scenario.system) for each in scenario.workload.workloads]
-        for i, group in enumerate(scenario.workload.clients):
-            changed = [
-                f"{key}.{name}" if name else key
-                for key, value in group.options.items()
-                for name in (value if isinstance(value, dict) else [""])
-            ]
-            own = tuple(key + end for key in changed for end in ".:")
-            lines = client_warnings(described.client_with(group.options), workloads)
-            yield from (f"clients[{i}].options.{line}" for line in lines if line.startswith(own))
+        changed = [f"{key}:" for key in options]
+        for key in (key for key in options if isinstance(options[key], dict)):
+            changed += [f"{key}.{name}{end}" for name in options[key] for end in ".:"]
+        lines = client_warnings(described.client_with(options), workloads)
+        yield from (line for line in lines if line.startswith(tuple(changed)))
 
 
 def _of_conditions(scenario: Scenario) -> Iterator[str]:

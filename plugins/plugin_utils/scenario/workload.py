@@ -14,6 +14,7 @@ from pydantic import BeforeValidator, Field, WithJsonSchema, model_validator
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import all_workloads
 from ..inputs.fields import Duration, Instant, Strict, WorkloadName, one_of
+from ..inputs.secrets import without_secrets
 from ..inputs.validation import Mistakes, as_duration, word
 
 
@@ -23,7 +24,8 @@ def _plain(value: object) -> object:
         json.dumps(value, allow_nan=False, sort_keys=True)
     except (TypeError, ValueError, RecursionError):
         raise ValueError(
-            f"given {quoted(value)}; allowed: text, finite number, true, false, null, list or mapping of them"
+            f"given {quoted(without_secrets(value))}; "
+            "allowed: text, finite number, true, false, null, list or mapping of them"
         ) from None
     return value
 

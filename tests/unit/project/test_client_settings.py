@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+from datetime import date
 from pathlib import Path
 
 import pytest
@@ -238,6 +239,11 @@ def test_a_scenario_can_add_an_operation_that_its_mix_needs(project):
         (HTTP, {"operations": {"read": READ | {"path": "/$k"}}}, "operations.read: given '$k'"),
         (HTTP, {"headers": {"Authorization": 31337}}, "headers.Authorization: given another type"),
         (HTTP, {"headers": {"Authorization": "31337\n"}}, "headers.Authorization: given another type or a l"),
+        (
+            HTTP,
+            {"headers": {"Cookie": "31337", "X-Day": date(2026, 1, 1)}},
+            "headers: given {'Cookie': '(hid",
+        ),
         (HTTP, {"headers": "Authorization: 31337"}, "headers: given no mapping"),
     ],
 )

@@ -169,6 +169,13 @@ def test_a_misspelt_operation_among_the_options(project):
     assert warning.endswith("options.operations.raed: has no effect, as no workload uses this operation")
 
 
+def test_a_template_among_the_options(project):
+    write_system(client=sql())
+    clients = [{"to": "any", "options": {"password": "{{ vault_password }}"}}]
+    warnings = compile_scenario(**load(mix={"read": 1}, clients=clients)).warnings
+    assert keys_of(warnings) == ["workload.clients[0].options.password"]
+
+
 def nodes(**keys):
     return {"nodes": [{"name": name, **keys} for name in ("a", "b")]}
 
