@@ -70,8 +70,8 @@ def test_postgresql_behind_a_pool_runs_every_transaction_at_the_given_level(proj
     assert f"isolation={level}" in (project / "runs/latest/report.html").read_text()
 
 
-# A classic queue forgets only its last few deliveries: about one in three repeats a message after a kill.
-QUEUES = {"type": "queue", "rate": 150, "keys": 30, "operations_per_key": 10000}
+# A classic queue forgets only its last few deliveries, so it takes many queues to be sure of a duplicate.
+QUEUES = {"type": "queue", "rate": 75, "keys": 30, "operations_per_key": 10000}
 
 
 def test_the_rabbitmq_example_delivers_each_message_once_after_a_kill(project):
