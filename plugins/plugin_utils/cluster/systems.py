@@ -10,21 +10,23 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any, cast
 
 from ansible import constants as C
 from ansible import context
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, PrivateAttr, model_validator
 
+from ...module_utils.load.client_settings import with_options
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
-from .clients import AnyClient, Operation
+from .clients import AnyClient, Client, Operation, parse_client
 from .metrics_path import checked_path
 from .system_options import Option
+from .system_warnings import system_warnings
 
 ROLES_DIR = ROLES.resolve()
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
@@ -106,7 +108,7 @@ class System(BaseModel):
 
     @property
     def warnings(self) -> list[str]:
-        """One line for each deprecated form in the system's files."""
+        """One line for each part of the system's files that is deprecated or has no effect."""
         return self._warnings
 
     @model_validator(mode="after")
@@ -134,6 +136,14 @@ class System(BaseModel):
         """The packages of a node that generates no load; a ready-made client also checks its health."""
         return [*self.packages, *(self.load_packages if self.client else ())]
 
+    def client_with(self, options: Mapping[str, Any]) -> Client:
+        """Return the ready-made client as a scenario's options change it; raises ValueError."""
+        own = cast("Client", self.client)
+        client = parse_client(with_options(own.settings, options, own.settable))
+        if problems := [each.removeprefix("client.") for each in self._client_problems(client.operations)]:
+            raise Mistakes(problems)
+        return client
+
     def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
         if "client" not in self.ports:
             yield "ports.client: is required but missing; the client connects to it"
@@ -156,7 +166,8 @@ def client_source(name: str) -> str:
         return ""
     workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
     description = {
-        **system.client.model_dump(),
+        **system.client.settings,
+        "settable": system.client.settable,
         "port": system.ports["client"],
         "states": system.states,
         "read_only": sorted({"read"}.union(*(workload.read_only for workload in workloads))),
@@ -218,6 +229,7 @@ def read_system(name: str) -> System:
     data, source = read_source(folder / "system.yml")
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, data, source)
+    warnings += map(source.located, system_warnings(system, data, folder))
     system._warnings = [*warnings, *_deprecated_imports(folder)]
     if bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"

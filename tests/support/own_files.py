@@ -1,0 +1,85 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""From the files of a project to their effect: a system and a scenario are compiled, and their load runs."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import time
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+import yaml
+from ansible.inventory.data import InventoryData
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import client_source
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import (
+    Compiled,
+    Importing,
+    compiled,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+
+SYSTEM = "own"
+
+
+def write_system(**keys: Any) -> None:
+    """Write the `system.yml` of a role in the current folder."""
+    role = Path("roles", SYSTEM)
+    role.mkdir(parents=True, exist_ok=True)
+    system = {"title": "Own", "units": ["own.service"], "ports": {"client": 1}, "workloads": ["register"]}
+    (role / "system.yml").write_text(yaml.safe_dump(system | keys, sort_keys=False))
+
+
+def read_inventory(**keys: Any) -> dict[str, Any]:
+    """Write `cluster.yml` in the current folder, and return the variables that Ansible gets from it."""
+    cluster = {"testbed_id": "t", "subnet": "10.0.0.0/24", "node_count": 2, "applications": [SYSTEM], **keys}
+    Path("cluster.yml").write_text(yaml.safe_dump(cluster, sort_keys=False))
+    inventory = InventoryData()
+    InventoryModule().parse(inventory, DataLoader(), "cluster.yml")
+    shared = inventory.groups["all"].vars
+    hostvars = {name: shared | host.vars for name, host in inventory.hosts.items()}
+    return {"groups": inventory.get_groups_dict(), "hostvars": hostvars}
+
+
+def view_of(**keys: Any) -> ClusterView:
+    """Return the view of a `cluster.yml` with these keys; all its nodes have this machine's address."""
+    view = cluster_view(read_inventory(**keys))
+    return replace(view, nodes=dict.fromkeys(view.nodes, "127.0.0.1"))
+
+
+def compile_scenario(cluster: Mapping[str, Any] | None = None, **keys: Any) -> Compiled:
+    """Write `scenario.yml` in the current folder, and compile it for a `cluster.yml`."""
+    scenario = {"name": "s", "system": SYSTEM, "duration": "20s", "workload": {"rate": 10}, **keys}
+    Path("scenario.yml").write_text(yaml.safe_dump(scenario, sort_keys=False))
+    view = view_of(applications=[scenario["system"]], **(cluster or {}))
+    return compiled(Path("scenario.yml"), view, Importing())
+
+
+def client_module() -> ModuleType:
+    """Return the ready-made client as the nodes get it, but on the test's own event loop."""
+    module = ModuleType("client")
+    exec(client_source(SYSTEM), vars(module))
+    del module.event_loop_policy
+    return module
+
+
+def run_generators(plan_text: str, module: ModuleType) -> list[dict[str, Any]]:
+    """Run each generator of a plan, one after the other, and return the events of their histories."""
+    plan, events = Plan.model_validate_json(plan_text), []
+    shutil.rmtree("load", ignore_errors=True)
+    for part in (part for host in plan.hosts for part in program_of(plan, host, "r", 0, [])["load"]):
+        run_load(json.loads(json.dumps(part)), time.time_ns(), "load", module)
+        lines = Path("load", f"history.{part['generator']}.jsonl").read_text().splitlines()
+        header, *rows = map(json.loads, lines)
+        events += [dict(zip(header["fields"], row, strict=True)) for row in rows]
+    return events
