@@ -22,7 +22,7 @@ def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[st
             "name": name,
             "address": hostvars[name]["testbed_address"],
             "packages": hostvars[name]["testbed_packages"],
-            "load_packages": hostvars[name].get("testbed_load_packages", []),
+            "optional_packages": hostvars[name].get("testbed_optional_packages", []),
             "declared": hostvars[name].get("testbed_declared", {}),
             "image": hostvars[name].get("testbed_image", {}),
             "memory_bytes": hostvars[name]["testbed_memory_bytes"],

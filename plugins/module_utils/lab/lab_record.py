@@ -65,7 +65,9 @@ def wanted_nodes(params: dict[str, Any]) -> list[Wanted]:
         Wanted(
             spec,
             {**node.get("declared", {"packages": node.get("packages", [])}), **_image_settings(node, params)},
-            frozenset(map(package_name, set(node.get("packages", ())) - set(node.get("load_packages", ())))),
+            frozenset(
+                map(package_name, set(node.get("packages", ())) - set(node.get("optional_packages", ())))
+            ),
         )
         for spec, node in zip(node_specs(params), params["nodes"])
     ]

@@ -111,12 +111,12 @@ class Client(Strict):
 
     type: str
     operations: Mapping[str, Operation]
-    libraries: ClassVar[list[str]]
+    packages: ClassVar[list[str]]
 
     @property
-    def packages(self) -> list[str]:
-        """The Debian packages that it needs."""
-        return self.libraries
+    def optional_packages(self) -> list[str]:
+        """The Debian packages that only some servers need, so that older nodes are kept without them."""
+        return []
 
     @property
     def settable(self) -> list[str]:
@@ -144,7 +144,7 @@ class Http(Client):
     successes: list[Status] = Field(default=[])
     failures: list[Status] = Field(default=[])
     operations: dict[str, Request]
-    libraries: ClassVar = ["python3-httptools", "python3-uvloop"]
+    packages: ClassVar = ["python3-httptools", "python3-uvloop"]
 
 
 class Sql(Client):
@@ -158,12 +158,12 @@ class Sql(Client):
         "serializable"
     )
     operations: dict[str, Transaction]
-    libraries: ClassVar = ["python3-psycopg2", "python3-pymysql"]
+    packages: ClassVar = ["python3-psycopg2", "python3-pymysql"]
 
     @property
-    def packages(self) -> list[str]:
-        """The Debian packages that it needs; MySQL 8 asks for an encrypted password after each restart."""
-        return [*self.libraries, *(["python3-cryptography"] if self.server == "mysql" else [])]
+    def optional_packages(self) -> list[str]:
+        """MySQL 8 asks for an encrypted password after each restart; MariaDB does not."""
+        return ["python3-cryptography"] if self.server == "mysql" else []
 
 
 class Redis(Client):
@@ -171,7 +171,7 @@ class Redis(Client):
 
     password: Password = ""
     operations: dict[str, Command]
-    libraries: ClassVar = ["python3-hiredis"]
+    packages: ClassVar = ["python3-hiredis"]
 
 
 class Amqp(Client):
@@ -182,7 +182,7 @@ class Amqp(Client):
     virtual_host: str = "/"
     queue_arguments: dict[str, JsonValue] = Field(default={})
     operations: dict[str, Message]
-    libraries: ClassVar = ["python3-pika"]
+    packages: ClassVar = ["python3-pika"]
 
 
 TYPES: dict[str, type[Client]] = {"http": Http, "sql": Sql, "redis": Redis, "amqp": Amqp}

@@ -47,6 +47,7 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             cluster.observer_resource_limits.over(DEFAULT_OBSERVER_LIMITS),
             [],
             {*OBSERVER_PACKAGES, *(name for system in systems.values() for name in system.load_packages)},
+            _optional(systems),
         )
         for name in cluster.observer_names
     ]
@@ -67,7 +68,8 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             list(map(short_name, applications)),
             limits,
             list(own.values()),
-            needed | for_load,
+            needed,
+            for_load | _optional(own),
         )
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
         host["vars"]["testbed_recovery_steps"] = {
@@ -81,6 +83,10 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
     return hosts
+
+
+def _optional(systems: dict[str, System]) -> set[str]:
+    return {name for system in systems.values() if system.client for name in system.client.optional_packages}
 
 
 def _declared(systems: dict[str, System]) -> dict[str, Any]:
@@ -177,6 +183,7 @@ def _host(
     limits: ResourceLimits,
     systems: list[System],
     packages: set[str],
+    optional: set[str],
 ) -> dict[str, Any]:
     made = cluster.provider != "baremetal"
     return {
@@ -187,7 +194,8 @@ def _host(
             **_reached(cluster, state_dir),
             "testbed_address": address,
             "testbed_applications": list(applications),
-            "testbed_packages": sorted(packages),
+            "testbed_packages": sorted(packages | optional),
+            "testbed_optional_packages": sorted(optional - packages),
             "testbed_image": {"release": cluster.image.release},
             "testbed_units": [unit for system in systems for unit in system.units],
             "testbed_reset": [step for system in systems for step in system.reset],

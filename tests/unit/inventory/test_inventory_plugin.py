@@ -87,7 +87,7 @@ def test_lab_nodes_are_the_options_of_the_container_modules():
     assert node == {
         "image": {},
         "declared": {"applications": ["etcd"]},
-        "load_packages": ["python3-httptools", "python3-uvloop"],
+        "optional_packages": ["python3-httptools", "python3-uvloop"],
         "name": "n2", "address": "10.77.0.12",
         "packages": [
             "etcd-client", "etcd-server", "prometheus-node-exporter", "python3-httptools", "python3-uvloop"

@@ -150,7 +150,7 @@ def test_a_transaction_that_expires_during_its_commit_may_have_happened(
 @pytest.mark.parametrize(("server", "needed"), [("mysql", True), ("postgresql", False)])
 def test_only_mysql_needs_cryptography_to_log_in(project, server, needed):
     write_system(client=SQL | {"server": server})
-    assert ("python3-cryptography" in read_system(SYSTEM).node_packages) == needed
+    assert ("python3-cryptography" in read_system(SYSTEM).client.optional_packages) == needed
 
 
 @pytest.mark.parametrize(

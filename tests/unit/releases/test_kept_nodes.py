@@ -15,6 +15,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths impor
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.dpkg import STATUS, installed_packages
 from ansible_collections.foundation.testbed.plugins.module_utils.record_format import FORMAT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import hosts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.clients import Sql
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import System
 from hypothesis import given
@@ -194,3 +195,15 @@ def test_installed_packages_count_with_what_they_provide(packages):
     )
     expected = {each for name, (there, provides) in packages.items() if there for each in (name, *provides)}
     assert installed_packages(status) == expected
+
+
+def test_a_mariadb_lab_is_kept_without_the_package_that_only_mysql_needs(lab, monkeypatch):
+    client = {"type": "sql", "server": "mysql", "user": "u", "database": "d"}
+    client["operations"] = {"health": {"sql": "SELECT 1"}}
+    lab.systems["kv"] = ETCD | {"client": client, "ports": {"client": 3306}}
+    lab.identities = {}
+    with monkeypatch.context() as earlier:
+        earlier.setattr(Sql, "optional_packages", [])
+        lab.provision(applications=["kv"])
+    lost, (warning,) = lab.provision(applications=["kv"])
+    assert lost == [] and "is kept" in warning
