@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import random
-import re
 from collections.abc import Callable
 from typing import Any
 
@@ -55,10 +54,10 @@ PLANTED = [*ENDINGS, *(("list_append", anomaly) for anomaly in list_histories.AN
 
 
 def is_named(name: str, anomaly: str, seed: int) -> bool:
-    """Whether the first name that the checker reports is that of the planted anomaly."""
+    """Whether the kind that the checker reports is that of the planted anomaly."""
     rng = random.Random(seed)
     operations = _lists(anomaly, rng) if name == "list_append" else _ended(name, anomaly, rng)
-    return bool(re.search(rf"\((1 )?{anomaly.partition(',')[0]}[,)]", check(name, operations).reason))
+    return [one.kind for one in check(name, operations).anomalies] == [anomaly.partition(",")[0]]
 
 
 def _ended(name: str, anomaly: str, rng: random.Random) -> list[Operation]:

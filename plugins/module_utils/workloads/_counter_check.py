@@ -11,7 +11,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from operator import attrgetter
 from typing import Any
@@ -47,6 +47,11 @@ class History:
     increments: list[Interval] = field(default_factory=list)
     reads: list[Interval] = field(default_factory=list)
 
+    @property
+    def acknowledged(self) -> int:
+        """The number of increments that certainly took effect."""
+        return sum(increment.end_ns < FOREVER for increment in self.increments)
+
 
 def check_counter(
     operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
@@ -57,11 +62,13 @@ def check_counter(
     for key, one in counters.items():
         own = list(_too_low(key, one)) or ([] if gaps else list(_too_high(key, one)))
         findings += own
-        certain = sum(increment.end_ns < FOREVER for increment in one.increments)
-        if not own and max((read.number for read in one.reads), default=0) < certain:
+        if not own and max((read.number for read in one.reads), default=0) < one.acknowledged:
             doubts[key] = "it was not read after the last increment"
     why_empty = "" if counters else "there was no operation to check"
-    return result_of(NAME, len(counters), len(operations), findings, doubts, why_empty)
+    total = sum(one.acknowledged for one in counters.values())
+    return result_of(
+        NAME, len(counters), len(operations), findings, doubts, why_empty, acknowledged_increments=total
+    )
 
 
 def counters_of(operations: Sequence[Operation], error_ns: int) -> dict[str, History]:
@@ -115,8 +122,11 @@ def _too_low(key: str, one: History) -> Iterator[Finding]:
     right = [place for place, (read, (least, _before)) in enumerate(limits) if read.number >= least]
     last_right = max(right, default=-1)
     for place, (read, (least, before)) in enumerate(limits[: last_right + 2]):
-        if read.number < least:
-            yield _missed(key, one, before, read, least, "stale" if place < last_right else "lost")
+        if place > last_right:
+            last, (due, _before) = limits[-1]
+            yield replace(_missed(key, one, before, read, least, "lost"), count=due - last.number)
+        elif read.number < least:
+            yield _missed(key, one, before, read, least, "stale")
 
 
 def _missed(key: str, one: History, before: Interval, read: Interval, least: int, kind: str) -> Finding:

@@ -19,6 +19,7 @@ from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import ended_ns
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import Finding, result_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import rank
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
 
@@ -252,7 +253,7 @@ def check_isolation(
     for key, own in groups.items():
         group = Group(own, 2 * clock_error_ns)
         elements += sum(len(history.order) for history in group.lists.values())
-        worst = min(group.anomalies(gaps), key=lambda one: one.level, default=None)
+        worst = min(group.anomalies(gaps), key=lambda one: (one.level, rank(one.name)), default=None)
         if worst:
             allowed = min(allowed, worst.level)
             if worst.level < LEVELS.index(level):
@@ -283,7 +284,7 @@ def _finding(key: str, group: Group, anomaly: Anomaly) -> Finding:
     if anomaly.links[0].why not in ANOMALIES:
         clauses.append("so T1 would have to come before itself")
     proof = [_labelled(name, group.operations[number]) for number, name in names.items()]
-    return Finding(key, f"{'; '.join(clauses)} ({anomaly.name})", proof)
+    return Finding(key, "; ".join(clauses), proof, kind=anomaly.name)
 
 
 def _labelled(name: str, operation: Operation) -> Operation:

@@ -82,7 +82,11 @@ def check_queue(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: 
             doubts[key] = "it was not emptied at the end"
     why_empty = "" if queues else "there was no operation to check"
     count = sum(len(one.enqueues) for one in queues.values())
-    return result_of(NAME, len(queues), len(operations), findings, doubts, why_empty, messages=count)
+    acknowledged = sum(each.outcome == "ok" for one in queues.values() for each in one.enqueues.values())
+    return result_of(
+        NAME, len(queues), len(operations), findings, doubts, why_empty, messages=count,
+        acknowledged_messages=acknowledged,
+    )  # fmt: skip
 
 
 def queues_of(operations: Sequence[Operation]) -> dict[str, History]:

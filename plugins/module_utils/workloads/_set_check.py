@@ -45,17 +45,21 @@ def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bo
     sets = sets_of(operations, gaps)
     slack_ns = 2 * clock_error_ns  # two clocks may be off in opposite directions
     findings, doubts, delay_ns = [], {}, 0  # type: list[Finding], dict[str, str], int
+    acknowledged = sum(add.outcome == "ok" for one in sets.values() for add in one.adds.values())
     for key, one in sets.items():
         if not is_linearizable(one, slack_ns):
             missing = list(_missing(key, one, slack_ns))
             own = [*_impossible(key, one, slack_ns), *(finding for finding, _ in missing)]
             findings += own or [_fork(key, one)]
+            # An addition without an answer is acknowledged by the read that returns it.
+            acknowledged += sum(each.kind == "lost" and each.operations[0].outcome != "ok" for each in own)
             delay_ns = max([delay_ns, *(delay for _, delay in missing)])
         elif one.unread:
             doubts[key] = f"no read began after {min(one.unread)} had been added"
     return result_of(
         NAME, len(sets), len(operations), findings, doubts, "" if sets else "there was no operation to check",
         _drawn, elements=sum(len(one.adds) for one in sets.values()), stable_after_s=delay_ns / 1e9,
+        acknowledged_writes=acknowledged,
     )  # fmt: skip
 
 
@@ -155,11 +159,17 @@ def _missing(key: str, one: History, slack_ns: int) -> Iterator[tuple[Finding, i
     returned_ns: dict[Any, int] = {}
     for read in sorted(one.reads, key=ended_ns):
         returned_ns.update(dict.fromkeys(read.value, ended_ns(read)))
+    stale: set[int] = set()
     for element, reads in missed.items():
         lost = returned_ns.get(element, NEVER) < reads[-1].invoke_ns
         sentence, proof = _proof(one, element, evidence[element], reads[0])
-        delay_ns = 0 if lost else reads[-1].invoke_ns - ended_ns(evidence[element])
-        yield Finding(key, sentence, proof, kind="lost" if lost else "stale"), delay_ns
+        if lost:
+            yield Finding(key, sentence, proof, kind="lost"), 0
+        else:
+            uncounted = set(map(id, reads)) - stale
+            stale |= uncounted
+            delay_ns = reads[-1].invoke_ns - ended_ns(evidence[element])
+            yield Finding(key, sentence, proof, kind="stale", count=len(uncounted)), delay_ns
 
 
 def _latest(one: History, read: Operation) -> Operation:

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from ..records.anomaly_kinds import UNNAMED, counted, gravest_first
 from ..records.history import Operation
 from ..records.results import Anomaly, ProofOperation
 
@@ -22,17 +23,19 @@ def anomaly(
     """Return an anomaly; the judge fills in the faults.
 
     `value_of` returns an operation's value, short enough for the diagram. `kinds` are the standard
-    names of everything that is wrong with the key.
+    names of everything that is wrong with the key, once for each case; the sentence is about the gravest.
     """
     ordered = sorted(operations, key=lambda one: (one.invoke_ns, one.op))
     parts = [as_result(one, value_of(one)) for one in ordered]
     times = [time for one in parts for time in (one.invoke_s, one.complete_s) if time is not None]
     window_s = min(times, default=0.0), max(times, default=0.0)
-    counts = ", ".join(f"{count} {kind}" for kind, count in Counter(filter(None, kinds)).items())
-    counts = counts and f" ({counts})"
+    totals = gravest_first(Counter(kind or UNNAMED for kind in kinds)) or {UNNAMED: 1}
+    kind = next(iter(totals))
+    counts = "" if kind == UNNAMED else f" ({counted(totals)})"
     return Anomaly(
-        key=key, message=f"key {key}: {sentence}{counts}", counts=counts, window_s=window_s, operations=parts
-    )
+        key=key, kind=kind, kinds=totals, message=f"key {key}: {sentence}{counts}", counts=counts,
+        window_s=window_s, operations=parts,
+    )  # fmt: skip
 
 
 def ended_ns(operation: Operation) -> int:

@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from ...module_utils.model import IMPOSSIBLE, Model
+from ..records.anomaly_kinds import NOT_LINEARIZABLE
 from ..records.history import Operation
 from ..records.results import JudgedCheck
 from .anomaly import ended_at, ended_ns, who
@@ -86,4 +87,4 @@ def _explained(
         f"the answer that {who(wrong)} got to {wrong.f} at {ended_at(wrong)} fits no order of the operations"
     )
     begun = [one for one in operations if one.invoke_ns <= ended_ns(wrong)]
-    return Finding(key, sentence, begun[-MOST_OPERATIONS:])
+    return Finding(key, sentence, begun[-MOST_OPERATIONS:], kind=NOT_LINEARIZABLE)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator, Sequence
 
+from ..records.anomaly_kinds import NOT_LINEARIZABLE
 from ..records.history import Operation
 from ..records.results import Anomaly, Explanation, JudgedCheck
 from .anomaly import as_result
@@ -27,8 +28,11 @@ def explain(
     clock_error_ns: int,
     gaps: bool = False,
 ) -> None:
-    """Add an explanation to the earliest anomalies of a check, as time allows. The verdict never changes."""
-    anomalies = sorted(check.anomalies, key=lambda one: one.window_s)[:MOST_KEYS]
+    """Add an explanation to the gravest anomalies of a check, as time allows. The verdict never changes.
+
+    Afterwards the first anomaly is the earliest of the gravest kind, and the reason quotes it.
+    """
+    anomalies = sorted(check.anomalies, key=lambda one: one.order)[:MOST_KEYS]
     if not anomalies:
         return
 
@@ -41,7 +45,21 @@ def explain(
     with contextlib.suppress(BoundsError, OSError):
         explanations = run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
         for one, explanation in zip(anomalies, explanations, strict=False):
-            one.explanation = explanation
+            one.explanation = _of_example(one, explanation)
+    quoted = check.anomalies[0].message
+    check.anomalies.sort(key=lambda one: one.order)
+    check.reason = check.reason.replace(quoted, check.anomalies[0].message, 1)
+
+
+def _of_example(anomaly: Anomaly, earliest: Explanation) -> Explanation:
+    """Return the explanation of an anomaly's example; a key's first wrong answer may be another one."""
+    answers = [one for one in anomaly.operations if one.complete_s is not None]
+    if earliest.cause == anomaly.cause or anomaly.kind == NOT_LINEARIZABLE or not answers:
+        return earliest
+    same = [one for one in answers if (one.op, one.invoke_s) == (earliest.first.op, earliest.first.invoke_s)]
+    wrong = max(same or answers, key=lambda one: one.complete_s or 0.0)
+    others = [one for one in anomaly.operations if one is not wrong]
+    return Explanation(first=wrong, cause=anomaly.cause, others=others, earliest=bool(same))
 
 
 def explanation_of(

@@ -9,9 +9,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from ..records.anomaly_kinds import rank
 from ..records.history import Operation
 from ..records.results import Anomaly, CheckDetail, JudgedCheck
-from .anomaly import anomaly
+from .anomaly import anomaly, ended_ns
 
 MOST_OPERATIONS = 12
 """The most operations that one anomaly lists."""
@@ -36,7 +37,9 @@ class Finding:
     explained_by_gaps: bool = False
     """Whether a missing operation could explain it."""
     kind: str = ""
-    """The standard name of the anomaly, such as `lost`."""
+    """The standard name of the anomaly, such as `lost` (`records/anomaly_kinds.py`)."""
+    count: int = 1
+    """How many cases it adds to the total of its kind."""
 
 
 def concluded(
@@ -50,14 +53,16 @@ def concluded(
 ) -> JudgedCheck:
     """Return the result of a check: fail if there is an anomaly, unknown if there is a doubt, else pass.
 
-    There is one anomaly for each key that failed. `figures` are the checker's own.
+    There is one anomaly for each key that failed. `figures` are the checker's own; one such as
+    `acknowledged_writes` says of how many the lost ones are.
     """
     failed = [one.key for one in anomalies]
     detail = CheckDetail(keys=keys, operations=operations, undecided=undecided, failed_keys=failed, **figures)
     if anomalies:
+        anomalies = sorted(anomalies, key=lambda one: one.order)
         more = f" (and {len(failed) - 1} more of {keys} keys)" if len(failed) > 1 else ""
         reason = anomalies[0].message + more
-        return JudgedCheck(name=name, verdict="fail", anomalies=list(anomalies), detail=detail, reason=reason)
+        return JudgedCheck(name=name, verdict="fail", anomalies=anomalies, detail=detail, reason=reason)
     return JudgedCheck(name=name, verdict="unknown" if doubt else "pass", detail=detail, reason=doubt)
 
 
@@ -71,7 +76,7 @@ def result_of(
     value_of: Callable[[Operation], Any] = lambda one: one.value,
     **figures: Any,
 ) -> JudgedCheck:
-    """Return the result of a check, with the first finding of each key and the number of each kind.
+    """Return the result of a check, with the gravest finding of each key and the number of each kind.
 
     `doubts` has the reason for each undecided key. `why_empty` is the reason if there was nothing to check.
     `value_of` returns an operation's value, short enough for the diagram.
@@ -79,21 +84,24 @@ def result_of(
     by_key: defaultdict[str, list[Finding]] = defaultdict(list)
     for finding in findings:
         by_key[finding.key].append(finding)
-    anomalies = [
-        anomaly(
-            key,
-            own[0].sentence,
-            sorted(own[0].operations, key=_invoke_ns)[:MOST_OPERATIONS],
-            value_of,
-            (finding.kind for finding in own),
-        )
-        for key, own in sorted(by_key.items())
-    ]
+    anomalies = [anomaly_of(own, value_of) for _key, own in sorted(by_key.items())]
     undecided = {key: why for key, why in doubts.items() if key not in by_key}
     if undecided:
         key, why = min(undecided.items())
         why_empty = f"{len(undecided)} of {keys} keys undecided; {key}: {why}"
     return concluded(name, keys, operations, anomalies, len(undecided), why_empty, **figures)
+
+
+def anomaly_of(
+    findings: Sequence[Finding], value_of: Callable[[Operation], Any] = lambda one: one.value
+) -> Anomaly:
+    """Return the anomaly of one key; its example is the earliest finding of the gravest kind."""
+    example = min(findings, key=lambda one: (rank(one.kind), sorted(map(ended_ns, one.operations))[::-1]))
+    proof = sorted(example.operations, key=_invoke_ns)
+    if len(proof) > MOST_OPERATIONS:
+        proof = [*proof[: MOST_OPERATIONS - 1], proof[-1]]
+    kinds = (one.kind for one in findings for _ in range(one.count))
+    return anomaly(example.key, example.sentence, proof, value_of, kinds)
 
 
 def _invoke_ns(operation: Operation) -> int:

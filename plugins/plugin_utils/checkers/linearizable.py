@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.model import Model, ValueModel
+from ..records.anomaly_kinds import NOT_LINEARIZABLE
 from ..records.history import Operation
 from ..records.results import Anomaly, JudgedCheck, Verdict
 from .anomaly import anomaly
@@ -22,11 +23,11 @@ from .blocks import Contradiction, has_order
 from .bounded import BoundsError, run_bounded
 from .by_steps import check_by_steps
 from .entries import Entry, entries_by_key
-from .findings import concluded
+from .findings import anomaly_of, concluded
 from .gaps import with_gaps
 from .shrink import shrink
 from .wgl import Search
-from .witness import Proof, general_sentence, prove
+from .witness import findings_of, general_sentence, prove
 
 MAX_STEPS = 3_000_000
 MAX_SECONDS = 60.0
@@ -46,7 +47,6 @@ class _Task:
     entries: list[Entry]
     contradiction: Sequence[Entry] = ()
     search: Search | None = None
-    proof: Proof | None = None
     steps: int = 0
     verdict: Verdict | None = None
     why: str = ""
@@ -223,10 +223,9 @@ def _proven(task: _Task, initial: Any) -> bool:
     """Look once, after the first round of the search, for a pattern that proves a violation."""
     if task.steps > FIRST_BUDGET:
         return False
-    task.proof = prove(task.entries, initial)
-    if task.proof is not None:
+    if prove(task.entries, initial):
         task.close("fail")
-    return task.proof is not None
+    return task.verdict == "fail"
 
 
 def _explain_all(failed: list[_Task], initial: Any, deadline: float) -> list[Anomaly]:
@@ -242,9 +241,9 @@ def _explain(task: _Task, initial: Any, max_seconds: float) -> Anomaly:
     """Return the anomaly of one key: a pattern that proves it, else the smallest set without an order."""
     kept, smallest = list(task.evidence), False
     try:
-        proof = task.proof or prove(task.evidence, initial)
-        if proof is not None:
-            return _anomaly(task.key, proof.entries, proof.sentence)
+        for entries in (task.entries, task.contradiction):
+            if findings := list(findings_of(task.key, entries, initial)):
+                return anomaly_of(findings)
         kept, smallest = shrink(task.evidence, initial, max_seconds)
     except MemoryError:
         pass
@@ -257,7 +256,7 @@ def _unexplained(task: _Task) -> Anomaly:
 
 
 def _anomaly(key: str, entries: Sequence[Entry], sentence: str) -> Anomaly:
-    return anomaly(key, sentence, [entry.operation for entry in entries])
+    return anomaly(key, sentence, [entry.operation for entry in entries], kinds=[NOT_LINEARIZABLE])
 
 
 def _result(name: str, tasks: list[_Task], anomalies: list[Anomaly], seconds: float) -> JudgedCheck:
@@ -267,6 +266,8 @@ def _result(name: str, tasks: list[_Task], anomalies: list[Anomaly], seconds: fl
     if undecided:
         first = undecided[0]
         doubt = f"{len(undecided)} of {len(tasks)} keys undecided; key {first.key} {first.why}"
+    writes = sum(entry.writes and not entry.open for task in tasks for entry in task.entries)
     return concluded(
-        name, len(tasks), operations, anomalies, len(undecided), doubt, seconds=round(seconds, 3)
-    )
+        name, len(tasks), operations, anomalies, len(undecided), doubt, acknowledged_writes=writes,
+        seconds=round(seconds, 3),
+    )  # fmt: skip

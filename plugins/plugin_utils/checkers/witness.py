@@ -11,12 +11,14 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import accumulate, takewhile
+from itertools import accumulate, islice, takewhile
 from typing import Any
 
 from ...module_utils.model import APPEND, CAS, DIFFERS, READ
+from ..records.anomaly_kinds import NOT_LINEARIZABLE
 from .anomaly import who
 from .entries import FOREVER, NEVER, Entry
+from .findings import Finding
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +27,9 @@ class Proof:
 
     entries: list[Entry]
     sentence: str
+    kind: str
+    lost: frozenset[Any] = frozenset()
+    """The acknowledged values that it shows to be lost."""
 
 
 class _Key:
@@ -49,6 +54,13 @@ class _Key:
         self.values = [entry for entry in self.closed if entry.kind != DIFFERS]
         self.ends = [entry.end for entry in self.values]
         self.latest = _running_latest(self.values)
+        self.last_seen = {entry.expect: entry.end for entry in self.closed if entry.observes}
+        self.survivals = {
+            entry.expect: entry
+            for entry in self.closed
+            if entry.kind == CAS or (entry.kind == READ and entry.operation.phase != "main")
+        }
+        """For each value, the last operation that no stale replica explains: a cas or a final read."""
 
     def origins(self, entry: Entry) -> list[Entry]:
         """Return the writers that may have written the value that `entry` saw."""
@@ -70,6 +82,19 @@ class _Key:
                 yield self.changes[place]
             place -= 1
 
+    def lost_before(self, entry: Entry, newer: Entry, since: int) -> frozenset[Any]:
+        """Return the values acknowledged from an instant until a stale `entry`, if they are gone.
+
+        They are if the old value survived the `newer` one, which was not seen again.
+        """
+        last = self.survivals.get(entry.expect)
+        if last is None or last.start <= newer.end or self.settled_by(last) != self.settled_by(entry):
+            return frozenset()
+        if self.last_seen.get(_value(newer), NEVER) >= last.start:
+            return frozenset()
+        between = self.changes[bisect_right(self.begins, since) : bisect_left(self.begins, entry.start)]
+        return frozenset(one.new for one in between if one.end < entry.start)
+
     def before(self, start: int) -> Entry | None:
         """Return the last invoked of the operations that saw or set a value and completed before `start`."""
         place = bisect_left(self.ends, start) - 1
@@ -78,15 +103,26 @@ class _Key:
 
 def prove(entries: Sequence[Entry], initial: Any) -> Proof | None:
     """Return a proof for the earliest operation that fits a pattern; None if there is none."""
+    return next(_proofs(entries, initial), None)
+
+
+def findings_of(key: str, entries: Sequence[Entry], initial: Any) -> Iterator[Finding]:
+    """Yield a finding for each operation that fits a pattern; each lost value counts once."""
+    lost: set[Any] = set()
+    for proof in _proofs(entries, initial):
+        count = len(proof.lost - lost) if proof.lost else 1
+        lost |= proof.lost
+        operations = [entry.operation for entry in proof.entries]
+        yield Finding(key, proof.sentence, operations, kind=proof.kind, count=count)
+
+
+def _proofs(entries: Sequence[Entry], initial: Any) -> Iterator[Proof]:
     if any(entry.kind == APPEND for entry in entries):
-        return None
+        return
     key = _Key(entries, initial)
     for entry in key.closed:
-        for pattern in (_from_nowhere, _stale, _taken_twice, _wrong_mismatch):
-            proof = pattern(key, entry)
-            if proof is not None:
-                return proof
-    return None
+        matches = (pattern(key, entry) for pattern in (_from_nowhere, _stale, _taken_twice, _wrong_mismatch))
+        yield from islice(filter(None, matches), 1)
 
 
 def _from_nowhere(key: _Key, entry: Entry) -> Proof | None:
@@ -98,7 +134,7 @@ def _from_nowhere(key: _Key, entry: Entry) -> Proof | None:
         reason = f"before {who(later[0].operation)} began to write it at {_s(later[0].start)}"
     else:
         reason = "although nothing wrote it"
-    return Proof([entry, *later[:1]], f"{_saw(entry)} {reason}")
+    return Proof([entry, *later[:1]], f"{_saw(entry)} {reason}", "unexpected")
 
 
 def _stale(key: _Key, entry: Entry) -> Proof | None:
@@ -113,12 +149,14 @@ def _stale(key: _Key, entry: Entry) -> Proof | None:
     other = key.before(entry.start)
     if other is None or other.start <= settled or _value(other) == entry.expect:
         return None
+    lost = key.lost_before(entry, other, settled)
+    kind = "lost" if lost else "lost update" if entry.kind == CAS else "stale"
     writers = (one for one in key.writers.get(_value(other), []) if not one.open)
     other = next((one for one in writers if settled < one.start and one.end < entry.start), other)
     again = "" if entry.expect is None else f" and nothing wrote {_show(entry.expect)} again"
     sentence = f"{_saw(entry)} although {_had(other)}{again}"
     last_origin = sorted(key.origins(entry), key=lambda writer: writer.end)[-1:]
-    return Proof([*last_origin, other, entry], sentence)
+    return Proof([*last_origin, other, entry], sentence, kind, lost)
 
 
 def _taken_twice(key: _Key, entry: Entry) -> Proof | None:
@@ -136,7 +174,7 @@ def _taken_twice(key: _Key, entry: Entry) -> Proof | None:
         f"{_show(other.new)} and by {_show(entry.new)} at {_s(other.end)} and {_s(entry.end)}, although it "
         "existed only once"
     )
-    return Proof([*writers, other, entry], sentence)
+    return Proof([*writers, other, entry], sentence, "lost update")
 
 
 def _wrong_mismatch(key: _Key, entry: Entry) -> Proof | None:
@@ -154,7 +192,7 @@ def _wrong_mismatch(key: _Key, entry: Entry) -> Proof | None:
     answer = (
         f"{who(entry.operation)} was told at {_s(entry.end)} that the key did not hold {_show(entry.expect)}"
     )
-    return Proof([*([other] if other else []), entry], f"{answer} although {state}")
+    return Proof([*([other] if other else []), entry], f"{answer} although {state}", NOT_LINEARIZABLE)
 
 
 def _saw_another(entry: Entry) -> bool:

@@ -13,6 +13,7 @@ from ...module_utils.workload import Workload, workload_class
 from ..checkers.explain import explain
 from ..checkers.findings import Checker
 from ..checkers.linearizable import Linearizability
+from ..checkers.totals import total_of
 from ..records.history import Operation
 from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedLoad
@@ -73,7 +74,7 @@ def _check(workload: str, plan: Plan, records: RunRecords, checker: Checker) -> 
         check.verdict = "unknown"
         check.reason = f"Check {check.name} is undecided, as part of the history is missing."
     if check.verdict != "pass":
-        check.reason = as_sentence(check.reason)
+        check.reason = full_reason(check)
     return check
 
 
@@ -91,6 +92,12 @@ def _clock_error_ns(parts: Sequence[PlannedLoad], run: Mapping[str, Any]) -> int
         for name in hosts
     )
     return math.ceil(max(off_ms) * 1e6)
+
+
+def full_reason(check: JudgedCheck) -> str:
+    """Return the reason of a check as sentences; that of a failure starts with its total."""
+    clauses = [total_of(check) if check.anomalies else "", check.reason]
+    return " ".join(as_sentence(clause) for clause in clauses if clause)
 
 
 def as_sentence(text: str) -> str:

@@ -14,7 +14,7 @@ from ..histories.file import History
 from ..histories.repetition import repetition
 from ..records.columns import columns_of
 from ..records.results import JudgedCheck, Latency, LoadResults, Results
-from .checks import as_sentence, checkers_of
+from .checks import checkers_of, full_reason
 from .load_proof import summarized
 
 MAX_SECONDS = 120.0
@@ -49,7 +49,7 @@ def _checked(name: str, checker: Checker, history: History) -> JudgedCheck:
     except (BoundsError, OSError) as problem:
         check = JudgedCheck(name=name, verdict="unknown", reason=f"{name} gave no verdict: {problem}")
     explain(check, checker, history.operations, clock_error_ns)
-    return check.model_copy(update={"reason": check.reason and as_sentence(check.reason)})
+    return check.model_copy(update={"reason": full_reason(check)})
 
 
 def _load(history: History) -> LoadResults:

@@ -84,7 +84,7 @@ def decide(
         fault.recovery_s = measures.fault_recovery(evidence, fault).value
         fault.answered = answered_meanwhile(evidence.columns, plan, fault)
     for anomaly in (one for check in checks for one in check.anomalies):
-        anomaly.faults = [fault.id for fault in faults if _was_active(fault, *anomaly.window_s)]
+        anomaly.faults = [fault.id for fault in faults if _was_active(fault, plan, anomaly.at_s)]
     judged = [criteria.evaluate(wanted, evidence) for wanted in plan.criteria]
     aborted = ended_early(plan, run, records.ledger)
     if aborted:
@@ -132,11 +132,10 @@ def _evidence(
     )
 
 
-def _was_active(fault: JudgedFault, from_s: float, to_s: float) -> bool:
-    """Whether a fault was active at some time within a window."""
-    if fault.applied_s is None:
-        return False
-    return fault.applied_s <= to_s and (fault.reverted_s is None or fault.reverted_s >= from_s)
+def _was_active(fault: JudgedFault, plan: Plan, at_s: float) -> bool:
+    """Whether a fault was active at an instant."""
+    from_s, to_s = fault.window(plan.fault(fault.id))
+    return fault.applied_s is not None and from_s <= at_s <= to_s
 
 
 def _problems(plan: Plan, records: RunRecords, evidence: measures.Evidence, aborted: str | None) -> list[str]:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import math
+from collections import Counter
 from pathlib import Path
 from typing import Any, Literal
 
@@ -20,6 +21,7 @@ from pydantic import (
 )
 
 from ...module_utils.record_format import FORMAT, require_known_format
+from .anomaly_kinds import UNNAMED, gravest_first, rank
 from .plan import PlannedFault, PlannedSteadyState
 from .run_records import write_json
 
@@ -60,11 +62,13 @@ class ProofOperation(Part):
 
 
 class Explanation(Part):
-    """The first answer on a key that no valid order can include, why, and the rest of the proof."""
+    """An answer on a key that no valid order can include, why, and the rest of the proof."""
 
     first: ProofOperation
     cause: str
     others: list[ProofOperation]
+    earliest: bool = True
+    """False if the key had a wrong answer before this one."""
 
     @property
     def at_s(self) -> float:
@@ -73,9 +77,12 @@ class Explanation(Part):
 
 
 class Anomaly(Part):
-    """What is wrong with one key, and the faults that were active in its window."""
+    """What is wrong with one key: an example of its gravest kind, and the faults that were active then."""
 
     key: str
+    kind: str = UNNAMED
+    kinds: dict[str, int] = {}
+    """How often each kind occurred on this key, the gravest first."""
     message: str
     window_s: tuple[float, float]
     faults: list[str] = []
@@ -88,6 +95,16 @@ class Anomaly(Part):
     def cause(self) -> str:
         """The message without the key and the counts."""
         return self.message.removeprefix(f"key {self.key}: ").removesuffix(self.counts)
+
+    @property
+    def at_s(self) -> float:
+        """The time of the wrong answer."""
+        return self.explanation.at_s if self.explanation else self.window_s[1]
+
+    @property
+    def order(self) -> tuple[float, float]:
+        """The sort key that puts the gravest kind first, and of these the earliest."""
+        return rank(self.kind), self.at_s
 
 
 class CheckDetail(Part):
@@ -109,6 +126,15 @@ class JudgedCheck(Part):
     anomalies: list[Anomaly] = []
     detail: CheckDetail = CheckDetail()
     reason: str = ""
+
+    @computed_field  # type: ignore[prop-decorator]
+    @property
+    def kinds(self) -> dict[str, int]:
+        """How often each kind of anomaly occurred on all keys, the gravest first."""
+        totals = Counter[str]()
+        for one in self.anomalies:
+            totals.update(one.kinds or [one.kind])
+        return gravest_first(totals)
 
 
 class NodeEvidence(Part):
@@ -311,7 +337,5 @@ class Results(Part):
 
     @property
     def anomalies(self) -> list[Anomaly]:
-        """All anomalies, those during a fault first: later ones may only be consequences."""
-        return sorted(
-            (one for check in self.checks for one in check.anomalies), key=lambda one: not one.faults
-        )
+        """All anomalies: those of the gravest kind first, and of these the earliest."""
+        return sorted((one for check in self.checks for one in check.anomalies), key=lambda one: one.order)

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from ...module_utils.words import listed
+from ..checkers.totals import total_of
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
 from .fault_words import happened, type_words
@@ -59,11 +60,11 @@ def _broken(system: str, results: Results, faults: Sequence[PlannedFault]) -> st
     if wrong:
         promises = "a criterion" if not missed else f"{len(missed) + 1} criteria"
         rest = f"; also, {listed(missed)}" if missed else ""
-        return f"{system} missed {promises}: {wrong}{_while(_blamed(results, faults))}{rest}."
+        return f"{system} missed {promises}: {wrong}{_blamed(results, faults)}{rest}."
     failed = [f"the check {check.name} failed" for check in results.checks if check.verdict == "fail"]
     broken = [*failed, *missed] or results.reasons[:1]
     promises = "a criterion" if len(broken) == 1 else f"{len(broken)} criteria"
-    return f"{system} missed {promises}{_while(faults)}: {listed(broken)}."
+    return f"{system} missed {promises}{'' if failed else _while(faults)}: {listed(broken)}."
 
 
 def _counts(item: JudgedCriterion, wrong: bool) -> bool:
@@ -92,20 +93,24 @@ def _facts(results: Results) -> list[str]:
 
 
 def _contradicted(results: Results) -> str:
-    """Describe how many keys had wrong answers; empty if no check names a key."""
-    failed = [
-        check.detail for check in results.checks if check.verdict == "fail" and check.detail.failed_keys
-    ]
-    wrong, keys = sum(len(detail.failed_keys) for detail in failed), sum(detail.keys for detail in failed)
+    """Name the gravest kind of anomaly with its total; empty if no check has an anomaly."""
+    failed = [check for check in results.checks if check.anomalies]
     return (
-        f"{wrong} of {keys} keys {'shows' if wrong == 1 else 'show'} lost or outdated data" if wrong else ""
+        total_of(min(failed, key=lambda check: min(one.order for one in check.anomalies))) if failed else ""
     )
 
 
-def _blamed(results: Results, faults: Sequence[PlannedFault]) -> list[PlannedFault]:
-    """Return the faults during which wrong answers were given."""
-    active = {name for anomaly in results.anomalies for name in anomaly.faults}
-    return [fault for fault in faults if fault.id in active]
+def _blamed(results: Results, faults: Sequence[PlannedFault]) -> str:
+    """Name the faults during which the gravest kind of anomaly began, or else the last one before it."""
+    example = results.anomalies[0]
+    if example.faults:
+        return _while([fault for fault in faults if fault.id in example.faults])
+    begun = {
+        one.id: one for one in results.faults if one.applied_s is not None and one.applied_s <= example.at_s
+    }
+    earlier = [fault for fault in faults if fault.id in begun]
+    last = max(earlier, key=lambda fault: begun[fault.id].window(fault)[1], default=None)
+    return f" after {happened(last)}" if last else ""
 
 
 def _while(faults: Sequence[PlannedFault]) -> str:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import math
 import re
 from collections import defaultdict
 from collections.abc import Sequence
@@ -36,19 +35,15 @@ class Story:
 
 
 def stories(results: Results, records: RunRecords, lines: Sequence[LogLine]) -> list[Story]:
-    """Return the earliest anomaly of each check, then the second of each, and so on."""
+    """Return the example of each check, then the next anomaly of each, and so on; the gravest first."""
     ranked = [
         (rank, check.name, one)
         for check in results.checks
-        for rank, one in enumerate(sorted(check.anomalies, key=_at_s))
+        for rank, one in enumerate(sorted(check.anomalies, key=lambda one: one.order))
     ]
-    ranked.sort(key=lambda item: (item[0], _at_s(item[2])))
+    ranked.sort(key=lambda item: (item[0], item[2].order))
     faults = _faults(results, records)
     return [_story(check, one, faults, lines) for _, check, one in ranked[:MOST_STORIES]]
-
-
-def _at_s(anomaly: Anomaly) -> float:
-    return anomaly.explanation.at_s if anomaly.explanation else math.inf
 
 
 def _faults(results: Results, records: RunRecords) -> list[FaultPeriod]:
@@ -76,11 +71,11 @@ def _story(check: str, anomaly: Anomaly, faults: Sequence[FaultPeriod], lines: S
 
 
 def _what(why: Explanation) -> str:
-    """Name the first wrong answer, and the last answer of the proof before its request."""
+    """Name the wrong answer, and the last answer of the proof before its request."""
     first = why.first
     source = f" from {first.node}" if first.node else ""
     text = (
-        f"The first impossible answer was \u201c{label(first)}\u201d, "
+        f"{'The first' if why.earliest else 'An'} impossible answer was \u201c{label(first)}\u201d, "
         f"which client {first.process} got{source} at {why.at_s:.3f} s"
     )
     earlier = {

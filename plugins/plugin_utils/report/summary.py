@@ -60,7 +60,7 @@ def _reasons(reasons: Sequence[str]) -> list[str]:
     lines = []
     for reason in first:
         wrapped = textwrap.wrap(
-            " ".join(printable(reason, 1000).split()), WIDTH - 2, max_lines=3, placeholder=" …"
+            " ".join(printable(reason, 1000).split()), WIDTH - 2, max_lines=4, placeholder=" …"
         )
         lines += [f"{'  ' if place else '- '}{line}" for place, line in enumerate(wrapped)]
     return lines

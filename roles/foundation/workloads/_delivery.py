@@ -14,27 +14,28 @@ after everything that this subscriber has read: it is ignored.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations, pairwise
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import (
-    anomaly,
     ended_at,
     ended_ns,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import concluded
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import (
+    Finding,
+    anomaly_of,
+    concluded,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
 
 NAME = "event-delivery"
 DRAINED_NS = 10_000_000_000
 """An event that is missing in a final read this long after its acknowledgement is lost."""
-EXPLAINED_BY_GAPS = frozenset({"never", "lost", "fork"})
-"""Faults that a missing publication or poll could explain."""
-MOST_EXAMPLES = 3
-"""Maximum number of faults of a topic whose operations are reported."""
+EXPLAINED_BY_GAPS = frozenset({"lost", "long fork"})
+"""Kinds of faults that a missing publication or poll could explain."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +76,7 @@ def check_event_delivery(
     topics = topics_of(operations)
     faults = {key: list(faults_of(topic, clock_error_ns, gaps)) for key, topic in topics.items()}
     anomalies = [
-        anomaly(key, own[0].sentence, _operations_of(own), _drawn, (one.kind for one in own))
+        anomaly_of([Finding(key, one.sentence, one.operations, kind=one.kind) for one in own], _drawn)
         for key, own in sorted(faults.items())
         if own
     ]
@@ -114,17 +115,19 @@ def topics_of(operations: Sequence[Operation]) -> dict[str, Topic]:
 def faults_of(topic: Topic, clock_error_ns: int, gaps: bool) -> Iterator[Fault]:
     """Yield all faults of a topic; with `gaps`, only those that missing operations cannot explain."""
     if gaps:
-        yield from (one for one in _all_faults(topic, clock_error_ns) if one.kind not in EXPLAINED_BY_GAPS)
+        yield from (
+            one for one in _all_faults(topic, clock_error_ns, gaps) if one.kind not in EXPLAINED_BY_GAPS
+        )
         return
     for name, subscriber in topic.subscribers.items():
         _require_all_polls(name, subscriber)
-    yield from _all_faults(topic, clock_error_ns)
+    yield from _all_faults(topic, clock_error_ns, gaps)
 
 
-def _all_faults(topic: Topic, clock_error_ns: int) -> Iterator[Fault]:
+def _all_faults(topic: Topic, clock_error_ns: int, gaps: bool) -> Iterator[Fault]:
     for name, subscriber in topic.subscribers.items():
         yield from _sent_back(name, subscriber)
-        yield from _wrong_deliveries(topic, name, subscriber, clock_error_ns)
+        yield from _wrong_deliveries(topic, name, subscriber, clock_error_ns, gaps)
         yield from _against_time(topic, name, subscriber, clock_error_ns)
         yield from _lost(topic, name, subscriber, clock_error_ns)
     yield from _two_orders(topic)
@@ -143,30 +146,30 @@ def _sent_back(name: str, subscriber: Subscriber) -> Iterator[Fault]:
     for poll in subscriber.polls:
         if poll.value["revision"] < poll.value["after"]:
             sentence = f"{name} was sent back from {poll.value['after']} to {poll.value['revision']}"
-            yield Fault("sent back", sentence, (poll,))
+            yield Fault("non-monotonic read", sentence, (poll,))
 
 
 def _wrong_deliveries(
-    topic: Topic, name: str, subscriber: Subscriber, clock_error_ns: int
+    topic: Topic, name: str, subscriber: Subscriber, clock_error_ns: int, gaps: bool
 ) -> Iterator[Fault]:
     """Check that each delivered event was published earlier, did not fail, and is delivered once."""
     first: dict[Any, Operation] = {}
     for event, poll in subscriber.sequence:
         published = topic.publications.get(event)
         if published is None:
-            yield Fault(
-                "never", f"{name} got {event} at {ended_at(poll)}, which was never published here", (poll,)
-            )
+            if not gaps:
+                sentence = f"{name} got {event} at {ended_at(poll)}, which was never published here"
+                yield Fault("unexpected", sentence, (poll,))
             continue
         if published.outcome == "fail":
             sentence = f"{name} got {event} at {ended_at(poll)}, whose publication had failed"
-            yield Fault("failed", sentence, (published, poll))
+            yield Fault("unexpected", sentence, (published, poll))
         if ended_ns(poll) + clock_error_ns < published.invoke_ns:
             sentence = f"{name} got {event} at {ended_at(poll)}, before it was published"
-            yield Fault("early", sentence, (poll, published))
+            yield Fault("unexpected", sentence, (poll, published))
         if event in first:
             sentence = f"{name} got {event} twice, at {ended_at(first[event])} and {ended_at(poll)}"
-            yield Fault("twice", sentence, (published, first[event], poll))
+            yield Fault("duplicate", sentence, (published, first[event], poll))
         first.setdefault(event, poll)
 
 
@@ -182,7 +185,7 @@ def _against_time(topic: Topic, name: str, subscriber: Subscriber, clock_error_n
                 f"{name} got {event} at {ended_at(poll)} after {latest[0].value}, though {event} was "
                 f"acknowledged at {ended_at(published)}, before {latest[0].value} was published"
             )
-            yield Fault("time", sentence, (published, latest[0], latest[1], poll))
+            yield Fault("reordered", sentence, (published, latest[0], latest[1], poll))
         if latest is None or published.invoke_ns > latest[0].invoke_ns:
             latest = (published, poll)
 
@@ -201,7 +204,7 @@ def _two_orders(topic: Topic) -> Iterator[Fault]:
                 if places[other][a][0] > places[other][b][0]:
                     sentence = f"{one} got {a} before {b}, and {other} got {b} before {a}"
                     polls = (places[one][a][1], places[one][b][1], places[other][b][1], places[other][a][1])
-                    yield Fault("order", sentence, tuple({id(poll): poll for poll in polls}.values()))
+                    yield Fault("reordered", sentence, tuple({id(poll): poll for poll in polls}.values()))
 
 
 def _forks(topic: Topic, clock_error_ns: int) -> Iterator[Fault]:
@@ -213,7 +216,7 @@ def _forks(topic: Topic, clock_error_ns: int) -> Iterator[Fault]:
         if first and second:
             (a, poll_a), (b, poll_b) = first[0], second[0]
             sentence = f"{one} got {a} but not {b}, and {other} got {b} but not {a}"
-            yield Fault("fork", sentence, (owed[other][a], owed[one][b], poll_a, poll_b))
+            yield Fault("long fork", sentence, (owed[other][a], owed[one][b], poll_a, poll_b))
 
 
 def _owed(topic: Topic, subscriber: Subscriber, clock_error_ns: int) -> dict[Any, Operation]:
@@ -294,11 +297,6 @@ def undecided_of(topic: Topic, clock_error_ns: int) -> str:
 
 def _acknowledged(published: Operation) -> bool:
     return published.outcome == "ok"
-
-
-def _operations_of(faults: Sequence[Fault]) -> Iterable[Operation]:
-    """Return the operations of the first faults, each once."""
-    return {id(one): one for fault in faults[:MOST_EXAMPLES] for one in fault.operations}.values()
 
 
 def _drawn(operation: Operation) -> Any:

@@ -54,7 +54,7 @@ def _kept(key: str, history: History) -> Iterator[Finding]:
         for made in history.get(write, ()):
             for look in history.get(read, ()):
                 if look.value is None and _before(made, look) and ended_ns(look) < KEPT_S * 1e9:
-                    yield Finding(key, "it did not exist after it was created", [made, look])
+                    yield Finding(key, "it did not exist after it was created", [made, look], kind="lost")
 
 
 def _steps(key: str, history: History) -> Iterator[Finding]:
@@ -63,13 +63,18 @@ def _steps(key: str, history: History) -> Iterator[Finding]:
         done = look.value["done"]
         for step in history.get("step", ()):
             if _before(step, look) and not done[step.value[0]]:
-                yield Finding(key, f"the step of slot {step.value[0]} was lost", [step, look])
+                yield Finding(key, f"the step of slot {step.value[0]} was lost", [step, look], kind="lost")
         reported = {step.value[0] for step in history.get("step", ()) if step.invoke_ns < ended_ns(look)}
         if invented := {slot for slot, steps in enumerate(done) if steps} - reported:
             sentence = f"the step of slot {min(invented)} was counted, but never reported"
-            yield Finding(key, sentence, [look], explained_by_gaps=True)
+            yield Finding(key, sentence, [look], explained_by_gaps=True, kind="unexpected")
         if look.value["state"] == COMPLETED and not all(done):
-            yield Finding(key, f"it was completed without the step of slot {done.index(0)}", [look])
+            yield Finding(
+                key,
+                f"it was completed without the step of slot {done.index(0)}",
+                [look],
+                kind="invalid decision",
+            )
 
 
 def _ended(key: str, history: History) -> Iterator[Finding]:
@@ -81,10 +86,15 @@ def _ended(key: str, history: History) -> Iterator[Finding]:
     for look in looks:
         if _before(end, look) and look.value["state"] != end.value["state"]:
             sentence = f"it was {look.value['state']} after it was {end.value['state']}"
-            yield Finding(key, sentence, [end, look])
+            yield Finding(key, sentence, [end, look], kind="non-monotonic read")
     for step in history.get("step", ()):
         if step.outcome == "ok" and _before(end, step):
-            yield Finding(key, f"it accepted a step after it was {end.value['state']}", [end, step])
+            yield Finding(
+                key,
+                f"it accepted a step after it was {end.value['state']}",
+                [end, step],
+                kind="invalid decision",
+            )
 
 
 def _shares(key: str, history: History) -> Iterator[Finding]:
@@ -93,14 +103,19 @@ def _shares(key: str, history: History) -> Iterator[Finding]:
     for look in _looks(history, "shares"):
         shares, capacity = look.value["shares"], look.value["capacity"]
         if sum(shares.values()) > capacity:
-            yield Finding(key, f"{sum(shares.values())} of {capacity} processors were shared out", [look])
+            yield Finding(
+                key,
+                f"{sum(shares.values())} of {capacity} processors were shared out",
+                [look],
+                kind="invalid decision",
+            )
         computed = shares or look.value["state"] == "allocated"
         if demands is None or not computed or ended_ns(look) >= KEPT_S * 1e9:
             continue
         for agent, demand in demands.items():
             if not 1 <= shares.get(agent, 0) <= demand:
                 sentence = f"{agent} wanted {demand} processors and got {shares.get(agent, 0)}"
-                yield Finding(key, sentence, [*history["allocate"], look])
+                yield Finding(key, sentence, [*history["allocate"], look], kind="invalid decision")
 
 
 def _looks(history: History, f: str) -> list[Operation]:

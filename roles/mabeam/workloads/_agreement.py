@@ -15,12 +15,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import (
-    anomaly,
     ended_at,
     ended_ns,
     who,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import concluded
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import Finding, result_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
 
@@ -34,6 +33,7 @@ class Fault:
 
     sentence: str
     operations: tuple[Operation, ...]
+    kind: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,17 +56,16 @@ def check_consensus(
     began = time.monotonic()
     proposals = proposals_of(operations)
     tokens = sorted({outcome["token"] for outcome in _all_outcomes(proposals)})
-    faults = {key: _first(proposal, tokens, clock_error_ns, gaps) for key, proposal in proposals.items()}
-    anomalies = [
-        anomaly(key, fault.sentence, fault.operations, _drawn)
-        for key, fault in sorted(faults.items())
-        if fault is not None
+    findings = [
+        Finding(key, fault.sentence, fault.operations, kind=fault.kind)
+        for key, proposal in proposals.items()
+        for fault in _faults(proposal, tokens, clock_error_ns, gaps)
     ]
     completed = sum(bool(proposal.outcomes) for proposal in proposals.values())
     doubt = "" if completed else "no read returned a completed consensus"
-    return concluded(
-        NAME, len(proposals), len(operations), anomalies, doubt=doubt, completed=completed, tokens=tokens,
-        seconds=round(time.monotonic() - began, 3),
+    return result_of(
+        NAME, len(proposals), len(operations), findings, {}, doubt, _drawn, completed=completed,
+        tokens=tokens, seconds=round(time.monotonic() - began, 3),
     )  # fmt: skip
 
 
@@ -90,8 +89,8 @@ def _all_outcomes(proposals: Mapping[str, Proposal]) -> Iterator[Mapping[str, An
             yield read.value["outcome"]
 
 
-def _first(proposal: Proposal, tokens: Sequence[int], clock_error_ns: int, gaps: bool) -> Fault | None:
-    """Return the first fault of a proposal; with `gaps`, only one that missing operations cannot explain."""
+def _faults(proposal: Proposal, tokens: Sequence[int], clock_error_ns: int, gaps: bool) -> Iterator[Fault]:
+    """Return the faults of a proposal; with `gaps`, only those that missing operations cannot explain."""
     rules = (
         _completed_twice(proposal),
         _two_outcomes(proposal),
@@ -102,14 +101,18 @@ def _first(proposal: Proposal, tokens: Sequence[int], clock_error_ns: int, gaps:
         _undone(proposal, clock_error_ns),
         _lost_or_late(proposal, clock_error_ns),
     )
-    return next((fault for rule in rules for fault in rule), None)
+    return (fault for rule in rules for fault in rule)
 
 
 def _completed_twice(proposal: Proposal) -> Iterator[Fault]:
     for read in proposal.reads:
         times, there = read.value["completions"], read.value["outcome"] is not None
         if times != int(there):
-            yield Fault(f"{who(read)} read at {ended_at(read)} that it was completed {times} times", (read,))
+            yield Fault(
+                f"{who(read)} read at {ended_at(read)} that it was completed {times} times",
+                (read,),
+                kind="duplicate",
+            )
 
 
 def _two_outcomes(proposal: Proposal) -> Iterator[Fault]:
@@ -119,6 +122,7 @@ def _two_outcomes(proposal: Proposal) -> Iterator[Fault]:
                 f"{who(one)} read at {ended_at(one)} that it was {_outcome_words(one)}, "
                 f"and {who(other)} at {ended_at(other)} that it was {_outcome_words(other)}",
                 (one, other),
+                kind="disagreement",
             )
 
 
@@ -131,13 +135,21 @@ def _not_supported(proposal: Proposal) -> Iterator[Fault]:
         right = APPROVED if approved else REJECTED if rejected else EXPIRED
         if outcome["decision"] != right:
             counted = f"{votes.count('approve')} for and {votes.count('reject')} against it"
-            yield Fault(f"it was {outcome['decision']} with {counted} of {value['members']}", (read,))
+            yield Fault(
+                f"it was {outcome['decision']} with {counted} of {value['members']}",
+                (read,),
+                kind="invalid decision",
+            )
         if not outcome["votes"].items() <= value["votes"].items():
             yield Fault(
-                f"{who(read)} read at {ended_at(read)} that votes were counted which do not exist", (read,)
+                f"{who(read)} read at {ended_at(read)} that votes were counted which do not exist",
+                (read,),
+                kind="unexpected",
             )
         if any(int(member) >= value["members"] for member in value["votes"]):
-            yield Fault(f"{who(read)} read at {ended_at(read)} a vote of a non-member", (read,))
+            yield Fault(
+                f"{who(read)} read at {ended_at(read)} a vote of a non-member", (read,), kind="unexpected"
+            )
 
 
 def _replaced_coordinator(proposal: Proposal, tokens: Sequence[int]) -> Iterator[Fault]:
@@ -150,7 +162,11 @@ def _replaced_coordinator(proposal: Proposal, tokens: Sequence[int]) -> Iterator
                 if later
                 else "before its election"
             )
-            yield Fault(f"coordinator {token} completed it at revision {revision} {why}", (read,))
+            yield Fault(
+                f"coordinator {token} completed it at revision {revision} {why}",
+                (read,),
+                kind="invalid decision",
+            )
 
 
 def _never_cast(proposal: Proposal) -> Iterator[Fault]:
@@ -163,7 +179,7 @@ def _never_cast(proposal: Proposal) -> Iterator[Fault]:
                 sentence = (
                     f"{who(read)} read at {ended_at(read)} that {member} voted {choice}, which it never did"
                 )
-                yield Fault(sentence, (read,))
+                yield Fault(sentence, (read,), kind="unexpected")
 
 
 def _voted_twice(proposal: Proposal) -> Iterator[Fault]:
@@ -176,6 +192,7 @@ def _voted_twice(proposal: Proposal) -> Iterator[Fault]:
                     f"two votes of member {vote.value[0]} were taken, "
                     f"at {ended_at(other)} and {ended_at(vote)}",
                     (other, vote),
+                    kind="duplicate",
                 )
 
 
@@ -186,6 +203,7 @@ def _undone(proposal: Proposal, clock_error_ns: int) -> Iterator[Fault]:
             yield Fault(
                 f"{who(read)} read at {ended_at(read)} that it was open, though it was completed",
                 (done, read),
+                kind="non-monotonic read",
             )
 
 
@@ -193,7 +211,11 @@ def _lost_or_late(proposal: Proposal, clock_error_ns: int) -> Iterator[Fault]:
     done = min(proposal.outcomes, key=ended_ns, default=None)
     for vote in (vote for vote in proposal.votes if vote.outcome == "ok"):
         if done and vote.invoke_ns > ended_ns(done) + clock_error_ns:
-            yield Fault(f"a vote was taken at {ended_at(vote)} though it was completed", (done, vote))
+            yield Fault(
+                f"a vote was taken at {ended_at(vote)} though it was completed",
+                (done, vote),
+                kind="invalid decision",
+            )
         for read in proposal.reads:
             lost = read.value["votes"].get(str(vote.value[0])) != vote.value[1]
             if lost and read.invoke_ns > ended_ns(vote) + clock_error_ns:
@@ -201,6 +223,7 @@ def _lost_or_late(proposal: Proposal, clock_error_ns: int) -> Iterator[Fault]:
                     f"{who(read)} did not see at {ended_at(read)} "
                     f"the vote that was taken at {ended_at(vote)}",
                     (vote, read),
+                    kind="lost",
                 )
 
 

@@ -121,10 +121,10 @@ def _in_each_look(looks: Sequence[Operation]) -> Iterator[Finding]:
         balances, deposits = (sum(each[place] for each in accounts.values()) for place in (0, 1))
         if balances != deposits:
             sentence = f"the balances added up to {balances}, although {deposits} had been deposited"
-            yield Finding(TOTAL, sentence, [look])
+            yield Finding(TOTAL, sentence, [look], kind=_kind(deposits, balances))
         for name, (balance, _deposit) in accounts.items():
             if balance < 0:
-                yield Finding(name, f"its balance was {balance}", [look])
+                yield Finding(name, f"its balance was {balance}", [look], kind="negative balance")
 
 
 def _of_each_payment(payments: Mapping[str, Payment]) -> Iterator[Finding]:
@@ -136,7 +136,10 @@ def _of_each_payment(payments: Mapping[str, Payment]) -> Iterator[Finding]:
                 f"payment {name} got {max(len(payment.moves), len(payment.revisions))} different answers"
             )
             yield Finding(
-                next(iter(payment.moves)).payer, sentence, list({one.op: one for one in answers}.values())
+                next(iter(payment.moves)).payer,
+                sentence,
+                list({one.op: one for one in answers}.values()),
+                kind="disagreement",
             )
 
 
@@ -153,9 +156,14 @@ def _of_deposits(operations: Sequence[Operation], last: Operation) -> Iterator[F
             continue
         there = accounts.get(one.key)
         if there is None:
-            yield Finding(one.key, "it was opened but does not exist", [one, last])
+            yield Finding(one.key, "it was opened but does not exist", [one, last], kind="lost")
         elif there[1] != one.value:
-            yield Finding(one.key, f"{one.value} was deposited but {there[1]} is recorded", [one, last])
+            yield Finding(
+                one.key,
+                f"{one.value} was deposited but {there[1]} is recorded",
+                [one, last],
+                kind="unexpected",
+            )
 
 
 def _made(payment: Payment, last: Operation) -> bool | None:
@@ -191,7 +199,12 @@ def _of_balances(payments: Mapping[str, Payment], last: Operation) -> tuple[list
     if any(_with(expected, chosen) == balances for chosen in _choices(open_moves)):
         return [], {}
     return [
-        Finding(name, _sentence(expected.get(name), balances.get(name)), _of_account(payments, name, last))
+        Finding(
+            name,
+            _sentence(expected.get(name), balances.get(name)),
+            _of_account(payments, name, last),
+            kind=_kind(expected.get(name, 0), balances.get(name, 0)),
+        )
         for name in sorted({*expected, *balances})
         if expected.get(name) != balances.get(name)
     ], {}
@@ -212,6 +225,10 @@ def _with(expected: Mapping[str, int], moves: Sequence[Move]) -> dict[str, int]:
 def _apply(balances: dict[str, int], move: Move) -> None:
     balances[move.payer] = balances.get(move.payer, 0) - move.amount
     balances[move.payee] = balances.get(move.payee, 0) + move.amount
+
+
+def _kind(expected: int, actual: int) -> str:
+    return "money created" if actual > expected else "money destroyed"
 
 
 def _sentence(expected: int | None, balance: int | None) -> str:

@@ -128,14 +128,14 @@ def auctions_of(operations: Sequence[Operation], error_ns: int) -> dict[str, Auc
 def _one_creation(auction: Auction) -> Iterator[Finding]:
     made = [one for one in auction.creates if one.outcome == "ok"]
     if len(made) > 1:
-        yield Finding(auction.key, f"it was created {len(made)} times", made)
+        yield Finding(auction.key, f"it was created {len(made)} times", made, kind="duplicate")
 
 
 def _kept(auction: Auction) -> Iterator[Finding]:
     for made in (one for one in auction.creates if one.outcome == "ok"):
         for read in auction.absent:
             if auction.precedes(made, read):
-                yield Finding(auction.key, "it did not exist after it was created", [made, read])
+                yield Finding(auction.key, "it did not exist after it was created", [made, read], kind="lost")
 
 
 def _one_winner(auction: Auction) -> Iterator[Finding]:
@@ -144,7 +144,7 @@ def _one_winner(auction: Auction) -> Iterator[Finding]:
         by_winner.setdefault(winner, one)
     if len(by_winner) > 1:
         winners = " and ".join(_who(winner) for winner in by_winner)
-        yield Finding(auction.key, f"it was won by {winners}", list(by_winner.values()))
+        yield Finding(auction.key, f"it was won by {winners}", list(by_winner.values()), kind="disagreement")
 
 
 def _highest(auction: Auction) -> Iterator[Finding]:
@@ -155,20 +155,29 @@ def _highest(auction: Auction) -> Iterator[Finding]:
         if winner is None:
             if auction.creates and best is not None and _amount(best) >= reserve:
                 yield Finding(
-                    auction.key, f"it had no winner, although {_bid_words(best)} was accepted", [best, one]
+                    auction.key,
+                    f"it had no winner, although {_bid_words(best)} was accepted",
+                    [best, one],
+                    kind="invalid decision",
                 )
             continue
         if not auction.was_bid(winner, one):
             sentence = f"it was won by {_who(winner)}, a bid that was never made"
-            yield Finding(auction.key, sentence, [one], explained_by_gaps=True)
+            yield Finding(auction.key, sentence, [one], explained_by_gaps=True, kind="unexpected")
         if best is not None and _amount(best) >= winner[1] and tuple(best.value) != winner:
             yield Finding(
                 auction.key,
                 f"it was won by {_who(winner)}, although {_bid_words(best)} was accepted",
                 [best, one],
+                kind="invalid decision",
             )
         if auction.creates and winner[1] < reserve:
-            yield Finding(auction.key, f"it was won by {_who(winner)}, below the reserve of {reserve}", [one])
+            yield Finding(
+                auction.key,
+                f"it was won by {_who(winner)}, below the reserve of {reserve}",
+                [one],
+                kind="invalid decision",
+            )
 
 
 def _none_after_close(auction: Auction) -> Iterator[Finding]:
@@ -177,7 +186,10 @@ def _none_after_close(auction: Auction) -> Iterator[Finding]:
     for bid in auction.accepted:
         if first is not None and auction.precedes(first, bid):
             yield Finding(
-                auction.key, f"it accepted {_bid_words(bid)} after it was known to be closed", [first, bid]
+                auction.key,
+                f"it accepted {_bid_words(bid)} after it was known to be closed",
+                [first, bid],
+                kind="invalid decision",
             )
 
 
@@ -189,14 +201,20 @@ def _each_higher(auction: Auction) -> Iterator[Finding]:
     for same in amounts.values():
         if len(same) > 1:
             yield Finding(
-                auction.key, f"{_bid_words(same[0])} and {_bid_words(same[1])} were both accepted", same[:2]
+                auction.key,
+                f"{_bid_words(same[0])} and {_bid_words(same[1])} were both accepted",
+                same[:2],
+                kind="invalid decision",
             )
     ended = _Ended(auction)
     for bid in auction.accepted:
         before = ended.highest_before(bid)
         if before is not None and _amount(before) > _amount(bid):
             yield Finding(
-                auction.key, f"it accepted {_bid_words(bid)} after {_bid_words(before)}", [before, bid]
+                auction.key,
+                f"it accepted {_bid_words(bid)} after {_bid_words(before)}",
+                [before, bid],
+                kind="invalid decision",
             )
 
 
@@ -209,19 +227,26 @@ def _reads(auction: Auction) -> Iterator[Finding]:
         if bid is not None and (seen is None or seen[1] < _amount(bid)):
             highest = "no bid" if seen is None else _who(tuple(seen))
             yield Finding(
-                auction.key, f"{highest} was shown as the highest after {_bid_words(bid)}", [bid, read]
+                auction.key,
+                f"{highest} was shown as the highest after {_bid_words(bid)}",
+                [bid, read],
+                kind="stale",
             )
         if seen is not None and not auction.was_bid(tuple(seen), read):
             sentence = f"{_who(tuple(seen))} was shown as the highest, a bid that was never made"
-            yield Finding(auction.key, sentence, [read], explained_by_gaps=True)
+            yield Finding(auction.key, sentence, [read], explained_by_gaps=True, kind="unexpected")
         if read.value["status"] == OPEN and first is not None and auction.precedes(first, read):
-            yield Finding(auction.key, "it was shown as open after it was closed", [first, read])
+            yield Finding(
+                auction.key, "it was shown as open after it was closed", [first, read], kind="stale"
+            )
 
 
 def _payee(auction: Auction) -> Iterator[Finding]:
     for settle in auction.settles:
         if settle.outcome == "ok" and settle.value[2] != seller(auction.key):
-            yield Finding(auction.key, f"its winner paid {settle.value[2]}", [settle])
+            yield Finding(
+                auction.key, f"its winner paid {settle.value[2]}", [settle], kind="invalid decision"
+            )
 
 
 RULES = (

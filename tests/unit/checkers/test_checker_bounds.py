@@ -134,7 +134,7 @@ def test_what_was_yielded_before_the_end_counts(end: Callable[[], object]) -> No
 
 
 def test_a_violation_stands_though_its_explanation_was_killed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(linearizable, "prove", lambda *_: os.kill(os.getpid(), signal.SIGKILL))
+    monkeypatch.setattr(linearizable, "findings_of", lambda *_: os.kill(os.getpid(), signal.SIGKILL))
     result = check_linearizable_bounded(history("n1 write 5 0-1", "n2 read - 2-3"), REGISTER)
     assert (result.verdict, result.detail.failed_keys) == ("fail", ["r0-4"])
     assert "no order of the 2 operations" in result.reason

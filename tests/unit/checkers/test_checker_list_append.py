@@ -29,7 +29,7 @@ def test_every_anomaly_is_found_by_its_name(name: str) -> None:
     level, lines = ANOMALIES[name]
     result = check_isolation(history(*lines))
     assert (result.verdict, result.detail.reached) == ("fail", level)
-    assert result.reason.endswith(f" ({name.partition(',')[0]})"), result.reason
+    assert result.reason.endswith(f" (1 {name.partition(',')[0]})"), result.reason
     assert result.anomalies[0].operations
     assert strongest_level(history(*lines)) == level
     assert (check_isolation(history(*lines), gaps=True).verdict == "fail") == (name != "unknown element")
@@ -40,7 +40,7 @@ def test_a_cycle_is_explained_step_by_step() -> None:
     (anomaly,) = check_isolation(history("x+1 y+2", "z+3", "x= y=2", "z=3")).anomalies
     assert anomaly.message == (
         "key r0-1: T1 appended 2 to y, which T2 read; T2 read x without 1, which T1 appended; "
-        "so T1 would have to come before itself (G-single)"
+        "so T1 would have to come before itself (1 G-single)"
     )
     assert [one.value for one in anomaly.operations] == [
         "T1: append 1 to x, append 2 to y",

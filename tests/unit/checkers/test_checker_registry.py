@@ -84,7 +84,7 @@ def test_a_stale_owner_is_told_as_such() -> None:
     (anomaly,) = check_registry(names(*BAD["stale owner"]), 0).anomalies
     assert anomaly.message == (
         "key r0-1: n2 read 5 at 5.000 s although n1 removed what was there by 3.000 s "
-        "and nothing wrote 5 again"
+        "and nothing wrote 5 again (1 stale)"
     )
 
 

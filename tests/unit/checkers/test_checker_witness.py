@@ -64,7 +64,7 @@ NOISE = ["n4 write 900 0-0.5", "n4 read 171 2.1-2.2", "n4 write 901 30-31", "n4 
 @pytest.mark.parametrize(("lines", "sentence"), CASES.values(), ids=CASES)
 def test_the_sentence_names_what_happened(lines: list[str], sentence: str) -> None:
     anomaly = _anomaly(lines)
-    assert anomaly.message == f"key r0-4: {sentence}"
+    assert anomaly.message == f"key r0-4: {sentence} (1 {anomaly.kind})"
     assert len(anomaly.operations) <= 3
 
 
@@ -94,7 +94,14 @@ def test_the_record_has_the_fields_of_the_contract() -> None:
     result = search(history("n1 write 5 0-1 info", "n1 write 6 2-3", "n2 read 7 4-5"))
     assert JudgedCheck.model_validate_json(result.model_dump_json()) == result
     assert result.name == "linearizable"
-    assert set(result.detail.model_dump()) == {"keys", "operations", "undecided", "failed_keys", "seconds"}
+    assert set(result.detail.model_dump()) == {
+        "keys",
+        "operations",
+        "undecided",
+        "failed_keys",
+        "acknowledged_writes",
+        "seconds",
+    }
 
 
 def test_a_key_with_many_mismatches_and_an_open_write_is_explained() -> None:

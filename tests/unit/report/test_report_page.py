@@ -87,7 +87,8 @@ def test_page_shows_verdict_reasons_charts_and_command(run):
     kind, results, folder, text = run
     page = Page(text)
     assert {"pass": "Passed", "fail": "Failed", "unknown": "Unknown"}[kind] in page.text
-    assert all(reason[1:].partition(" (and ")[0] in page.text for reason in results.reasons)
+    parts = (part for reason in results.reasons for part in reason.partition(" (and ")[0].split(". Key "))
+    assert all(part[1:] in page.text for part in parts)
     assert json.loads((folder / "run.json").read_text())["command"] in page.text
     assert sum(1 for tag, attrs in page.tags if tag == "div" and attrs.get("id", "").startswith("plot-")) == 4
     assert "packets dropped" in page.text

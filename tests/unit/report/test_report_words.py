@@ -103,7 +103,7 @@ PLAN = plan(faults=[CUT])
 def test_the_sentence_of_a_run_that_contradicted_itself():
     broken = check("fail", keys=50, failed_keys=["a", "b"], anomalies=[anomaly(faults=["partition-1"])])
     assert sentence(results("fail", checks=[broken]), PLAN) == (
-        "etcd missed a criterion: 2 of 50 keys show lost or outdated data while n4 and n5 were cut off from "
+        "etcd missed a criterion: wrong answers in 2 of 50 keys while n4 and n5 were cut off from "
         "n1, n2 and n3."
     )
 
@@ -131,9 +131,9 @@ def test_the_sentence_of_an_unknown_run_says_why_and_says_it_once():
     assert further_reasons(unknown) == ["n3 left no sample."]
 
 
-def test_anomalies_within_a_fault_come_first():
-    checks = [check("fail", anomalies=[anomaly("early"), anomaly("within", faults=["p"])])]
-    assert [one.key for one in results("fail", checks=checks).anomalies] == ["within", "early"]
+def test_the_gravest_anomalies_come_first():
+    checks = [check("fail", anomalies=[anomaly("early"), anomaly("late", kind="lost", window_s=[5, 6])])]
+    assert [one.key for one in results("fail", checks=checks).anomalies] == ["late", "early"]
 
 
 @given(st.lists(st.tuples(st.sampled_from("ab"), st.floats(0, 50), st.floats(0.1, 50)), max_size=8))
