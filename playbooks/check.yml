@@ -9,5 +9,6 @@
       foundation.testbed.check_history:
         history: "{{ history | default('') }}"
         model: "{{ model | default('') }}"
+        promise: "{{ promise | default(omit) }}"
         export: "{{ export | default(omit) }}"
         runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"

@@ -20,6 +20,7 @@ class ActionModule(ActionBase):
             {
                 "history": {"type": "path", "required": True},
                 "model": {"type": "str", "default": ""},
+                "promise": {"type": "str"},
                 "export": {"type": "path"},
                 "runs_dir": {"type": "path", "required": True},
             }

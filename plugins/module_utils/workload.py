@@ -11,16 +11,34 @@ from __future__ import annotations
 import functools
 import importlib
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from types import ModuleType
-from typing import Any, ClassVar, Optional
+from typing import Any, ClassVar, NamedTuple, Optional
+
+from .values import not_allowed, quoted
 
 COLLECTION = str(__package__).rsplit(".", 2)[0]
 GENERAL = Path(__file__).with_name("workloads")
 ROLES = Path(__file__).parents[2] / "roles"
 ADDED_ROLES: dict[str, Path] = {}
 """Roles of other projects that this process uses, by the name of their system."""
+CONVERGE, OVERDUE = "converge", "overdue"
+"""Phases of final reads on every node: while they may still catch up, and once after the time is up."""
+LOSSES = ("one lost write", "a loss of 5 ms", "a loss of 50 ms", "a loss of 500 ms")
+REPEATED_WRITE = "a repeated write"
+
+
+class Promise(NamedTuple):
+    """What a system may promise for a workload; a scenario chooses one with `workload.promise`."""
+
+    about: str
+    forbids: Optional[Sequence[str]] = None
+    """The violations to plant after a pass (`checkers/planting.py`); all if None."""
+    planted_in: Optional[str] = None
+    """The only operation with which a planted violation may start."""
+    converges: bool = False
+    """Whether every node is read at the end until they agree."""
 
 
 class Refusal(str):
@@ -59,6 +77,16 @@ class Workload:
     """The model of a key (`model.py`), if linearizability is the only criterion."""
     initial: ClassVar[Any] = None
     """What a key holds before the first operation, for `serve`."""
+    promises: ClassVar[Mapping[str, Promise]] = {}
+    """The promises that its checks know, by name; the first one is the default."""
+    promise: ClassVar[Optional[str]] = None
+    """The promise that the scenario names, if any; `promising` sets it."""
+
+    def __init_subclass__(cls) -> None:
+        """Keep a subclass with checks of its own from inheriting promises that they would ignore."""
+        super().__init_subclass__()
+        if "promises" not in vars(cls) and vars(cls).keys() & {"checkers", "model"}:
+            cls.promises = {}
 
     def __init__(self, first: int, step: int) -> None:
         self._first, self._step = first, step
@@ -94,6 +122,28 @@ class Workload:
     def is_read(self, f: str, key: str, client: str) -> bool:
         """Whether an answered final read is complete, so that it need not be repeated."""
         return True
+
+    def has_converged(self, key: str, values: Sequence[Any]) -> bool:
+        """Whether the nodes have caught up, given what each one returned for a key."""
+        return all(value == values[0] for value in values)
+
+    @classmethod
+    def promising(cls, promise: Optional[str]) -> type[Workload]:
+        """Return the workload with one of its promises, or itself for None; raises LookupError."""
+        if promise is None:
+            return cls
+        if not cls.promises:
+            raise LookupError(
+                f"given {quoted(promise)}; allowed: none, as this workload has no choice of promises"
+            )
+        if promise not in cls.promises:
+            raise LookupError(not_allowed(promise, cls.promises))
+        return type(cls.__name__, (cls,), {"promise": promise})
+
+    @classmethod
+    def terms(cls) -> Promise:
+        """Return what the chosen promise means."""
+        return cls.promises.get(cls.promise or "", Promise("the default"))
 
     @classmethod
     def answers(cls, outcome: str, error: Optional[str]) -> bool:

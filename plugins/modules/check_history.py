@@ -27,6 +27,11 @@ options:
       - By default it is derived from the operations, if only one model has them.
     type: str
     default: ''
+  promise:
+    description:
+      - One of the model's promises, such as V(snapshot isolation).
+      - By default it is the strictest, or the one in the plan beside the history of a run.
+    type: str
   export:
     description: File to which the history is written as EDN, for Jepsen's tools.
     type: path

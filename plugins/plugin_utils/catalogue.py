@@ -107,8 +107,15 @@ def _workload(name: str, workload: type[Workload]) -> str:
             f"### `{name}`",
             f"For {', '.join(systems)}. Mix: `{{{mix}}}`. Checked by {checked}.",
             *_description(workload),
+            *_promises(workload),
         ]
     )
+
+
+def _promises(workload: type[Workload]) -> list[str]:
+    """Return a table of the workload's promises, if it has a choice."""
+    rows = [f"| `{name}` | {promise.about} |" for name, promise in workload.promises.items()]
+    return ["\n".join(["| [promise](#promises) | meaning |", "|---|---|", *rows])] if rows else []
 
 
 def _description(workload: type[Workload]) -> list[str]:

@@ -10,22 +10,27 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations, permutations
 
+from ansible_collections.foundation.testbed.plugins.module_utils.workloads._cycles import LEVELS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linearizable import (
     check_linearizable,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.file import MODELS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
-from ansible_collections.foundation.testbed.tests.support import bank_histories, list_histories
+from ansible_collections.foundation.testbed.tests.support import (
+    bank_histories,
+    list_histories,
+    promise_judges,
+)
 from ansible_collections.foundation.testbed.tests.support.isolation_judge import strongest_level
 from ansible_collections.foundation.testbed.tests.support.subjects import SUBJECTS
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import has_order, history
 
 
-def check(name: str, operations: Sequence[Operation]) -> JudgedCheck:
+def check(name: str, operations: Sequence[Operation], promise: str | None = None) -> JudgedCheck:
     """Check a history of a workload in this process; a failed check counts before the others."""
-    workload = MODELS[name]
-    if workload.model:
+    workload = MODELS[name].promising(promise)
+    if not workload.checkers():
         return check_linearizable(operations, workload.model)
     return max(
         (each(operations) for each in workload.checkers().values()), key=lambda one: one.verdict == "fail"
@@ -51,6 +56,19 @@ def _bank(seed: int) -> tuple[str, str]:
 def _lists(seed: int) -> tuple[str, str]:
     operations = list_histories.small_history(seed)
     return check("list_append", operations).detail.reached, strongest_level(operations)
+
+
+def _level(level: str, seed: int) -> tuple[bool, bool]:
+    operations = list_histories.small_history(seed)
+    kept = LEVELS.index(strongest_level(operations)) >= LEVELS.index(level)
+    return check("list_append", operations, level).verdict != "fail", kept
+
+
+def _promised(
+    name: str, promise: str, make: Callable[..., list[Operation]], judge: Callable[..., bool], seed: int
+) -> tuple[str, str]:
+    operations = make(random.Random(seed))
+    return check(name, operations, promise).verdict, "pass" if judge(operations) else "fail"
 
 
 def _events(seed: int) -> tuple[bool, bool]:
@@ -84,5 +102,10 @@ COMPARISONS: dict[str, Callable[[int], tuple[object, object]]] = {
     "bank": _bank,
     "events": _events,
     "list_append": _lists,
+    **{f"list_append, {level}": partial(_level, level) for level in LEVELS[1:-1]},
+    **{
+        f"{name}, {promise}": partial(_promised, name, promise, *functions)
+        for (name, promise), functions in promise_judges.JUDGES.items()
+    },
 }
 """By workload: takes a seed, and returns what the checker and the judge conclude."""

@@ -42,7 +42,7 @@ PYTHON = {
     "plugins.module_utils.fault": FAULT,
     "plugins.module_utils.model": "IMPOSSIBLE Effect Model ValueModel",
     "plugins.module_utils.values": f"{PARSERS} MAX_FAULT_S parse_fault_duration quoted",
-    "plugins.module_utils.workload": "Refusal Workload",
+    "plugins.module_utils.workload": "Promise Refusal Workload",
     "plugins.plugin_utils.inputs.exit_status": "ExitStatus",
     "roles.observer.files.client_connection": HTTP,
 }

@@ -88,8 +88,11 @@ def _appends(one: Operation, name: str) -> list[int]:
 def _is_read_committed(order: Sequence[Operation]) -> bool:
     """Whether each read shows only complete appends of earlier transactions, in this order.
 
-    A transaction may overwrite the appends of others, or miss its own.
+    Of two reads of a list, one starts with the other. A transaction may miss its own appends.
     """
+    for (_, name, one, _), (_, where, other, _) in combinations(_reads(order), 2):
+        if name == where and one[: len(other)] != other[: len(one)]:
+            return False
     for place, name, content, own in _reads(order):
         writers = [
             next((n for n, one in enumerate(order) if e in _appends(one, name)), None) for e in content

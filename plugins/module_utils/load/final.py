@@ -8,7 +8,7 @@ import asyncio
 from itertools import count
 from typing import Any
 
-from .clients import Group
+from .clients import Group, Outcome
 from .engine import Engine
 from .schedule import NS, Op
 
@@ -57,17 +57,19 @@ class FinalRead:
     async def _read(self, f: str, key: str, group: Group) -> bool:
         workload = self._engine.workload
         while self._engine.now_ns() < self._deadline_ns:
-            answered = await self._attempt(f, key, group)
+            answered = (await attempt(self._engine, next(self._numbers), f, key, group, "final")).type == "ok"
             if answered and workload.is_read(f, key, group.name):
                 return True
             if not (answered and workload.drains):
                 await asyncio.sleep(PAUSE_S)
         return False
 
-    async def _attempt(self, f: str, key: str, group: Group) -> bool:
-        op = Op(next(self._numbers), self._engine.now_ns(), group.name, f, key)
-        f, value = self._engine.workload.prepare_final(op.number, f, key, group.name)
-        flight = self._engine.begin(op, group.take(), f, value, "final")
-        self._engine.recorder.flush()
-        flight.task = asyncio.ensure_future(self._engine.execute(flight))
-        return (await flight.task).type == "ok"
+
+async def attempt(engine: Engine, number: int, f: str, key: str, group: Group, phase: str) -> Outcome:
+    """Send one read after the end of the load, and record it."""
+    op = Op(number, engine.now_ns(), group.name, f, key)
+    f, value = engine.workload.prepare_final(number, f, key, group.name)
+    flight = engine.begin(op, group.take(), f, value, phase)
+    engine.recorder.flush()
+    flight.task = asyncio.ensure_future(engine.execute(flight))
+    return await flight.task

@@ -19,6 +19,7 @@ from typing import Any, Union
 from ..linux.files import write_json
 from ..workload import Workload, workload_class
 from .clients import load_client, numbering
+from .convergence import Convergence
 from .engine import Engine
 from .final import NOTHING, FinalRead
 from .pacing import wall_to_mono_ns
@@ -35,7 +36,8 @@ def run_load(program: dict[str, Any], start_wall_ns: int, out_dir: str, adapter:
     `adapter` is the system's client module or its path.
     """
     Path(out_dir).mkdir(parents=True, exist_ok=True)
-    workload = workload_class(program["workload"], program["system"])(*numbering(program))
+    chosen = workload_class(program["workload"], program["system"]).promising(program.get("promise"))
+    workload = chosen(*numbering(program))
     workload.start(program["keys"])
     recorder = Recorder(out_dir, program["generator"], start_wall_ns, sorted(workload.refusals))
     try:
@@ -102,7 +104,8 @@ class _Run:
     async def _work(self) -> None:
         await self.engine.run()
         self.phase = "final"
-        self.final = await FinalRead(self.engine, self.engine.drawn).run()
+        final_read = Convergence if self.workload.terms().converges else FinalRead
+        self.final = await final_read(self.engine, self.engine.drawn).run()
 
     async def _ended(self, work: asyncio.Task[None]) -> bool:
         try:

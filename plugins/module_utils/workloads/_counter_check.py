@@ -4,6 +4,8 @@
 
 That is so unless a read counts more increments than have begun, or too few. Since any earlier read, and since
 the beginning, the number must have grown by all increments that took place entirely between the two.
+
+Under the promise `eventual`, only the last reads of all nodes must count enough.
 """
 
 from __future__ import annotations
@@ -17,8 +19,9 @@ from operator import attrgetter
 from typing import Any
 
 from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
+from ...plugin_utils.checkers.convergence import NOT_READ, Round, last_rounds
 from ...plugin_utils.checkers.entries import FOREVER, NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of
+from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
 from ...plugin_utils.records.history import Operation
 from ...plugin_utils.records.results import JudgedCheck
 
@@ -69,6 +72,46 @@ def check_counter(
     return result_of(
         NAME, len(counters), len(operations), findings, doubts, why_empty, acknowledged_increments=total
     )
+
+
+def check_eventual_counter(
+    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
+) -> JudgedCheck:
+    """Check that the nodes end with the same number, which includes all acknowledged increments. Pure."""
+    counters = counters_of(operations, clock_error_ns)
+    rounds = {} if gaps else last_rounds(operations)
+    findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
+    for key, one in counters.items():
+        own = [] if gaps else list(_too_high(key, one))
+        last = rounds.get(key)
+        if last:
+            own += list(last.divergence()) or _lost(key, one, last, clock_error_ns)
+        if not last or last.last.value < one.acknowledged:
+            doubts[key] = NOT_READ
+        if not own:
+            low = (read for read, (least, _) in zip(one.reads, _least(one)) if read.number < least)
+            allowed += (Finding(key, "", [read.operation], kind="stale") for read in low)
+        findings += own
+    why_empty = "" if counters else "there was no operation to check"
+    total = sum(one.acknowledged for one in counters.values())
+    check = result_of(
+        NAME, len(counters), len(operations), findings, doubts, why_empty, acknowledged_increments=total
+    )
+    return under_promise(check, "eventual", allowed)
+
+
+def _lost(key: str, one: History, last: Round, error_ns: int) -> Iterator[Finding]:
+    """Check the number on which the nodes agreed."""
+    due = [each.operation for each in one.increments if each.end_ns < last.start_ns - error_ns]
+    read = last.last
+    if read.value < len(due):
+        sentence = (
+            f"all nodes counted {read.value} at {ended_at(read)}, "
+            f"though {_increments(len(due))} had been acknowledged"
+        )
+        yield Finding(
+            key, sentence, [*due[-MOST_INCREMENTS:], read], kind="lost", count=len(due) - read.value
+        )
 
 
 def counters_of(operations: Sequence[Operation], error_ns: int) -> dict[str, History]:

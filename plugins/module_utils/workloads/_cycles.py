@@ -149,6 +149,8 @@ def _name(level: int, links: list[Link]) -> str:
     if level == READ_COMMITTED:
         if len(links) == 2 and WR not in kinds and links[0].about[0] == links[1].about[0]:
             return "lost update"
-        return "long fork" if kinds.count(RW) > 1 else "G-single"
+        if sorted(kinds) == [WR, WR, RW, RW]:
+            return "long fork"
+        return "G-nonadjacent" if kinds.count(RW) > 1 else "G-single"
     name = ("G1c" if WR in kinds else "G0", "G-single", "G2")[min(kinds.count(RW), 2)]
     return f"{name}-realtime" if level == SERIALIZABLE else name

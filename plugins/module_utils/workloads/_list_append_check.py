@@ -18,7 +18,11 @@ from itertools import pairwise
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import ended_ns
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import Finding, result_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import (
+    Finding,
+    result_of,
+    under_promise,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import rank
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
@@ -40,11 +44,12 @@ from ._cycles import (
 )
 
 NAME = "transaction-isolation"
-ABORTED, PARTIAL, OWN, TWICE, UNKNOWN = range(10, 15)
+ABORTED, PARTIAL, OWN, TWICE, UNKNOWN, FORK = range(10, 16)
 """Further observations, which are anomalies by themselves."""
 ANOMALIES = {
     ABORTED: ("G1a", READ_UNCOMMITTED),
     PARTIAL: ("G1b", READ_UNCOMMITTED),
+    FORK: ("incompatible order", READ_UNCOMMITTED),
     OWN: ("internal", READ_COMMITTED),
     TWICE: ("duplicate element", NONE),
     UNKNOWN: ("unknown element", NONE),
@@ -57,6 +62,7 @@ SENTENCES = {
     RT: "{0} ended before {1} started",
     ABORTED: "{0} failed to append {3} to {2}, but {1} read it",
     PARTIAL: "{0} appended {3} and more to {2}, but {1} read only a part of it",
+    FORK: "{0} read {3} in {2} at the place where {1} read {4}",
     OWN: "{0} read {2} without {3}, which it had appended",
     TWICE: "{0} read {3} twice in {2}",
     UNKNOWN: "{0} read {3} in {2}, which no transaction appended",
@@ -160,11 +166,9 @@ class Group:
         history.reads = [read for read in reads if read[1] == order[: len(read[1])]]
         if len(history.reads) < len(reads):
             history.forks = [read for read in reads if read[1] != order[: len(read[1])]]
-        for _, content in history.forks:
+        for reader, content in history.forks:
             element, other = next(pair for pair in zip(content, order) if pair[0] != pair[1])
-            one, two = history.writers[element], history.writers[other]
-            self.dependencies.add(one, two, UNSEEN, history.name, other)
-            self.dependencies.add(two, one, UNSEEN, history.name, element)
+            self._observe(FORK, reader, longest, history.name, element, other)
         for reader, content in [(longest, order), *history.forks]:
             if len(set(content)) < len(content):
                 element = next(element for element in content if content.count(element) > 1)
@@ -249,27 +253,19 @@ def check_isolation(
     for one in operations:
         if one.outcome != "drop":
             groups[one.key].append(one)
-    findings, allowed, elements = [], STRICT, 0
+    findings, allowed, reached, elements = [], [], STRICT, 0  # type: list[Finding], list[Finding], int, int
     for key, own in groups.items():
         group = Group(own, 2 * clock_error_ns)
         elements += sum(len(history.order) for history in group.lists.values())
         worst = min(group.anomalies(gaps), key=lambda one: (one.level, rank(one.name)), default=None)
         if worst:
-            allowed = min(allowed, worst.level)
-            if worst.level < LEVELS.index(level):
-                findings.append(_finding(key, group, worst))
-    why_empty = "" if elements else "no element was read"
-    return result_of(
-        NAME,
-        len(groups),
-        len(operations),
-        findings,
-        {},
-        why_empty,
-        promised=level,
-        reached=LEVELS[allowed],
-        elements=elements,
-    )
+            reached = min(reached, worst.level)
+            (findings if worst.level < LEVELS.index(level) else allowed).append(_finding(key, group, worst))
+    check = result_of(
+        NAME, len(groups), len(operations), findings, {}, "" if elements else "no element was read",
+        promised=level, reached=LEVELS[reached], elements=elements,
+    )  # fmt: skip
+    return check if level == LEVELS[STRICT] else under_promise(check, level, allowed)
 
 
 def _finding(key: str, group: Group, anomaly: Anomaly) -> Finding:

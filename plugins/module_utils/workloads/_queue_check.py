@@ -40,12 +40,18 @@ class History:
     enqueues: dict[Any, Operation] = field(default_factory=dict)
     failed: dict[Any, Operation] = field(default_factory=dict)
     dequeues: dict[Any, Operation] = field(default_factory=dict)
+    """The dequeue that returned each message first."""
     again: list[Operation] = field(default_factory=list)
     """Dequeues that returned a message for the second time."""
     empty: list[Operation] = field(default_factory=list)
     """Dequeues that found nothing."""
     unanswered: list[Operation] = field(default_factory=list)
     """Dequeues with an unknown outcome."""
+
+    @property
+    def acknowledged(self) -> int:
+        """The number of messages that were certainly enqueued."""
+        return sum(each.outcome == "ok" for each in self.enqueues.values())
 
 
 @dataclass(slots=True)
@@ -71,22 +77,25 @@ def check_queue(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: 
     queues = queues_of(operations)
     findings, doubts = [], {}  # type: list[Finding], dict[str, str]
     for key, one in queues.items():
-        messages = _messages(one, clock_error_ns, gaps)
-        own = [
-            *_impossible(key, one, 2 * clock_error_ns, gaps),
-            *_overtaken(key, one, messages, clock_error_ns),
-        ]
-        own = own or list(_missed(key, one, messages, clock_error_ns))
+        messages = messages_of(one, clock_error_ns, gaps)
+        own = findings_of(key, one, messages, clock_error_ns, gaps)
         findings += own
         if not own and not _drained(one, messages):
             doubts[key] = "it was not emptied at the end"
     why_empty = "" if queues else "there was no operation to check"
     count = sum(len(one.enqueues) for one in queues.values())
-    acknowledged = sum(each.outcome == "ok" for one in queues.values() for each in one.enqueues.values())
     return result_of(
         NAME, len(queues), len(operations), findings, doubts, why_empty, messages=count,
-        acknowledged_messages=acknowledged,
+        acknowledged_messages=sum(one.acknowledged for one in queues.values()),
     )  # fmt: skip
+
+
+def findings_of(
+    key: str, one: History, messages: Sequence[Message], error_ns: int, gaps: bool
+) -> list[Finding]:
+    """Return everything that keeps a queue from being linearizable."""
+    findings = [*_impossible(key, one, 2 * error_ns, gaps), *_overtaken(key, one, messages, error_ns)]
+    return findings or list(_missed(key, one, messages, error_ns))
 
 
 def queues_of(operations: Sequence[Operation]) -> dict[str, History]:
@@ -102,12 +111,13 @@ def queues_of(operations: Sequence[Operation]) -> dict[str, History]:
             own.unanswered.append(one)
         elif one.outcome == "ok" and one.value is None:
             own.empty.append(one)
-        elif one.outcome == "ok" and own.dequeues.setdefault(one.value, one) is not one:
-            own.again.append(one)
+        elif one.outcome == "ok" and (other := own.dequeues.setdefault(one.value, one)) is not one:
+            own.dequeues[one.value], again = sorted((other, one), key=ended_ns)
+            own.again.append(again)
     return queues
 
 
-def _messages(one: History, error_ns: int, gaps: bool) -> list[Message]:
+def messages_of(one: History, error_ns: int, gaps: bool) -> list[Message]:
     """Return the messages that were certainly enqueued; clocks may be off by `error_ns`."""
     messages, left = [], []
     for value, enqueue in one.enqueues.items():

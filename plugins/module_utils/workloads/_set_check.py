@@ -5,6 +5,8 @@
 Elements are unique and never removed, so reads took effect in the order of their sizes. A set passes if each
 read contains the one before it, and no operation ended before another began that comes earlier in this order.
 Only the other sets are examined element by element.
+
+Under the promise `eventual`, only the last reads of all nodes must be complete.
 """
 
 from __future__ import annotations
@@ -17,8 +19,9 @@ from operator import attrgetter, itemgetter
 from typing import Any
 
 from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
+from ...plugin_utils.checkers.convergence import NOT_READ, Round, last_rounds
 from ...plugin_utils.checkers.entries import NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of
+from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
 from ...plugin_utils.records.history import Operation
 from ...plugin_utils.records.results import JudgedCheck
 
@@ -45,7 +48,7 @@ def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bo
     sets = sets_of(operations, gaps)
     slack_ns = 2 * clock_error_ns  # two clocks may be off in opposite directions
     findings, doubts, delay_ns = [], {}, 0  # type: list[Finding], dict[str, str], int
-    acknowledged = sum(add.outcome == "ok" for one in sets.values() for add in one.adds.values())
+    acknowledged = _acknowledged(sets)
     for key, one in sets.items():
         if not is_linearizable(one, slack_ns):
             missing = list(_missing(key, one, slack_ns))
@@ -61,6 +64,50 @@ def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bo
         _drawn, elements=sum(len(one.adds) for one in sets.values()), stable_after_s=delay_ns / 1e9,
         acknowledged_writes=acknowledged,
     )  # fmt: skip
+
+
+def check_eventual_set(
+    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
+) -> JudgedCheck:
+    """Check that the nodes end with the same elements, and with all acknowledged ones. Pure."""
+    sets, slack_ns = sets_of(operations, gaps), 2 * clock_error_ns
+    rounds = {} if gaps else last_rounds(operations, frozenset)
+    findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
+    for key, one in sets.items():
+        own = list(_impossible(key, one, slack_ns))
+        last = rounds.get(key)
+        absent = _absent(one, last) if last else []
+        if last:
+            own += (_lost(add, last) for add in absent if _ended_before(add, last.start_ns - slack_ns))
+            own += last.divergence(lambda elements: f"{len(elements)} elements")
+        if absent or not last:
+            doubts[key] = NOT_READ
+        if not own and not is_linearizable(one, slack_ns):
+            missing = [finding for finding, _ in _missing(key, one, slack_ns, lost_is_stale=True)]
+            allowed += missing or [_fork(key, one)]
+        findings += own
+    check = result_of(
+        NAME, len(sets), len(operations), findings, doubts, "" if sets else "there was no operation to check",
+        _drawn, acknowledged_writes=_acknowledged(sets),
+    )  # fmt: skip
+    return under_promise(check, "eventual", allowed)
+
+
+def _absent(one: History, last: Round) -> list[Operation]:
+    """Return the acknowledged additions whose elements no node had in the last round."""
+    held = {element for read in last.reads for element in read.value}
+    return [add for element, add in one.adds.items() if add.outcome == "ok" and element not in held]
+
+
+def _lost(add: Operation, last: Round) -> Finding:
+    sentence = (
+        f"element {add.value} was added by {ended_at(add)}, but no node had it at {ended_at(last.last)}"
+    )
+    return Finding(add.key, sentence, [add, *last.reads], kind="lost")
+
+
+def _acknowledged(sets: dict[str, History]) -> int:
+    return sum(add.outcome == "ok" for one in sets.values() for add in one.adds.values())
 
 
 def sets_of(operations: Sequence[Operation], gaps: bool) -> dict[str, History]:
@@ -138,7 +185,9 @@ def _impossible(key: str, one: History, slack_ns: int) -> Iterator[Finding]:
                 yield Finding(key, sentence, [add, read] if add else [read], kind=kind)
 
 
-def _missing(key: str, one: History, slack_ns: int) -> Iterator[tuple[Finding, int]]:
+def _missing(
+    key: str, one: History, slack_ns: int, lost_is_stale: bool = False
+) -> Iterator[tuple[Finding, int]]:
     """Find elements that reads did not return though they had been added, or returned by another read.
 
     With each, yield for how long reads missed it; 0 if it never came back.
@@ -161,7 +210,7 @@ def _missing(key: str, one: History, slack_ns: int) -> Iterator[tuple[Finding, i
         returned_ns.update(dict.fromkeys(read.value, ended_ns(read)))
     stale: set[int] = set()
     for element, reads in missed.items():
-        lost = returned_ns.get(element, NEVER) < reads[-1].invoke_ns
+        lost = not lost_is_stale and returned_ns.get(element, NEVER) < reads[-1].invoke_ns
         sentence, proof = _proof(one, element, evidence[element], reads[0])
         if lost:
             yield Finding(key, sentence, proof, kind="lost"), 0

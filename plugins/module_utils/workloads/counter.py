@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+from collections.abc import Sequence
 from typing import Any
 
-from ..workload import Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload
 
 
 class Counter(Workload):
@@ -25,17 +27,39 @@ class Counter(Workload):
         "linearizable-counter": "Counters that lost an increment, counted too many, or returned an old "
         "number. Unknown if a counter was not read at the end."
     }
+    promises = {
+        "linearizable": Promise("A read counts every increment before it."),
+        "eventual": Promise(
+            "Reads may be stale. At the end all nodes agree, and count every acknowledged increment.",
+            (*LOSSES, REPEATED_WRITE),
+            converges=True,
+        ),
+    }
+
+    def __init__(self, first: int, step: int) -> None:
+        super().__init__(first, step)
+        self._acknowledged: defaultdict[str, int] = defaultdict(int)
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Return the operation itself: it takes nothing."""
         return f, None
 
+    def observe(self, f: str, key: str, value: Any, outcome: str) -> None:
+        """Count the increments that were acknowledged."""
+        self._acknowledged[key] += f == "increment" and outcome == "ok"
+
+    def has_converged(self, key: str, values: Sequence[Any]) -> bool:
+        """Whether all nodes have the same number, and enough: they may each miss other increments."""
+        return super().has_converged(key, values) and values[0] >= self._acknowledged[key]
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._counter_check import check_counter
+        from ._counter_check import check_counter, check_eventual_counter
 
-        return {"linearizable-counter": check_counter}
+        return {
+            "linearizable-counter": check_eventual_counter if cls.promise == "eventual" else check_counter
+        }
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -8,11 +8,12 @@ import random
 from functools import partial
 from typing import Any, ClassVar
 
-from ..workload import Workload
+from ..workload import REPEATED_WRITE, Promise, Workload
 
 LISTS = ("x", "y", "z")
 MOST_STEPS = 4
 """Maximum number of steps in a transaction."""
+ATOMIC = (REPEATED_WRITE, "half a write")
 
 
 class ListAppend(Workload):
@@ -23,9 +24,9 @@ class ListAppend(Workload):
       `fail` with `conflict` if a concurrent transaction prevented it
 
     The check's `detail` in `results.json` has the strongest isolation level that the history allows: `strict
-    serializable`, `serializable`, `snapshot isolation`, `read committed`, `read uncommitted` or `none`. A
-    system that promises less than the first one sets `level` in its own workload `list_append`, a subclass
-    of this one.
+    serializable`, `serializable`, `snapshot isolation`, `read committed`, `read uncommitted` or `none`.
+    Only the first one says when an append must become visible: the others allow most lost writes. Run `set`
+    beside them to check for those.
     """
 
     mix = {"txn": 1}
@@ -38,8 +39,20 @@ class ListAppend(Workload):
         "transaction-isolation": "Groups of lists whose transactions were not isolated as the system "
         "promises. Unknown if no element was read."
     }
+    promises = {
+        "strict serializable": Promise("Transactions run one after the other, in the order of real time."),
+        "serializable": Promise("They run one after the other, in any order.", ATOMIC),
+        "snapshot isolation": Promise("Also allows write skew (`G2`).", ATOMIC),
+        "read committed": Promise(
+            "Also allows `lost update`, `internal`, `G-single`, `long fork` and `G-nonadjacent`.",
+            (REPEATED_WRITE,),
+        ),
+        "read uncommitted": Promise(
+            "Also allows `G1a`, `G1b`, `G1c` and `incompatible order`.", (REPEATED_WRITE,)
+        ),
+    }
     level: ClassVar[str] = "strict serializable"
-    """The isolation level that the system promises."""
+    """The isolation level that is checked if the scenario names no promise."""
 
     def __init__(self, first: int, step: int) -> None:
         super().__init__(first, step)
@@ -64,7 +77,7 @@ class ListAppend(Workload):
         """Return the function that judges a history."""
         from ._list_append_check import check_isolation
 
-        return {"transaction-isolation": partial(check_isolation, level=cls.level)}
+        return {"transaction-isolation": partial(check_isolation, level=cls.promise or cls.level)}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
-from ..workload import Workload
+from ..workload import LOSSES, Promise, Workload
+
+AT_LEAST_ONCE, IN_ORDER = "at least once", "at least once in order"
 
 
 class Queue(Workload):
@@ -29,6 +32,15 @@ class Queue(Workload):
     criteria = {
         "linearizable-queue": "Queues that lost, reordered or duplicated a message, returned one that was "
         "never enqueued, or seemed empty too early. Unknown if a queue was not emptied at the end."
+    }
+    promises = {
+        "linearizable": Promise("Every message is delivered once, and the oldest first."),
+        IN_ORDER: Promise(
+            "A message may be delivered again, and the queue may seem empty. First deliveries are in order.",
+            LOSSES,
+            planted_in="enqueue",
+        ),
+        AT_LEAST_ONCE: Promise("The same, in any order.", LOSSES, planted_in="enqueue"),
     }
 
     def __init__(self, first: int, step: int) -> None:
@@ -53,8 +65,11 @@ class Queue(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
+        from ._at_least_once_check import check_at_least_once
         from ._queue_check import check_queue
 
+        if cls.promise in (AT_LEAST_ONCE, IN_ORDER):
+            return {"linearizable-queue": partial(check_at_least_once, promise=cls.promise)}
         return {"linearizable-queue": check_queue}
 
     @staticmethod

@@ -7,7 +7,9 @@ from __future__ import annotations
 from typing import Any, Optional
 
 from ..model import CAS, DIFFERS, READ, WRITE, Effect, ValueModel
-from ..workload import Refusal, Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Refusal, Workload
+
+LINEARIZABLE_WRITES = "linearizable writes"
 
 
 class RegisterModel(ValueModel):
@@ -44,6 +46,15 @@ class Register(Workload):
     refusals = frozenset({"mismatch"})
     criteria = {"linearizable-register": "Keys whose history is not linearizable."}
     model = RegisterModel()
+    promises = {
+        "linearizable": Promise("Every operation takes effect at one instant between request and answer."),
+        LINEARIZABLE_WRITES: Promise(
+            "As in ZooKeeper: `write` and `cas` are linearizable. Reads may be stale, but those of one "
+            "connection never go back. At the end all nodes agree on the latest value.",
+            (*LOSSES, REPEATED_WRITE),
+            converges=True,
+        ),
+    }
 
     def __init__(self, first: int, step: int) -> None:
         super().__init__(first, step)
@@ -85,6 +96,15 @@ class Register(Workload):
             self._held.pop(key, None)
         else:
             self._held[key] = held
+
+    @classmethod
+    def checkers(cls) -> dict[str, Any]:
+        """Return the function that judges a history; none if linearizability with `model` is all."""
+        if cls.promise != LINEARIZABLE_WRITES:
+            return {}
+        from ._linearizable_writes_check import check_linearizable_writes
+
+        return {"linearizable-register": check_linearizable_writes}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
-from ..workload import Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload
 
 
 class Set(Workload):
@@ -24,17 +25,29 @@ class Set(Workload):
         "linearizable-set": "Sets with an element that was lost, stale, returned twice or never added. "
         "Unknown if an element was never read."
     }
+    promises = {
+        "linearizable": Promise("A read returns every element that was added before it."),
+        "eventual": Promise(
+            "Reads may be stale. At the end all nodes agree, and have every acknowledged element.",
+            (*LOSSES, REPEATED_WRITE),
+            converges=True,
+        ),
+    }
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Add unique elements."""
         return f, self.unique(number) if f == "add" else None
 
+    def has_converged(self, key: str, values: Sequence[Any]) -> bool:
+        """Whether all nodes have the same elements, in any order."""
+        return len(set(map(frozenset, values))) == 1
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._set_check import check_set
+        from ._set_check import check_eventual_set, check_set
 
-        return {"linearizable-set": check_set}
+        return {"linearizable-set": check_eventual_set if cls.promise == "eventual" else check_set}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

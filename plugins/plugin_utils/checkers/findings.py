@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from ..records.anomaly_kinds import rank
+from ..records.anomaly_kinds import gravest_first, rank
 from ..records.history import Operation
 from ..records.results import Anomaly, CheckDetail, JudgedCheck
 from .anomaly import anomaly, ended_ns
@@ -90,6 +90,12 @@ def result_of(
         key, why = min(undecided.items())
         why_empty = f"{len(undecided)} of {keys} keys undecided; {key}: {why}"
     return concluded(name, keys, operations, anomalies, len(undecided), why_empty, **figures)
+
+
+def under_promise(check: JudgedCheck, promise: str, allowed: Iterable[Finding]) -> JudgedCheck:
+    """Return a result with the promise that was checked, and the totals of the findings that it allows."""
+    totals = Counter(one.kind for one in allowed for _ in range(one.count))
+    return check.model_copy(update={"promise": promise, "allowed": gravest_first(totals)})
 
 
 def anomaly_of(

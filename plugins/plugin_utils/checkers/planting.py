@@ -7,6 +7,7 @@ Everything before a violation stays as recorded. Later answers are those of a sy
 
 from __future__ import annotations
 
+import contextlib
 import math
 import random
 from bisect import bisect_right
@@ -21,7 +22,7 @@ from ...module_utils.model import ValueModel
 from ...module_utils.workload import Refusal, Workload
 from ..records.history import Operation
 from .anomaly import ended_ns
-from .blocks import in_order
+from .blocks import Contradiction, in_order
 from .entries import entries_by_key
 from .linearizable import is_refuted
 
@@ -120,8 +121,9 @@ def _in_order(workload: type[Workload], operations: History, clock_error_ns: int
     """
     if isinstance(workload.model, ValueModel):
         (entries,) = entries_by_key(operations, workload.model, clock_error_ns).values()
-        if order := in_order(entries, workload.model.initial):
-            return [entry.operation for entry in order]
+        with contextlib.suppress(Contradiction):  # the promise allows stale reads
+            if order := in_order(entries, workload.model.initial):
+                return [entry.operation for entry in order]
         return sorted((one for one in operations if one.answered), key=ended_ns)
     return sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
 
@@ -168,7 +170,14 @@ class Planter:
                 self._keys[one.key].append(one)
         succeeded = sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
         self._reads = [one for one in succeeded if one.f in workload.read_only]
-        self._writes = [one for one in succeeded if one.f not in workload.read_only]
+        terms = workload.terms()
+        self._writes = [
+            one for one in succeeded if one.f not in workload.read_only and terms.planted_in in (None, one.f)
+        ]
+        self.violations = {
+            name: one for name, one in VIOLATIONS.items() if terms.forbids is None or name in terms.forbids
+        }
+        """The types of violations that the workload's promise forbids."""
         self._replays: dict[str, Replay] = {}
 
     def plant(self, violation: Violation) -> Iterable[History]:

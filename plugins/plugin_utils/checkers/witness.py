@@ -11,7 +11,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import accumulate, islice, takewhile
+from itertools import accumulate, takewhile
 from typing import Any
 
 from ...module_utils.model import APPEND, CAS, DIFFERS, READ
@@ -51,9 +51,8 @@ class _Key:
         for entry in self.closed:
             if entry.kind == CAS:
                 self.takers.setdefault(entry.expect, entry)
-        self.values = [entry for entry in self.closed if entry.kind != DIFFERS]
-        self.ends = [entry.end for entry in self.values]
-        self.latest = _running_latest(self.values)
+        self.ends: list[int] = []
+        self.latest: list[Entry] = []
         self.last_seen = {entry.expect: entry.end for entry in self.closed if entry.observes}
         self.survivals = {
             entry.expect: entry
@@ -95,6 +94,13 @@ class _Key:
         between = self.changes[bisect_right(self.begins, since) : bisect_left(self.begins, entry.start)]
         return frozenset(one.new for one in between if one.end < entry.start)
 
+    def accept(self, entry: Entry) -> None:
+        """Add the next completed operation that saw or set a value to those that `before` returns."""
+        self.ends.append(entry.end)
+        self.latest.append(
+            entry if not self.latest or entry.start > self.latest[-1].start else self.latest[-1]
+        )
+
     def before(self, start: int) -> Entry | None:
         """Return the last invoked of the operations that saw or set a value and completed before `start`."""
         place = bisect_left(self.ends, start) - 1
@@ -122,7 +128,11 @@ def _proofs(entries: Sequence[Entry], initial: Any) -> Iterator[Proof]:
     key = _Key(entries, initial)
     for entry in key.closed:
         matches = (pattern(key, entry) for pattern in (_from_nowhere, _stale, _taken_twice, _wrong_mismatch))
-        yield from islice(filter(None, matches), 1)
+        proof = next(filter(None, matches), None)
+        if proof:
+            yield proof
+        if entry.writes or (entry.kind == READ and not proof):  # a wrong read does not make later ones wrong
+            key.accept(entry)
 
 
 def _from_nowhere(key: _Key, entry: Entry) -> Proof | None:
@@ -150,9 +160,9 @@ def _stale(key: _Key, entry: Entry) -> Proof | None:
     if other is None or other.start <= settled or _value(other) == entry.expect:
         return None
     lost = key.lost_before(entry, other, settled)
-    kind = "lost" if lost else "lost update" if entry.kind == CAS else "stale"
     writers = (one for one in key.writers.get(_value(other), []) if not one.open)
     other = next((one for one in writers if settled < one.start and one.end < entry.start), other)
+    kind = "lost" if lost else "lost update" if entry.kind == CAS and other.writes else "stale"
     again = "" if entry.expect is None else f" and nothing wrote {_show(entry.expect)} again"
     sentence = f"{_saw(entry)} although {_had(other)}{again}"
     last_origin = sorted(key.origins(entry), key=lambda writer: writer.end)[-1:]
@@ -204,14 +214,6 @@ def _settled(writers: Sequence[Entry]) -> tuple[list[int], list[int]]:
     """Return when each writer started, and when it and all before it had completed."""
     ends = accumulate((FOREVER if writer.open else writer.end for writer in writers), max)
     return [writer.start for writer in writers], list(ends)
-
-
-def _running_latest(values: Sequence[Entry]) -> list[Entry]:
-    """Return, for each prefix, the entry that was invoked last."""
-    latest: list[Entry] = []
-    for entry in values:
-        latest.append(entry if not latest or entry.start > latest[-1].start else latest[-1])
-    return latest
 
 
 def _value(entry: Entry) -> Any:

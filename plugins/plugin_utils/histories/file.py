@@ -8,7 +8,7 @@ import contextlib
 import gzip
 import zlib
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ...module_utils.values import not_allowed
@@ -16,7 +16,7 @@ from ...module_utils.words import listed
 from ...module_utils.workload import Workload, all_workloads
 from ..inputs.validation import InputError
 from ..records.history import HistoryError, Operation, read_history
-from ..records.plan import Plan
+from ..records.plan import Plan, PlannedLoad
 from ..records.run_records import FaultPeriod
 from . import edn, log
 from .calls import MAX_NS, paired
@@ -39,6 +39,7 @@ class History:
     timed: bool = True
     """Whether the file has times; otherwise line numbers take their place, in seconds."""
     faults: Sequence[FaultPeriod] = ()
+    promise: str | None = None
 
     @property
     def duration_s(self) -> float:
@@ -47,12 +48,15 @@ class History:
 
     @property
     def workload(self) -> type[Workload]:
-        """The workload of the model."""
-        return MODELS[self.model]
+        """The workload of the model, with the promise."""
+        return MODELS[self.model].promising(self.promise)
 
 
-def read_any(path: Path, model: str = "") -> History:
-    """Return the history in a file. An empty `model` is derived from the operations. Raises InputError."""
+def read_any(path: Path, model: str = "", promise: str | None = None) -> History:
+    """Return the history in a file. Raises InputError.
+
+    An empty `model` is derived from the operations. `promise` replaces that of a run's plan.
+    """
     if model and model not in MODELS:
         raise InputError([f"model: {not_allowed(model, MODELS)}"])
     try:
@@ -65,7 +69,12 @@ def read_any(path: Path, model: str = "") -> History:
         raise InputError([str(error)]) from error
     if not history.operations:
         raise InputError([f"{path}: contains no operation"])
-    return history
+    promise = promise or history.promise
+    try:
+        MODELS[history.model].promising(promise)
+    except LookupError as error:
+        raise InputError([f"promise: {error}"]) from None
+    return replace(history, promise=promise)
 
 
 def _content(path: Path) -> bytes:
@@ -87,9 +96,10 @@ def _own(path: Path, data: bytes, model: str) -> History:
     if not data.endswith(b"\n"):
         raise edn.LineError(data.count(b"\n") + 1, "is incomplete, so the rest of the history is missing")
     operations = read_history(path)
-    workloads: dict[str, str] = {}
+    load: Sequence[PlannedLoad] = ()
     with contextlib.suppress(InputError):  # there is no plan, or one of another version
-        workloads = {part.generator: part.workload for part in Plan.read(path.parent).load}
+        load = Plan.read(path.parent).load
+    workloads = {part.generator: part.workload for part in load}
     if not model:
         names = {one.f for one in operations}
         model = _only(set(workloads.values()) or _fitting(names, own=True), names)
@@ -99,7 +109,9 @@ def _own(path: Path, data: bytes, model: str) -> History:
         raise HistoryError(f"{path}: has operations that {model} does not have: {listed(sorted(names))}")
     if any((one.complete_ns or one.invoke_ns) >= MAX_NS for one in operations):
         raise HistoryError(f"{path}: has an operation that took place after {MAX_NS} ns")
-    return History(operations, model)
+    return History(
+        operations, model, promise=next((one.promise for one in load if one.workload == model), None)
+    )
 
 
 def _foreign(data: bytes, model: str) -> History:

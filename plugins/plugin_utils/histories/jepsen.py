@@ -52,9 +52,10 @@ def _operation(number: int, f: str, call: Call, workload: type[Workload], model:
             value = _value(f, value)
         except ValueError:
             raise LineError(call.line, f"has a value that {call.f} cannot have: {quoted(value)}") from None
+    phase = "final" if call.f == "drain" else "main"
     return Operation(
         "history", number, call.process, "", f, call.key or model, value, call.invoke_ns, call.complete_ns,
-        call.invoke_ns, call.node, call.outcome, call.error, "main", refused,
+        call.invoke_ns, call.node, call.outcome, call.error, phase, refused,
     )  # fmt: skip
 
 

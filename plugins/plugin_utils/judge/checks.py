@@ -34,6 +34,12 @@ def workloads_of(plan: Plan) -> list[tuple[str, str]]:
     )
 
 
+def promised(workload: str, system: str, plan: Plan) -> type[Workload]:
+    """Return a workload with the promise that the plan names for it; raises LookupError."""
+    promise = next(part.promise for part in plan.load if part.workload == workload)
+    return workload_class(workload, system).promising(promise)
+
+
 def history_of(workload: str, plan: Plan, records: RunRecords) -> tuple[list[Operation], int]:
     """Return the operations of a workload whose records can be trusted, and the largest clock error in ns."""
     parts = [part for part in plan.load if part.workload == workload]
@@ -52,7 +58,7 @@ def run_checks(
     checks = []
     for name, system in workloads_of(plan):
         try:
-            own = checkers_of(workload_class(name, system)) if checkers is None else checkers[name]
+            own = checkers_of(promised(name, system, plan)) if checkers is None else checkers[name]
         except LookupError:
             checks.append(_no_check(name, f"There is no checker for workload {name!r} of {system}."))
             continue

@@ -7,15 +7,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from functools import partial
-from itertools import product
 
-from ...module_utils.workload import Workload, workload_class
+from ...module_utils.workload import Workload
 from ..checkers.bounded import BoundsError, run_bounded
-from ..checkers.planting import VIOLATIONS, Planter
+from ..checkers.planting import Planter
 from ..records.plan import Plan
 from ..records.results import Detection
 from ..records.run_records import RunRecords
-from .checks import history_of, workloads_of
+from .checks import history_of, promised, workloads_of
 
 ROUNDS = 50
 """How many violations of each type are planted, if there is time."""
@@ -37,10 +36,11 @@ def detections(planters: Iterable[Planter]) -> Iterator[list[Detection]]:
     planters = list(planters)
     planted, caught = Counter[str](), Counter[str]()
     for _ in range(ROUNDS):
-        for planter, (name, violation) in product(planters, VIOLATIONS.items()):
-            histories = planter.plant(violation)
-            planted[name] += bool(histories)
-            caught[name] += any(map(planter.is_wrong, histories))
+        for planter in planters:
+            for name, violation in planter.violations.items():
+                histories = planter.plant(violation)
+                planted[name] += bool(histories)
+                caught[name] += any(map(planter.is_wrong, histories))
         yield [
             Detection(violation=name, planted=count, caught=caught[name])
             for name, count in planted.items()
@@ -50,6 +50,6 @@ def detections(planters: Iterable[Planter]) -> Iterator[list[Detection]]:
 
 def _planters(plan: Plan, records: RunRecords) -> Iterator[Planter]:
     for name, system in workloads_of(plan):
-        workload = workload_class(name, system)
+        workload = promised(name, system, plan)
         if workload.serve is not Workload.serve:
             yield Planter(workload, *history_of(name, plan, records))

@@ -12,9 +12,10 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.load.schedule import total
+from ...module_utils.workload import all_workloads
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
-from ..scenario.workload import ClientGroup, Workload
+from ..scenario.workload import ClientGroup, WeightedWorkload, Workload
 
 CONNECTIONS = 100
 """The most connections of a generator without `users`.
@@ -72,6 +73,7 @@ def compile_load(
                     "mix": each.shares,
                     "final_read_timeout_s": final_read_timeout_s(workload, cluster),
                     "clients": [{**group, "connections": next(connections)} for group in groups],
+                    **_promise(each, endpoints),
                 }
             )
     if scenario.locustfile:
@@ -137,6 +139,14 @@ def split(number: int, weights: Sequence[float], least: int = 0) -> list[int]:
     for place in by_remainder[: rest - sum(parts)]:
         parts[place] += 1
     return [part + least for part in parts]
+
+
+def _promise(workload: WeightedWorkload, endpoints: Mapping[str, str]) -> dict[str, Any]:
+    """Return the entries of a generator for the scenario's promise; none if it names none."""
+    if workload.promise is None:
+        return {}
+    converges = all_workloads()[workload.type].promises[workload.promise].converges
+    return {"promise": workload.promise, **({"replicas": endpoints} if converges else {})}
 
 
 def _share_of(

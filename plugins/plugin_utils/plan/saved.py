@@ -14,11 +14,12 @@ from pydantic import ValidationError
 from ...module_utils.fault import ClusterView, fault_kinds
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed, quoted
+from ...module_utils.workload import all_workloads
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
 from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
-from ..records.plan import Plan, PlannedState
+from ..records.plan import Plan, PlannedLoad, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
 from .compiler import plan_text, wrong_client_options
 
@@ -154,10 +155,24 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             part.locustfile or part.workload in cluster.workloads.get(system, ())
         ):
             yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"
+        elif part.promise is not None:
+            yield from (f"load[{i}].{problem}" for problem in _promise(part, cluster))
         for j, client in enumerate(part.clients):
             yield from _unknown(f"load[{i}].clients[{j}].endpoints", client.endpoints, cluster.nodes)
             for name, wrong in wrong_client_options(client.options, system, cluster):
                 yield f"load[{i}].clients[{j}].options.{word(name)}: {wrong}"
+
+
+def _promise(part: PlannedLoad, cluster: ClusterView) -> Iterator[str]:
+    """Yield what is wrong with a generator's promise."""
+    try:
+        converges = all_workloads()[part.workload].promising(part.promise).terms().converges
+    except LookupError as error:
+        yield f"promise: {error}"
+        return
+    if converges != bool(part.replicas):
+        yield f"replicas: given {quoted(part.replicas)}; allowed: as compiled"
+    yield from _unknown("replicas", part.replicas or (), cluster.nodes)
 
 
 def _unknown(key: str, names: Iterable[str], allowed: Iterable[str]) -> Iterator[str]:

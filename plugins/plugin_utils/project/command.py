@@ -191,6 +191,7 @@ def run(**given: Any) -> None:
 @testbed.command()
 @click.argument("history", metavar="FILE", type=click.Path())
 @click.option("--model", help="The workload that the history belongs to, such as register.")
+@click.option("--promise", help="What the system promises, such as serializable; by default the strictest.")
 @click.option("--export", type=click.Path(), help="Also write the history as Jepsen's EDN.")
 @as_playbook
 def check(**given: Any) -> None:

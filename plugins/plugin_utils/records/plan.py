@@ -178,6 +178,9 @@ class PlannedLoad(Strict):
     final_read_timeout_s: Seconds
     clients: Annotated[list[PlannedClient], Field(min_length=1)]
     locustfile: PlannedLocustfile | None = None
+    promise: str | None = None
+    replicas: dict[str, str] | None = None
+    """The nodes that are read at the end until they agree, if the promise asks for that."""
 
     @property
     def peak(self) -> float:

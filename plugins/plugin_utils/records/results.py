@@ -126,6 +126,10 @@ class JudgedCheck(Part):
     anomalies: list[Anomaly] = []
     detail: CheckDetail = CheckDetail()
     reason: str = ""
+    promise: str | None = None
+    """The promise that was checked, if it is weaker than the default."""
+    allowed: dict[str, int] = {}
+    """How often each kind of anomaly occurred that the promise allows."""
 
     @computed_field  # type: ignore[prop-decorator]
     @property

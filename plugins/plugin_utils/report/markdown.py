@@ -12,7 +12,7 @@ from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
 from .fault_words import detail
 from .sentence import further_reasons, sentence
-from .words import NOTHING, VERDICT_WORDS, amount, seconds, steady_rows, threshold
+from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
 
 MARKS = {"pass": "✅ pass", "fail": "❌ fail", "unknown": "⚠️ unknown"}
 HELD = {True: "✅ held", False: "❌ did not hold", None: "⚠️ unknown"}
@@ -46,7 +46,7 @@ def _criteria(results: Results) -> Iterator[Sequence[str]]:
         yield item.name, threshold(item), amount(item.actual, item.unit), MARKS[item.verdict]
     for check in results.checks:
         anomalies = f"{len(check.anomalies)} anomalies in {check.detail.keys} keys"
-        yield f"check {check.name}", "no anomaly", anomalies, MARKS[check.verdict]
+        yield f"check {check.name}", promised(check) or "no anomaly", anomalies, MARKS[check.verdict]
 
 
 def _faults(results: Results, plan: Plan | None) -> Iterator[Sequence[str]]:

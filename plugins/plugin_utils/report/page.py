@@ -96,6 +96,7 @@ def environment() -> Environment:
         seconds=words.seconds,
         threshold=words.threshold,
         margin=words.margin,
+        promised=words.promised,
         steady_rows=words.steady_rows,
         evidence=_evidence,
         least_answered=_least_answered,

@@ -12,7 +12,7 @@ from ..checkers.totals import total_of
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
 from .fault_words import happened, type_words
-from .words import COMPARISON_WORDS, amount
+from .words import COMPARISON_WORDS, amount, promised
 
 MEASURED = {
     "system_availability": "{actual} of the requests that could go to any node were answered in time",
@@ -81,15 +81,16 @@ def _missed(item: JudgedCriterion) -> str:
 def _facts(results: Results) -> list[str]:
     """Return the main figures of a passed run."""
     measured = {item.name: item for item in results.criteria if item.actual is not None}
+    weaker = [f"it kept the promise {promised(check)}" for check in results.checks if check.promise]
     facts = []
     for name in ("highest_rate", "system_availability", "data_consistency", "recovery_time"):
         if name not in measured:
             continue
         if name != "data_consistency":
             facts.append(MEASURED[name].format(actual=amount(measured[name].actual, measured[name].unit)))
-        elif measured[name].actual == 1.0:
+        elif measured[name].actual == 1.0 and not weaker:
             facts.append("no data was lost or contradicted")
-    return facts
+    return [*facts, *weaker]
 
 
 def _contradicted(results: Results) -> str:

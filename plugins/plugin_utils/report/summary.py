@@ -11,7 +11,7 @@ from typing import Any
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
-from .words import amount, caught
+from .words import amount, caught, promised
 
 MAX_LINES = 30
 WIDTH = 80
@@ -25,7 +25,7 @@ def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_reasons(results.reasons), *_errors(results), *_detections(results)]
+    reasons = [*_reasons(results.reasons), *_errors(results), *_promises(results), *_detections(results)]
     rows = list(_rows(results))
     room = MAX_LINES - len(reasons) - 2
     if len(rows) > room:
@@ -74,6 +74,11 @@ def _errors(results: Results) -> list[str]:
     counted = ", ".join(f"{one.f}: {one.error} ({one.count})" for one in errors[:ERRORS])
     more = f", and {len(errors) - ERRORS} more" if len(errors) > ERRORS else ""
     return [f"errors  {counted}{more}", *results.load.traceback[-TRACEBACK_LINES:]]
+
+
+def _promises(results: Results) -> list[str]:
+    """Return a line for each check of a weaker promise."""
+    return [f"promise of {check.name}: {promised(check)}" for check in results.checks if check.promise]
 
 
 def _detections(results: Results) -> list[str]:

@@ -8,8 +8,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.words import DECIMAL, duration, rounded, size
+from ..records.anomaly_kinds import counted
 from ..records.plan import PlannedSteadyState
-from ..records.results import Detection, JudgedCriterion, JudgedSteadyState, SteadyStates
+from ..records.results import Detection, JudgedCheck, JudgedCriterion, JudgedSteadyState, SteadyStates
 
 NOTHING = "\N{EN DASH}"
 VERDICT_WORDS = {"pass": "Passed", "fail": "Failed", "unknown": "Unknown"}
@@ -106,3 +107,12 @@ def _figure(name: str, value: Any) -> str:
     if name.endswith("_s") and not name.endswith("per_s"):
         return duration(round(value, 3))
     return f"{value:.6g}" if isinstance(value, float) else f"{value}"
+
+
+def promised(check: JudgedCheck) -> str:
+    """Return the weaker promise of a check, and what occurred that it allows; empty without one."""
+    if check.promise is None:
+        return ""
+    return f"\u201c{check.promise}\u201d" + (
+        f" (seen and allowed: {counted(check.allowed)})" if check.allowed else ""
+    )

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from datetime import UTC, datetime
@@ -20,7 +21,9 @@ from ..records.run_records import RunRecords, write_text
 from .conclude import STATUS_OF_VERDICT, announce
 
 
-def check_history(history: str, model: str, runs_dir: str, export: str | None = None) -> dict[str, Any]:
+def check_history(
+    history: str, model: str, runs_dir: str, export: str | None = None, promise: str | None = None
+) -> dict[str, Any]:
     """Check the history in a file, write a report into a new folder, and return the task's result.
 
     An empty `model` is derived from the operations. `export` is the file to which the history is written as
@@ -29,7 +32,7 @@ def check_history(history: str, model: str, runs_dir: str, export: str | None = 
     if not history:
         raise InputError(["history: is required but missing; give a file with -e history=FILE"])
     path = Path(history)
-    read = read_any(path, model)
+    read = read_any(path, model, promise)
     if export:
         _export(read, Path(export))
     name = re.sub(r"[^\w-]", "_", path.name.partition(".")[0])[:80] or "history"
@@ -48,6 +51,8 @@ def check_history(history: str, model: str, runs_dir: str, export: str | None = 
 def _records(path: str, history: History, derived: bool) -> RunRecords:
     """Return what the report shows besides the results; `derived` if the operations determined the model."""
     given = " ".join(f"-e {shlex.quote(one)}" for one in (f"history={path}", f"model={history.model}"))
+    if history.promise:  # Ansible splits key=value at spaces
+        given += f" -e {shlex.quote(json.dumps({'promise': history.promise}))}"
     about = {"History": path, "Model": history.model + (", derived from the operations" if derived else "")}
     if not history.timed:
         about["Times"] = "none; each second is a line of the file"

@@ -40,6 +40,8 @@ MIX_SCHEMA = {
     ],
 }
 Mix = Annotated[dict[str, Annotated[float, Field(ge=0)]], WithJsonSchema(MIX_SCHEMA)]
+PROMISES = sorted({name for workload in all_workloads().values() for name in workload.promises})
+PromiseName = Annotated[str, WithJsonSchema({"enum": PROMISES})]
 
 
 MOST, MOST_USERS = 20000, 10000
@@ -81,6 +83,7 @@ class WeightedWorkload(Strict):
     type: WorkloadName
     weight: Weight = 1.0
     mix: Mix = Field(default={})
+    promise: PromiseName | None = None
 
     @property
     def shares(self) -> Mapping[str, float]:
@@ -106,6 +109,7 @@ class Workload(Strict):
     locustfile: str = "locustfile.py"
     type: WorkloadName = "register"
     mix: Mix = Field(default={})
+    promise: PromiseName | None = None
     types: list[WeightedWorkload] = Field(default=[])
     rate: Rate | None = None
     users: Users | None = None
@@ -129,7 +133,7 @@ class Workload(Strict):
     @property
     def workloads(self) -> list[WeightedWorkload]:
         """All workloads of the load; usually one."""
-        return self.types or [WeightedWorkload(type=self.type, mix=self.mix)]
+        return self.types or [WeightedWorkload(type=self.type, mix=self.mix, promise=self.promise)]
 
     @property
     def closed(self) -> bool:
@@ -197,6 +201,20 @@ class Workload(Strict):
         ]
         if self.types and (self.mix or any(group.mix for group in self.clients)):
             problems.append("mix: given together with types; allowed: a mix for each of the types")
+        if problems:
+            raise Mistakes(problems)
+        return self
+
+    @model_validator(mode="after")
+    def _promised(self) -> Workload:
+        if self.types and self.promise is not None:
+            raise ValueError("promise: given together with types; allowed: a promise for each of the types")
+        problems = []
+        for i, each in enumerate(self.workloads):
+            try:
+                all_workloads()[each.type].promising(each.promise)
+            except LookupError as error:
+                problems.append(f"types[{i}].promise: {error}" if self.types else f"promise: {error}")
         if problems:
             raise Mistakes(problems)
         return self

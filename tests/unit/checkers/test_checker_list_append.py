@@ -85,15 +85,16 @@ class Store:
         appends = {name for f, name, _ in steps if f == "append"}
         start = states[-5:][0] if self.level == "serializable" and not appends else states[-1]
         own: dict[str, list[int]] = {}
-        answer = []
+        answer, bases = [], {}
         for f, name, value in steps:
             if self.level in ("snapshot isolation", "read committed"):
                 yield
             seen = own.get(name, (states[-1] if self.level == "read committed" else start)[name])
             if f == "append":
+                bases.setdefault(name, seen)
                 own[name] = [*seen, value]
             answer.append([f, name, seen if f == "r" else value])
-        if self.level == "snapshot isolation" and any(states[-1][name] != start[name] for name in appends):
+        if any(states[-1][name] != base for name, base in bases.items()):
             return "fail", steps
         states.append({**states[-1], **own})
         return "ok", answer

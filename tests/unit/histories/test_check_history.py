@@ -150,3 +150,21 @@ def test_the_playbook_needs_no_inventory_and_ends_with_the_status_of_the_verdict
     assert done.returncode == 10, done.stdout + done.stderr
     assert "client 0 found nothing" in done.stdout
     assert len(list((tmp_path / "runs").glob("*-history/report.html"))) == 1
+
+
+def test_a_history_is_checked_against_the_promise_that_is_given(act, tmp_path):
+    calls = [(":enqueue", 1, 1), (":dequeue", "nil", 1), (":drain", "nil", [1])]
+    path = tmp_path / "twice.edn"
+    path.write_text(
+        "".join(
+            f"{{:process 0, :type :invoke, :f {f}, :value {sent}}}\n"
+            f"{{:process 0, :type :ok, :f {f}, :value {got}}}\n"
+            for f, sent, got in calls
+        )
+    )
+    assert act(history=str(path))["verdict"] == "fail"
+    assert act(history=str(path), promise="at least once")["verdict"] == "pass"
+    assert (
+        "promise: given 'eventual'; allowed: at least once"
+        in act(history=str(path), promise="eventual")["msg"]
+    )

@@ -60,6 +60,9 @@ HEADLINES = {
     "stale reads in 1 of 1 keys (3 in total)": (
         "register", register_histories.history(*WRITES, *(f"n2 read 1 {at}-9" for at in (6, 7, 8))),
     ),
+    "stale reads in 1 of 1 keys": (
+        "register", register_histories.history(*WRITES, "n2 read 1 6-7", "n1 read 3 8-9", "n1 cas 3:4 10-11"),
+    ),
     "write skew in 1 of 1 keys (reached snapshot isolation, promised strict serializable)": (
         "list_append", list_histories.history(*list_histories.ANOMALIES["G2"][1]),
     ),

@@ -139,3 +139,31 @@ def test_a_slow_cluster_has_longer_for_the_final_read_unless_the_scenario_sets_t
 ):
     parts = load(min_timeout_s=min_timeout_s, rate=5, **workload)
     assert {part.final_read_timeout_s for part in parts} == {expected_s}
+
+
+def test_a_promise_reaches_the_generators_of_its_workload_with_all_nodes_to_read():
+    types = [{"type": "register", "promise": "linearizable writes"}, {"type": "consensus"}]
+    register, _, consensus, _ = load(rate=10, types=types, clients=[{"to": "n1"}])
+    assert (register.promise, register.replicas) == ("linearizable writes", NODES)
+    assert not consensus.model_fields_set & {"promise", "replicas"}
+
+
+@pytest.mark.parametrize(
+    ("workload", "error"),
+    [
+        (
+            {"promise": "eventual"},
+            "workload.promise: given 'eventual'; allowed: linearizable, linearizable writes",
+        ),
+        (
+            {"types": [{"type": "consensus", "promise": "eventual"}]},
+            "workload.types[0].promise: given 'eventual'; allowed: none, as this workload has no choice",
+        ),
+        ({"types": [{"type": "register"}], "promise": "linearizable"}, "promise: given together with types"),
+    ],
+)
+def test_a_promise_that_the_workload_does_not_have_is_one_error(workload, error):
+    with pytest.raises(InputError) as raised:
+        load(rate=10, **workload)
+    (problem,) = raised.value.problems
+    assert error in problem

@@ -1,0 +1,80 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The final read of a system whose nodes may lag: read every key on every node until they agree."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable
+from itertools import count
+from typing import Any
+
+from ..workload import CONVERGE, OVERDUE
+from .engine import Engine
+from .final import WORKERS, attempt
+from .schedule import NS
+
+PAUSE_S = 0.5
+OVERDUE_S = 10.0
+"""Time limit of the last sweep, which starts when the time for the final read is up."""
+
+
+def replica_specs(clients: list[dict[str, Any]], replicas: dict[str, str]) -> list[dict[str, Any]]:
+    """Return a client group for each node, with the options of the group that reached it during the load."""
+    ordered = sorted(clients, key=lambda spec: not spec["pinned"])
+    specs = []
+    for name, address in replicas.items():
+        options = next((spec for spec in ordered if name in spec["endpoints"]), ordered[0]).get("options")
+        specs.append({"name": name, "pinned": True, "endpoints": {name: address}, "options": options})
+    return specs
+
+
+class Convergence:
+    """Sweeps over all keys until the nodes agree on all of them; a round reads one key on every node at once.
+
+    Agreement on one key may be chance, so every sweep reads all keys. When the time is up, the keys on which
+    the nodes still differ get a last round, in phase `overdue`.
+    """
+
+    def __init__(self, engine: Engine, first_number: int) -> None:
+        specs = replica_specs(engine.program["clients"], engine.program["replicas"])
+        self._engine, self._numbers = engine, count(first_number)
+        self._groups = [engine.groups.get(spec["name"]) or engine.add_group(spec) for spec in specs]
+        self._silent = {key: list(engine.program["replicas"]) for key in engine.workload.keys}
+        """For each key, the nodes that did not answer its last round."""
+        self._behind: set[str] = set()
+
+    async def run(self) -> dict[str, Any]:
+        """Return how many keys there were, how many every node returned, and which are missing."""
+        deadline_ns = self._in(self._engine.program["final_read_timeout_s"])
+        while self._engine.now_ns() < deadline_ns:
+            await self._sweep(self._silent, CONVERGE, deadline_ns)
+            if not self._behind and not any(self._silent.values()):
+                break
+            await asyncio.sleep(PAUSE_S)
+        await self._sweep(sorted(self._behind), OVERDUE, self._in(OVERDUE_S))
+        unread = sorted(f"{key} ({', '.join(nodes)})" for key, nodes in self._silent.items() if nodes)
+        return {"keys": len(self._silent), "read": len(self._silent) - len(unread), "unread": unread}
+
+    def _in(self, seconds: float) -> int:
+        return self._engine.now_ns() + int(seconds * NS)
+
+    async def _sweep(self, keys: Iterable[str], phase: str, deadline_ns: int) -> None:
+        todo = list(keys)
+
+        async def work() -> None:
+            while todo and self._engine.now_ns() < deadline_ns:
+                await self._round(todo.pop(), phase)
+
+        await asyncio.gather(*(work() for _ in range(WORKERS)))
+
+    async def _round(self, key: str, phase: str) -> None:
+        engine, f = self._engine, self._engine.workload.final_read
+        outcomes = await asyncio.gather(
+            *(attempt(engine, next(self._numbers), f, key, group, phase) for group in self._groups)
+        )
+        self._silent[key] = [group.name for group, one in zip(self._groups, outcomes) if one.type != "ok"]
+        if self._silent[key] or engine.workload.has_converged(key, [one.value for one in outcomes]):
+            self._behind.discard(key)
+        else:
+            self._behind.add(key)

@@ -1,0 +1,82 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Under a promise that lets nodes lag, the final read asks every node until they agree."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from typing import Any
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.load import convergence
+from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import read_history
+from ansible_collections.foundation.testbed.tests.support.agreement import check
+from load_fake_client import Client, Completion
+from load_support import ENDPOINTS
+
+PROMISES = {"set": "eventual", "counter": "eventual", "register": "linearizable writes"}
+ONLY_N1 = [{"name": "n1", "pinned": True, "endpoints": {"n1": "192.0.2.1"}, "weight": 1.0, "options": {}}]
+
+
+@pytest.fixture
+def judged(run, tmp_path, monkeypatch):
+    """A function that loads n1 and returns the check and the summary of the final read.
+
+    n3 answers the first `lag` reads of a key as if nothing was written, or with an error.
+    """
+    monkeypatch.setattr(convergence, "PAUSE_S", 0.01)
+
+    def call(name: str, lag: float, error: str | None = None, timeout_s: float = 60.0) -> tuple[Any, Any]:
+        workload, asked = workload_class(name, "etcd"), Counter[str]()
+        states = defaultdict(lambda: workload.initial)
+
+        class Replica(Client):
+            def apply(self, f: str, key: str, value: Any) -> Completion:
+                asked[key] += self.node == "n3"
+                if self.node == "n3" and asked[key] <= lag:
+                    old = workload.serve(workload.initial, f, value)[1]
+                    return Completion("fail" if error else "ok", old, error, self.node)
+                states[key], answer = workload.serve(states[key], f, value)
+                return Completion("ok", answer, None, self.node)
+
+        records = run(
+            Replica, workload=name, promise=PROMISES[name], replicas=ENDPOINTS, clients=ONLY_N1,
+            mix={f: 1 for f in workload.mix if f in ("add", "increment", "write")}, duration_s=0.1,
+            final_read_timeout_s=timeout_s,
+        )  # fmt: skip
+        operations = read_history(tmp_path / "history.observer1-0.jsonl")
+        return check(name, operations, PROMISES[name]), records.summary["final_read"]
+
+    return call
+
+
+@pytest.mark.parametrize("name", PROMISES)
+def test_a_node_that_lags_is_read_until_it_has_caught_up(judged, name):
+    result, final = judged(name, lag=2)
+    assert (result.verdict, result.allowed, final["unread"]) == ("pass", {"stale": 2 * final["keys"]}, [])
+
+
+@pytest.mark.parametrize("name", PROMISES)
+def test_a_node_that_never_catches_up_has_diverged(judged, name):
+    result, final = judged(name, lag=float("inf"), timeout_s=0.5)
+    assert (result.verdict, list(result.kinds), final["read"] > 0) == ("fail", ["diverged"], True)
+    assert "n1 and n2 had " in result.reason and "; n3 had " in result.reason
+
+
+def test_a_node_that_never_answers_leaves_the_keys_unread_and_undecided(judged):
+    result, final = judged("set", lag=float("inf"), error="refused", timeout_s=0.3)
+    assert (result.verdict, final["read"]) == ("unknown", 0) and "n3)" in final["unread"][0]
+
+
+def test_counters_have_not_converged_while_all_nodes_miss_an_increment():
+    counter = workload_class("counter", "etcd")(0, 1)
+    for _ in range(2):
+        counter.observe("increment", "k", None, "ok")
+    assert [counter.has_converged("k", values) for values in ([1, 1], [2, 1], [2, 2])] == [False, False, True]
+
+
+def test_a_node_is_read_with_the_options_of_the_clients_that_reached_it():
+    failover = {"name": "failover", "pinned": False, "endpoints": ENDPOINTS, "options": {"local": False}}
+    specs = convergence.replica_specs([failover, {**ONLY_N1[0], "options": {"local": True}}], ENDPOINTS)
+    assert [spec["options"]["local"] for spec in specs] == [True, False, False]
