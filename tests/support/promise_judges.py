@@ -152,7 +152,8 @@ def has_linearizable_writes(operations: Sequence[Operation]) -> bool:
         return False
 
     early = -99 * SECOND
-    return search(
+    agreed = len({one.value for one in operations if one.phase != "main"}) == 1
+    return agreed and search(
         [
             replace(one, invoke_ns=early) if (one.f, one.phase) == ("read", "main") else one
             for one in operations

@@ -36,13 +36,12 @@ def check_at_least_once(
         )
         end_ns = end.invoke_ns - clock_error_ns if end else NEVER
         left = [message for message in messages if message.taken_ns == FOREVER]
-        lost = [_lost(message, end, one) for message in left if end and message.there_ns < end_ns]
-        checks_order = promise == IN_ORDER and not gaps and not lost
-        reordered = list(_reordered(one, messages, end_ns, clock_error_ns)) if checks_order else []
-        findings += [*lost, *reordered, *(each for each in strict if each.kind == "unexpected")]
-        allowed += (
-            each for each in strict if each.kind in (("duplicate",) if lost or reordered else ALLOWED)
-        )
+        own = [_lost(message, end, one) for message in left if end and message.there_ns < end_ns]
+        if promise == IN_ORDER and not gaps and not own:
+            own += _reordered(one, messages, end_ns, clock_error_ns)
+        own += (each for each in strict if each.kind == "unexpected")
+        findings += own
+        allowed += () if own else (each for each in strict if each.kind in ALLOWED)
         if left or not end:
             doubts[key] = "it was not emptied at the end"
     why_empty = "" if queues else "there was no operation to check"

@@ -38,7 +38,8 @@ class Register(Workload):
     - `cas`: takes `[expected, new]`; if the register holds another value, `fail` with `mismatch`
 
     If the mix has `cas`, a `write` becomes one unless the key was read since the last write: overwriting a
-    value would hide its loss. All generators read every key, but only one of them writes to it.
+    value would hide its loss. A read that may be stale does not count. All generators read every key, but
+    only one of them writes to it.
     """
 
     mix = {"read": 0.5, "write": 0.3, "cas": 0.2}
@@ -89,7 +90,7 @@ class Register(Workload):
         """Remember the last known value of the key, and whether it was read."""
         if outcome != "ok":
             return
-        if f == "read":
+        if f == "read" and self.promise != LINEARIZABLE_WRITES:
             self._read.add(key)
         held = value[1] if f == "cas" else value
         if held is None:

@@ -102,11 +102,12 @@ def anomaly_of(
     findings: Sequence[Finding], value_of: Callable[[Operation], Any] = lambda one: one.value
 ) -> Anomaly:
     """Return the anomaly of one key; its example is the earliest finding of the gravest kind."""
-    example = min(findings, key=lambda one: (rank(one.kind), sorted(map(ended_ns, one.operations))[::-1]))
+    ordered = sorted(findings, key=lambda one: (rank(one.kind), sorted(map(ended_ns, one.operations))[::-1]))
+    example = ordered[0]
     proof = sorted(example.operations, key=_invoke_ns)
     if len(proof) > MOST_OPERATIONS:
         proof = [*proof[: MOST_OPERATIONS - 1], proof[-1]]
-    kinds = (one.kind for one in findings for _ in range(one.count))
+    kinds = (one.kind for one in ordered for _ in range(one.count))
     return anomaly(example.key, example.sentence, proof, value_of, kinds)
 
 

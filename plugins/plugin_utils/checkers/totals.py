@@ -20,7 +20,8 @@ def total_of(check: JudgedCheck) -> str:
     kind, count = next(iter(check.kinds.items()), (UNNAMED, 0))
     figures = check.detail.model_extra or {}
     for name, total in figures.items():
-        if name.startswith("acknowledged_") and kind in CLAUSES and (count <= total or kind == "duplicate"):
+        is_total = name.startswith("acknowledged_") and isinstance(total, int)
+        if is_total and kind in CLAUSES and (count <= total or kind == "duplicate"):
             were, duplicates = ("was", "duplicate") if count == 1 else ("were", "duplicates")
             things = name.removeprefix("acknowledged_")
             return CLAUSES[kind].format(

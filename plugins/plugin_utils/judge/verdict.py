@@ -92,7 +92,7 @@ def decide(
             item.verdict, item.reason = "unknown", f"{item.name} applies to the whole run, which ended early."
     steady = SteadyStates.model_validate(run.get("steady_state") or {})
     stopped = bool(preflight or aborted)
-    judgements = [(check.verdict, check.reason) for check in checks]
+    judgements = [(check.verdict, check.reason) for check in sorted(checks, key=lambda one: one.order)]
     judgements += [(item.verdict, item.reason) for item in judged]
     judgements += [] if stopped else steady_state.after_verdicts(plan, steady)
     failures = [reason for verdict, reason in judgements if verdict == "fail"]

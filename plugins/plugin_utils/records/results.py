@@ -140,6 +140,11 @@ class JudgedCheck(Part):
             totals.update(one.kinds or [one.kind])
         return gravest_first(totals)
 
+    @property
+    def order(self) -> tuple[float, float]:
+        """The sort key that puts the check with the gravest anomaly first."""
+        return min((one.order for one in self.anomalies), default=(math.inf, 0.0))
+
 
 class NodeEvidence(Part):
     """What one node recorded of a fault."""

@@ -81,7 +81,7 @@ def _missed(item: JudgedCriterion) -> str:
 def _facts(results: Results) -> list[str]:
     """Return the main figures of a passed run."""
     measured = {item.name: item for item in results.criteria if item.actual is not None}
-    weaker = [f"it kept the promise {promised(check)}" for check in results.checks if check.promise]
+    weaker = [promised(check) for check in results.checks if check.promise]
     facts = []
     for name in ("highest_rate", "system_availability", "data_consistency", "recovery_time"):
         if name not in measured:
@@ -90,15 +90,17 @@ def _facts(results: Results) -> list[str]:
             facts.append(MEASURED[name].format(actual=amount(measured[name].actual, measured[name].unit)))
         elif measured[name].actual == 1.0 and not weaker:
             facts.append("no data was lost or contradicted")
-    return [*facts, *weaker]
+    if weaker:
+        facts.append(f"it kept the promise{'s' * (len(weaker) > 1)} {listed(weaker)}")
+    return facts
 
 
 def _contradicted(results: Results) -> str:
     """Name the gravest kind of anomaly with its total; empty if no check has an anomaly."""
-    failed = [check for check in results.checks if check.anomalies]
-    return (
-        total_of(min(failed, key=lambda check: min(one.order for one in check.anomalies))) if failed else ""
-    )
+    failed = sorted((check for check in results.checks if check.anomalies), key=lambda check: check.order)
+    if not failed:
+        return ""
+    return total_of(failed[0]) + (f" according to {failed[0].name}" if len(failed) > 1 else "")
 
 
 def _blamed(results: Results, faults: Sequence[PlannedFault]) -> str:

@@ -50,3 +50,10 @@ def test_a_value_is_compared_until_it_was_read_as_a_write_would_hide_its_loss():
     workload.observe("read", "k", 1, "ok")
     assert workload.prepare(3, "write", "k", "n1") == ("write", 4)
     assert workload.prepare(4, "write", "k", "n1") == ("cas", [1, 5])
+
+
+def test_a_read_that_may_be_stale_does_not_let_a_write_hide_a_loss():
+    workload = Register.promising("linearizable writes")(0, 1)
+    workload.observe("write", "k", workload.prepare(0, "cas", "k", "any")[1], "ok")
+    workload.observe("read", "k", 1, "ok")
+    assert workload.prepare(1, "write", "k", "any") == ("cas", [1, 2])

@@ -74,6 +74,11 @@ def test_the_headline_names_the_gravest_kind_with_its_total(headline: str) -> No
     assert sentence(judged(*HEADLINES[headline]), None) == f"The system missed a criterion: {headline}."
 
 
+def test_of_several_checks_the_headline_names_the_one_with_the_gravest_anomaly() -> None:
+    checks = [check("fail", kind, keys=2, anomalies=[anomaly(kind=kind)]) for kind in ("stale", "G1a")]
+    assert sentence(results("fail", checks=checks), None).endswith("reads in 1 of 2 keys according to G1a.")
+
+
 def test_the_results_count_each_kind(tmp_path: Path) -> None:
     judged("queue", LOSSY_QUEUE).write(tmp_path)
     (stored,) = json.loads((tmp_path / "results.json").read_text())["checks"]
