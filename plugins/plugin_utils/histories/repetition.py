@@ -17,7 +17,7 @@ UNIQUE = ("add", "enqueue", "acquire")
 def repetition(operations: Iterable[Operation]) -> str:
     """Return one sentence if a value was written twice, else an empty string."""
     written = set()
-    for one in operations:
+    for one in (one for one in operations if one.outcome != "drop"):
         for value in map(write, _written(one)):
             if (one.key, value) in written:
                 return f"{one.f} has the value {value} twice on key {one.key}; values must be unique"

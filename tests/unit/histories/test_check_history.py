@@ -168,3 +168,13 @@ def test_a_history_is_checked_against_the_promise_that_is_given(act, tmp_path):
         "promise: given 'eventual'; allowed: at least once"
         in act(history=str(path), promise="eventual")["msg"]
     )
+
+
+@pytest.mark.parametrize(("f", "model"), [("txn", "list_append"), ("add", "set")])
+def test_operations_that_were_never_sent_have_no_values_to_repeat(act, tmp_path, f, model):
+    drops = [["drop", "g0", op, None, "any", f, "r0-1", None, 0, 9, None, "late", "main"] for op in (1, 2)]
+    path = tmp_path / "history.jsonl"
+    path.write_text("".join(f"{json.dumps(line)}\n" for line in [OWN[0], *drops]))
+    assert act(history=str(path), model=model)["reasons"][0].startswith(
+        ("No element", "There was no operation")
+    )
