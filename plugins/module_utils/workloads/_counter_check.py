@@ -4,6 +4,8 @@
 
 That is so unless a read counts more increments than have begun, or too few. Since any earlier read, and since
 the beginning, the number must have grown by all increments that took place entirely between the two.
+
+Under the promise `eventual`, only the last reads of all nodes must count enough.
 """
 
 from __future__ import annotations
@@ -11,14 +13,15 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from operator import attrgetter
 from typing import Any
 
 from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
+from ...plugin_utils.checkers.convergence import NOT_READ, Round, last_rounds
 from ...plugin_utils.checkers.entries import FOREVER, NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of
+from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
 from ...plugin_utils.records.history import Operation
 from ...plugin_utils.records.results import JudgedCheck
 
@@ -47,6 +50,11 @@ class History:
     increments: list[Interval] = field(default_factory=list)
     reads: list[Interval] = field(default_factory=list)
 
+    @property
+    def acknowledged(self) -> int:
+        """The number of increments that certainly took effect."""
+        return sum(increment.end_ns < FOREVER for increment in self.increments)
+
 
 def check_counter(
     operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
@@ -57,11 +65,53 @@ def check_counter(
     for key, one in counters.items():
         own = list(_too_low(key, one)) or ([] if gaps else list(_too_high(key, one)))
         findings += own
-        certain = sum(increment.end_ns < FOREVER for increment in one.increments)
-        if not own and max((read.number for read in one.reads), default=0) < certain:
+        if not own and max((read.number for read in one.reads), default=0) < one.acknowledged:
             doubts[key] = "it was not read after the last increment"
     why_empty = "" if counters else "there was no operation to check"
-    return result_of(NAME, len(counters), len(operations), findings, doubts, why_empty)
+    total = sum(one.acknowledged for one in counters.values())
+    return result_of(
+        NAME, len(counters), len(operations), findings, doubts, why_empty, acknowledged_increments=total
+    )
+
+
+def check_eventual_counter(
+    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
+) -> JudgedCheck:
+    """Check that the nodes end with the same number, which includes all acknowledged increments. Pure."""
+    counters = counters_of(operations, clock_error_ns)
+    rounds = {} if gaps else last_rounds(operations)
+    findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
+    for key, one in counters.items():
+        own = [] if gaps else list(_too_high(key, one))
+        last = rounds.get(key)
+        if last:
+            own += list(last.divergence()) or _lost(key, one, last, clock_error_ns)
+        if not last or last.last.value < one.acknowledged:
+            doubts[key] = NOT_READ
+        if not own:
+            low = (read for read, (least, _) in zip(one.reads, _least(one)) if read.number < least)
+            allowed += (Finding(key, "", [read.operation], kind="stale") for read in low)
+        findings += own
+    why_empty = "" if counters else "there was no operation to check"
+    total = sum(one.acknowledged for one in counters.values())
+    check = result_of(
+        NAME, len(counters), len(operations), findings, doubts, why_empty, acknowledged_increments=total
+    )
+    return under_promise(check, "eventual", allowed)
+
+
+def _lost(key: str, one: History, last: Round, error_ns: int) -> Iterator[Finding]:
+    """Check the number on which the nodes agreed."""
+    due = [each.operation for each in one.increments if each.end_ns < last.start_ns - error_ns]
+    read = last.last
+    if read.value < len(due):
+        sentence = (
+            f"all nodes counted {read.value} at {ended_at(read)}, "
+            f"though {_increments(len(due))} had been acknowledged"
+        )
+        yield Finding(
+            key, sentence, [*due[-MOST_INCREMENTS:], read], kind="lost", count=len(due) - read.value
+        )
 
 
 def counters_of(operations: Sequence[Operation], error_ns: int) -> dict[str, History]:
@@ -115,8 +165,11 @@ def _too_low(key: str, one: History) -> Iterator[Finding]:
     right = [place for place, (read, (least, _before)) in enumerate(limits) if read.number >= least]
     last_right = max(right, default=-1)
     for place, (read, (least, before)) in enumerate(limits[: last_right + 2]):
-        if read.number < least:
-            yield _missed(key, one, before, read, least, "stale" if place < last_right else "lost")
+        if place > last_right:
+            last, (due, _before) = limits[-1]
+            yield replace(_missed(key, one, before, read, least, "lost"), count=due - last.number)
+        elif read.number < least:
+            yield _missed(key, one, before, read, least, "stale")
 
 
 def _missed(key: str, one: History, before: Interval, read: Interval, least: int, kind: str) -> Finding:

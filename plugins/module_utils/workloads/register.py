@@ -7,7 +7,9 @@ from __future__ import annotations
 from typing import Any, Optional
 
 from ..model import CAS, DIFFERS, READ, WRITE, Effect, ValueModel
-from ..workload import Refusal, Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Refusal, Workload
+
+LINEARIZABLE_WRITES = "linearizable writes"
 
 
 class RegisterModel(ValueModel):
@@ -36,7 +38,8 @@ class Register(Workload):
     - `cas`: takes `[expected, new]`; if the register holds another value, `fail` with `mismatch`
 
     If the mix has `cas`, a `write` becomes one unless the key was read since the last write: overwriting a
-    value would hide its loss. All generators read every key, but only one of them writes to it.
+    value would hide its loss. A read that may be stale does not count. All generators read every key, but
+    only one of them writes to it.
     """
 
     mix = {"read": 0.5, "write": 0.3, "cas": 0.2}
@@ -44,6 +47,15 @@ class Register(Workload):
     refusals = frozenset({"mismatch"})
     criteria = {"linearizable-register": "Keys whose history is not linearizable."}
     model = RegisterModel()
+    promises = {
+        "linearizable": Promise("Every operation takes effect at one instant between request and answer."),
+        LINEARIZABLE_WRITES: Promise(
+            "As in ZooKeeper: `write` and `cas` are linearizable. Reads may be stale, but those of one "
+            "connection never go back. At the end all nodes agree on the latest value.",
+            (*LOSSES, REPEATED_WRITE),
+            converges=True,
+        ),
+    }
 
     def __init__(self, first: int, step: int) -> None:
         super().__init__(first, step)
@@ -78,13 +90,22 @@ class Register(Workload):
         """Remember the last known value of the key, and whether it was read."""
         if outcome != "ok":
             return
-        if f == "read":
+        if f == "read" and self.promise != LINEARIZABLE_WRITES:
             self._read.add(key)
         held = value[1] if f == "cas" else value
         if held is None:
             self._held.pop(key, None)
         else:
             self._held[key] = held
+
+    @classmethod
+    def checkers(cls) -> dict[str, Any]:
+        """Return the function that judges a history; none if linearizability with `model` is all."""
+        if cls.promise != LINEARIZABLE_WRITES:
+            return {}
+        from ._linearizable_writes_check import check_linearizable_writes
+
+        return {"linearizable-register": check_linearizable_writes}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

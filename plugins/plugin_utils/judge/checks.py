@@ -13,6 +13,7 @@ from ...module_utils.workload import Workload, workload_class
 from ..checkers.explain import explain
 from ..checkers.findings import Checker
 from ..checkers.linearizable import Linearizability
+from ..checkers.totals import total_of
 from ..records.history import Operation
 from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedLoad
@@ -33,6 +34,12 @@ def workloads_of(plan: Plan) -> list[tuple[str, str]]:
     )
 
 
+def promised(workload: str, system: str, plan: Plan) -> type[Workload]:
+    """Return a workload with the promise that the plan names for it; raises LookupError."""
+    promise = next(part.promise for part in plan.load if part.workload == workload)
+    return workload_class(workload, system).promising(promise)
+
+
 def history_of(workload: str, plan: Plan, records: RunRecords) -> tuple[list[Operation], int]:
     """Return the operations of a workload whose records can be trusted, and the largest clock error in ns."""
     parts = [part for part in plan.load if part.workload == workload]
@@ -51,7 +58,7 @@ def run_checks(
     checks = []
     for name, system in workloads_of(plan):
         try:
-            own = checkers_of(workload_class(name, system)) if checkers is None else checkers[name]
+            own = checkers_of(promised(name, system, plan)) if checkers is None else checkers[name]
         except LookupError:
             checks.append(_no_check(name, f"There is no checker for workload {name!r} of {system}."))
             continue
@@ -73,7 +80,7 @@ def _check(workload: str, plan: Plan, records: RunRecords, checker: Checker) -> 
         check.verdict = "unknown"
         check.reason = f"Check {check.name} is undecided, as part of the history is missing."
     if check.verdict != "pass":
-        check.reason = as_sentence(check.reason)
+        check.reason = full_reason(check)
     return check
 
 
@@ -91,6 +98,12 @@ def _clock_error_ns(parts: Sequence[PlannedLoad], run: Mapping[str, Any]) -> int
         for name in hosts
     )
     return math.ceil(max(off_ms) * 1e6)
+
+
+def full_reason(check: JudgedCheck) -> str:
+    """Return the reason of a check as sentences; that of a failure starts with its total."""
+    clauses = [total_of(check) if check.anomalies else "", check.reason]
+    return " ".join(as_sentence(clause) for clause in clauses if clause)
 
 
 def as_sentence(text: str) -> str:

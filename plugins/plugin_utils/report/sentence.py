@@ -8,10 +8,11 @@ from collections import Counter
 from collections.abc import Sequence
 
 from ...module_utils.words import listed
+from ..checkers.totals import total_of
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
 from .fault_words import as_applied, happened, type_words
-from .words import COMPARISON_WORDS, amount
+from .words import COMPARISON_WORDS, amount, promised
 
 MEASURED = {
     "system_availability": "{actual} of the requests that could go to any node were answered in time",
@@ -63,11 +64,11 @@ def _broken(system: str, results: Results, faults: Sequence[PlannedFault]) -> st
     if wrong:
         promises = "a criterion" if not missed else f"{len(missed) + 1} criteria"
         rest = f"; also, {listed(missed)}" if missed else ""
-        return f"{system} missed {promises}: {wrong}{_while(_blamed(results, faults))}{rest}."
+        return f"{system} missed {promises}: {wrong}{_blamed(results, faults)}{rest}."
     failed = [f"the check {check.name} failed" for check in results.checks if check.verdict == "fail"]
     broken = [*failed, *missed] or results.reasons[:1]
     promises = "a criterion" if len(broken) == 1 else f"{len(broken)} criteria"
-    return f"{system} missed {promises}{_while(faults)}: {listed(broken)}."
+    return f"{system} missed {promises}{'' if failed else _while(faults)}: {listed(broken)}."
 
 
 def _counts(item: JudgedCriterion, wrong: bool) -> bool:
@@ -84,32 +85,39 @@ def _missed(item: JudgedCriterion) -> str:
 def _facts(results: Results) -> list[str]:
     """Return the main figures of a passed run."""
     measured = {item.name: item for item in results.criteria if item.actual is not None}
+    weaker = [promised(check) for check in results.checks if check.promise]
     facts = []
     for name in ("highest_rate", "system_availability", "data_consistency", "recovery_time"):
         if name not in measured:
             continue
         if name != "data_consistency":
             facts.append(MEASURED[name].format(actual=amount(measured[name].actual, measured[name].unit)))
-        elif measured[name].actual == 1.0:
+        elif measured[name].actual == 1.0 and not weaker:
             facts.append("no data was lost or contradicted")
+    if weaker:
+        facts.append(f"it kept the promise{'s' * (len(weaker) > 1)} {listed(weaker)}")
     return facts
 
 
 def _contradicted(results: Results) -> str:
-    """Describe how many keys had wrong answers; empty if no check names a key."""
-    failed = [
-        check.detail for check in results.checks if check.verdict == "fail" and check.detail.failed_keys
-    ]
-    wrong, keys = sum(len(detail.failed_keys) for detail in failed), sum(detail.keys for detail in failed)
-    return (
-        f"{wrong} of {keys} keys {'shows' if wrong == 1 else 'show'} lost or outdated data" if wrong else ""
-    )
+    """Name the gravest kind of anomaly with its total; empty if no check has an anomaly."""
+    failed = sorted((check for check in results.checks if check.anomalies), key=lambda check: check.order)
+    if not failed:
+        return ""
+    return total_of(failed[0]) + (f" according to {failed[0].name}" if len(failed) > 1 else "")
 
 
-def _blamed(results: Results, faults: Sequence[PlannedFault]) -> list[PlannedFault]:
-    """Return the faults during which wrong answers were given."""
-    active = {name for anomaly in results.anomalies for name in anomaly.faults}
-    return [fault for fault in faults if fault.id in active]
+def _blamed(results: Results, faults: Sequence[PlannedFault]) -> str:
+    """Name the faults during which the gravest kind of anomaly began, or else the last one before it."""
+    example = results.anomalies[0]
+    if example.faults:
+        return _while([fault for fault in faults if fault.id in example.faults])
+    begun = {
+        one.id: one for one in results.faults if one.applied_s is not None and one.applied_s <= example.at_s
+    }
+    earlier = [fault for fault in faults if fault.id in begun]
+    last = max(earlier, key=lambda fault: begun[fault.id].window(fault)[1], default=None)
+    return f" after {happened(last)}" if last else ""
 
 
 def _while(faults: Sequence[PlannedFault]) -> str:

@@ -11,7 +11,7 @@ from typing import Any
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
-from .words import amount, caught
+from .words import amount, caught, promised
 
 MAX_LINES = 30
 WIDTH = 80
@@ -26,7 +26,8 @@ def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results), *_detections(results)]
+    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results)]
+    reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
     room = MAX_LINES - len(reasons) - 2
     if len(rows) > room:
@@ -70,7 +71,7 @@ def _reasons(reasons: Sequence[str]) -> list[str]:
     lines = []
     for reason in first:
         wrapped = textwrap.wrap(
-            " ".join(printable(reason, 1000).split()), WIDTH - 2, max_lines=3, placeholder=" …"
+            " ".join(printable(reason, 1000).split()), WIDTH - 2, max_lines=4, placeholder=" …"
         )
         lines += [f"{'  ' if place else '- '}{line}" for place, line in enumerate(wrapped)]
     return lines
@@ -88,6 +89,11 @@ def _errors(results: Results) -> list[str]:
 
 def _notes(results: Results) -> list[str]:
     return [f"note    {printable(note, 200)}" for note in results.notes[:NOTES]]
+
+
+def _promises(results: Results) -> list[str]:
+    """Return a line for each check of a weaker promise."""
+    return [f"promise of {check.name}: {promised(check)}" for check in results.checks if check.promise]
 
 
 def _detections(results: Results) -> list[str]:
