@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from ..linux.tools import add_system_tools
+from . import apt_sources
 from .command import LabError, run
 
 # Increase this when the steps below change the resulting file system.
@@ -192,10 +193,11 @@ class ImageStore:
                     f"--include={','.join(wanted['packages'])}",
                     wanted["suite"],
                     str(target),
-                    *_host_sources(wanted["suite"], self.work_dir),
+                    *apt_sources.write_sources(wanted["suite"], self.work_dir),
                 ],
                 timeout_s=1800,
             )
+        apt_sources.copy_mirror_lists(wanted["suite"], target)
         _customise(target)
 
     def _build_layer(self, target: Path, base: Path, wanted: Recipe) -> None:
@@ -236,22 +238,6 @@ def _disable_services(layer: Path) -> None:
             link.unlink()
 
 
-def _host_sources(suite: str, work_dir: Path) -> list[str]:
-    """Return files with the hypervisor's Debian mirrors for a suite; none if it does not run Debian."""
-    release = Path("/etc/os-release").read_text(encoding="utf-8")
-    own = re.search(r"^VERSION_CODENAME=(\w+)$", release, re.M)
-    if not own or "ID=debian" not in release.splitlines():
-        return []
-    folder, copies = Path("/etc/apt/sources.list.d"), []
-    for path in [folder.with_suffix(""), *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))]:
-        text = path.read_text(encoding="utf-8") if path.is_file() else ""
-        # Other vendors, such as Docker, sign with keys that the image does not have.
-        if "debian" in text.lower() and ("signed-by" not in text.lower() or "debian-archive" in text):
-            _write(work_dir / path.name, text.replace(own[1], suite).replace("keyring.pgp", "keyring.gpg"))
-            copies.append(str(work_dir / path.name))
-    return copies
-
-
 def _install(root: Path, wanted: Recipe) -> None:
     """Install files and packages over the hypervisor's network, without starting any services."""
     inside = [
@@ -270,6 +256,7 @@ def _install(root: Path, wanted: Recipe) -> None:
         root / "etc/apt/sources.list.d/testbed.list",
         "".join(f"{line}\n" for line in wanted.get("sources", ())),
     )
+    apt_sources.copy_mirror_lists(wanted["suite"], root)  # a cached base may lack them
     copy_files()  # keys of sources, and .deb files
     run([*inside, "apt-get", "update", "-q"])  # the base may be older than the mirror's packages
     run(

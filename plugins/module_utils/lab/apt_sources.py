@@ -1,0 +1,57 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The hypervisor's Debian package sources, made usable inside an image."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from urllib.parse import unquote
+
+from .command import run
+
+HOST = Path("/")
+_MIRROR_LIST = re.compile(r"\bmirror\+(?:file|copy):/+(\S+)")
+
+
+def for_suite(suite: str, host: Path = HOST) -> dict[str, str]:
+    """Return the host's Debian sources, rewritten for a suite, by file name; none if it is not Debian."""
+    release = (host / "etc/os-release").read_text(encoding="utf-8")
+    own = re.search(r"^VERSION_CODENAME=(\w+)$", release, re.M)
+    if not own or "ID=debian" not in release.splitlines():
+        return {}
+    folder = host / "etc/apt/sources.list.d"
+    paths = [folder.with_suffix(""), *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))]
+    texts = {path.name: path.read_text(encoding="utf-8") for path in paths if path.is_file()}
+    return {
+        name: text.replace(own[1], suite).replace("keyring.pgp", "keyring.gpg")
+        for name, text in texts.items()
+        if is_debians(text)
+    }
+
+
+def is_debians(text: str) -> bool:
+    """Return whether sources are Debian's. Other vendors, such as Docker, sign with keys that images lack."""
+    return "debian" in text.lower() and ("signed-by" not in text.lower() or "debian-archive" in text)
+
+
+def mirror_lists(text: str) -> list[str]:
+    """Return the files of mirrors that sources name with `mirror+file:`, as paths below the root. Pure."""
+    lines = (line.partition("#")[0] for line in text.splitlines())
+    return sorted({unquote(path).rstrip("/") for line in lines for path in _MIRROR_LIST.findall(line)})
+
+
+def write_sources(suite: str, folder: Path, host: Path = HOST) -> list[str]:
+    """Write the host's sources for a suite into a folder, and return the paths of the files."""
+    sources = for_suite(suite, host)
+    for name, text in sources.items():
+        (folder / name).write_text(text, encoding="utf-8")
+    return [str(folder / name) for name in sources]
+
+
+def copy_mirror_lists(suite: str, image: Path, host: Path = HOST) -> None:
+    """Copy the files of mirrors that the host's sources name into an image, where apt needs them too."""
+    for name in mirror_lists("\n".join(for_suite(suite, host).values())):
+        if (host / name).is_file():  # a source that is disabled may have none
+            # `install` ignores the umask; apt reads the file as its own user
+            run(["install", "-DT", "--mode=644", str(host / name), str(image / name)])
