@@ -28,9 +28,22 @@ def fetch(package: str, cache: Path) -> Path:
             run(["sh", "-c", 'cd "$0" && apt-get download -qq "$@"', packages, folder.name, "busybox-static"])
             for file in Path(packages).glob("*.deb"):
                 run(["dpkg-deb", "--extract", str(file), str(building)])
+        link_usr(building)
         run([str(building / "bin/busybox"), "depmod", "-b", str(building), release(building)])
         building.rename(folder)
     return folder
+
+
+def link_usr(folder: Path) -> None:
+    """Give unpacked packages `bin` and `lib`; those of Debian 13 have everything below `usr`.
+
+    Raises LabError if busybox or the modules are in neither place.
+    """
+    for needed in (Path("bin/busybox"), Path("lib/modules")):
+        if not (folder / needed.parent).exists():
+            (folder / needed.parent).symlink_to("usr" / needed.parent)
+        if not (folder / needed).exists():
+            raise LabError(f"the packages of the kernel and busybox have neither /{needed} nor /usr/{needed}")
 
 
 def _newest(package: str) -> str:
