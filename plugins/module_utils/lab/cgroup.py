@@ -22,6 +22,8 @@ DEVICES = ("1:3", "1:5", "1:7", "1:8", "1:9", "5:0", "5:2", "136:*", "10:200")
 
 A node must not create device files for this machine's disks, or another node's.
 """
+INIT_GROUP = "init"
+"""Group that takes the processes of a container's root group; Docker-in-Docker uses the same name."""
 CPU_WEIGHT = 100
 """Default weight of a group in systemd and cgroup v2; 1,024 in v1."""
 
@@ -185,6 +187,8 @@ class NodeGroup:
         """Enable the controllers from the root of a v2 hierarchy down to this group's parent."""
         usable = [c for c in (*CONTROLLERS, *WELCOME) if c in hierarchy.controllers]
         folder = hierarchy.mount_point
+        if usable:
+            vacate_root(folder)
         for part in ("", *self.below.parent.parts):
             folder = folder / part
             folder.mkdir(exist_ok=True)
@@ -222,6 +226,34 @@ class NodeGroup:
             for parent in list(self.below.parents)[:-1]:
                 with contextlib.suppress(OSError):
                     (hierarchy.mount_point / parent).rmdir()
+
+
+def vacate_root(top: Path, timeout_s: float = 5.0) -> None:
+    """Move the processes of a container's v2 root group to `INIT_GROUP`; raises LabError if some stay.
+
+    Only the machine's true root may both have processes and give controllers to the groups below it.
+    """
+    if not (top / "cgroup.type").exists():  # the true root has no such file
+        return
+
+    def is_empty() -> bool:
+        pids = (top / "cgroup.procs").read_text(encoding="utf-8").split()
+        for pid in set(pids) - {"0"}:  # 0 stands for a process of another PID namespace
+            (top / INIT_GROUP).mkdir(exist_ok=True)
+            with contextlib.suppress(ProcessLookupError):
+                (top / INIT_GROUP / "cgroup.procs").write_text(pid, encoding="utf-8")
+        return not pids
+
+    try:
+        if wait_until(is_empty, timeout_s):
+            return
+        reason = "some of them belong to another PID namespace, or do not end"
+    except OSError as error:
+        reason = str(error)
+    raise LabError(
+        f"nodes can have no limits while the control group {top} has processes, and these cannot be moved to "
+        f"{top / INIT_GROUP} ({reason}); in Docker, start the container with --privileged --cgroupns=host"
+    )
 
 
 def _restrict_devices(folder: Path) -> None:

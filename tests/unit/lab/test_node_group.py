@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import subprocess
@@ -41,6 +42,45 @@ def test_a_group_begins_without_the_groups_of_the_nodes_earlier_life(unified):
     (group.folders()[0] / "payload" / "init.scope").mkdir(parents=True)
     group.create(LIMITS)
     assert list(group.folders()[0].iterdir()) == []
+
+
+@pytest.fixture
+def in_docker(unified, monkeypatch):
+    """Return the root group of a container, with two processes; writes follow the kernel's rules."""
+    top, write = unified.mount_point, Path.write_text
+    (top / "cgroup.type").write_text("domain\n")
+    (top / "cgroup.procs").write_text("1\n7\n")
+
+    def write_like_the_kernel(path, text, **_):
+        pids = (top / "cgroup.procs").read_text().split()
+        if path == top / "cgroup.subtree_control" and pids:
+            raise OSError(errno.EBUSY, "Device or resource busy")
+        if path == top / "init/cgroup.procs":
+            write(top / "cgroup.procs", "\n".join(pid for pid in pids if pid != text))
+            text = f"{path.read_text() if path.exists() else ''} {text}"
+        return write(path, text)
+
+    monkeypatch.setattr(Path, "write_text", write_like_the_kernel)
+    return top
+
+
+def test_the_processes_of_a_containers_root_group_make_room_for_nodes(in_docker):
+    """Regression: in Docker on cgroup v2, creating a node failed with EBUSY."""
+    cgroup.NodeGroup("t", "n1").create(LIMITS)
+    assert cgroup.pids_below(in_docker / "init") == {1, 7}
+    assert (in_docker / "cgroup.subtree_control").read_text() == "+memory +cpu +pids"
+
+
+def test_processes_that_cannot_be_moved_are_an_error_with_a_hint(in_docker):
+    (in_docker / "cgroup.procs").write_text("0\n")
+    with pytest.raises(LabError, match=r"another PID namespace.*--cgroupns=host"):
+        cgroup.vacate_root(in_docker, timeout_s=0)
+
+
+def test_the_processes_of_the_machines_true_root_group_stay(unified):
+    (unified.mount_point / "cgroup.procs").write_text("1\n7\n")
+    cgroup.NodeGroup("t", "n1").create(LIMITS)
+    assert not (unified.mount_point / "init").exists()
 
 
 def test_a_node_that_cannot_join_its_group_is_named(held, monkeypatch):
