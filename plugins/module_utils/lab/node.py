@@ -15,7 +15,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, Optional
 
-from . import bridge, disk
+from . import bridge, disk, nspawn_remains
 from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
 from .command import LabError, run, wait_until
 from .disk_limit import DiskLimit, can_limit
@@ -23,7 +23,6 @@ from .keys import ensure_key
 from .paths import LabPaths
 from .systemd_limits import limit_properties, systemd_view
 
-NSPAWN_RUN_DIR = Path("/run/systemd/nspawn")
 REBOOTED = 133
 """Exit status of systemd-nspawn when the node reboots and must be started again."""
 
@@ -178,7 +177,7 @@ class Node:
     def unmount(self) -> None:
         """Unmount the node's root and its disk, which must not be in use; raises LabError."""
         if os.path.ismount(self.paths.root):
-            self._remove_nspawn_remains()
+            nspawn_remains.remove(self.machine, self.paths.root)
             run(["umount", str(self.paths.root)])
         disk.unmount(self.paths)
 
@@ -213,6 +212,7 @@ class Node:
     def start(self, limits: Limits) -> None:
         """Power the node on; returns before it has booted."""
         self._tell(limits)
+        nspawn_remains.remove_socket_folder(self.machine)
         if self.group is None:
             run(
                 [
@@ -313,14 +313,6 @@ class Node:
                 if inode not in seen:
                     seen.add(inode)
                     yield f"/proc/{os.getpid()}/fd/{held.fileno()}"
-
-    def _remove_nspawn_remains(self) -> None:
-        """Remove what a killed nspawn leaves in /run: the lock on its root, and its mount tunnel."""
-        root = self.paths.root.stat()
-        (NSPAWN_RUN_DIR / "locks" / f"inode-{root.st_dev}:{root.st_ino}").unlink(missing_ok=True)
-        tunnel = NSPAWN_RUN_DIR / "propagate" / self.machine
-        if tunnel.exists():
-            tunnel.rmdir()
 
     def console_text(self) -> str:
         """Return everything that the node printed."""
