@@ -1,7 +1,7 @@
 ---
 namespace: foundation
 name: testbed
-version: 0.2.0
+version: 0.3.0
 readme: README.md
 authors:
   - Foundation Testbed maintainers
@@ -24,6 +24,7 @@ build_ignore:
   - bin
   - dist
   - extensions
+  - molecule
   - pipeline.yml
   - pyproject.toml
   - requirements/constraints.txt

@@ -12,6 +12,7 @@ from ansible.plugins.loader import module_loader
 from ansible.template import accept_args_markers
 
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
+from ..plugin_utils.cluster.metrics_path import scrape_target
 
 
 def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -21,6 +22,8 @@ def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[st
             "name": name,
             "address": hostvars[name]["testbed_address"],
             "packages": hostvars[name]["testbed_packages"],
+            "load_packages": hostvars[name].get("testbed_load_packages", []),
+            "declared": hostvars[name].get("testbed_declared", {}),
             "image": hostvars[name].get("testbed_image", {}),
             "memory_bytes": hostvars[name]["testbed_memory_bytes"],
             "cpus": hostvars[name]["testbed_cpus"],
@@ -72,4 +75,5 @@ class FilterModule:
             "hosts_to": hosts_to,
             "is_installed": is_installed,
             "enrolment_plan": enrolment_plan,
+            "scrape_target": scrape_target,
         }

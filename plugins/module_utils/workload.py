@@ -118,8 +118,9 @@ class Workload:
 
 
 def workload_class(name: str, system: str) -> type[Workload]:
-    """Return a workload of this system, or else a general one; raises LookupError if there is none."""
-    for package in (f"{COLLECTION}.roles.{system}.workloads", f"{__package__}.workloads"):
+    """Return a workload of this system, else a general one, else another system's; raises LookupError."""
+    own, *others = (f"{COLLECTION}.roles.{role}.workloads" for role in (system, *role_folders()))
+    for package in (own, f"{__package__}.workloads", *others):
         module = f"{package}.{name}"
         try:
             workload: type[Workload] = importlib.import_module(module).WORKLOAD

@@ -16,8 +16,8 @@ from ..monitor import prometheus as metrics
 from ..paths import CHECKSUM, DEPLOYED, ROLE_VARIABLES, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
+from . import format_1, lock, records, system
 from . import heal as healing
-from . import lock, records, system
 from . import preflight as checks
 from .ad_hoc import fault
 from .claim import NodeBusy, claimed
@@ -42,9 +42,11 @@ def preflight(
     queries: dict[str, str],
     role_variables: dict[str, Any],
     locustfile: Optional[dict[str, Any]] = None,
+    load_packages: Optional[list[str]] = None,
 ) -> Answer:
     """Check whether this node is ready for a run."""
     answer = checks.preflight(systems, faults)
+    answer["blockers"] += checks.missing_for_load(load_packages or [])
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
@@ -92,7 +94,10 @@ def _armed(folder: Path) -> Answer:
 
 def heal(check: bool, run: Optional[str] = None) -> Answer:
     """End runs and revert faults."""
-    done = healing.to_heal(run) if check else healing.heal(run)
+    if run is None and format_1.in_charge():
+        done = format_1.ask("to-heal" if check else "heal")
+    else:
+        done = healing.to_heal(run) if check else healing.heal(run)
     return {"changed": any(done.values()), **done}
 
 
@@ -100,7 +105,7 @@ def fault_info(check: bool) -> Answer:
     """List the faults that are active here."""
     faults = [
         {"since": iso(entry.pop("since_wall_ns")), "until": iso(entry.pop("until_wall_ns")), **entry}
-        for entry in healing.active()
+        for entry in (format_1.ask("active") if format_1.in_charge() else healing.active())
     ]
     return {"faults": faults, "lock": lock.read_lock()}
 

@@ -95,7 +95,7 @@ def monitor_program(
     max_rate: float = math.inf,
     scrape_interval_s: float = 1.0,
 ) -> Entry:
-    """Return the first observer's part of the plan: which nodes to probe, and the final Prometheus queries.
+    """Return the first observer's part of the plan: which nodes to probe, and the Prometheus queries.
 
     `endpoints` are the addresses of the nodes that run the system; `series` are the series that each system
     declares.

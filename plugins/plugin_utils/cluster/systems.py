@@ -13,17 +13,20 @@ from typing import Annotated
 
 from ansible import constants as C
 from ansible import context
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
+from pydantic import AfterValidator, BaseModel, ConfigDict, Field, PrivateAttr, model_validator
 
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
+from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import WorkloadName, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
 from .clients import AnyClient, Operation
+from .metrics_path import checked_path
 from .system_options import Option
 
 ROLES_DIR = ROLES.resolve()
+DEPRECATED_KEYS = {"observer_packages": "client_packages"}
 
 
 def _regular_expression(text: str) -> str:
@@ -54,7 +57,7 @@ class Metrics(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True)
 
     port: Annotated[int, Field(ge=1, le=65535)]
-    path: Annotated[str, Field(pattern=r"^/")] = "/metrics"
+    path: Annotated[str, Field(pattern=r"^/"), AfterValidator(checked_path)] = "/metrics"
     series: dict[Name, Series] = {}
 
 
@@ -89,6 +92,13 @@ class System(BaseModel):
     options: dict[Name, Option] = {}
     client_options: dict[Name, ClientOption] = {}
 
+    _warnings: list[str] = PrivateAttr(default=[])
+
+    @property
+    def warnings(self) -> list[str]:
+        """One line for each deprecated form in the system's files."""
+        return self._warnings
+
     @model_validator(mode="after")
     def _bound_to_options(self) -> System:
         for name, option in self.options.items():
@@ -99,12 +109,20 @@ class System(BaseModel):
         return self
 
     @model_validator(mode="after")
-    def _equipped(self) -> System:
-        if self.client:
-            if problems := list(self._client_problems(self.client.operations)):
-                raise Mistakes(problems)
-            self.client_packages = [*self.client_packages, *self.client.packages]
+    def _usable_client(self) -> System:
+        if self.client and (problems := list(self._client_problems(self.client.operations))):
+            raise Mistakes(problems)
         return self
+
+    @property
+    def load_packages(self) -> list[str]:
+        """The packages of a host that generates load."""
+        return [*self.client_packages, *(self.client.packages if self.client else ())]
+
+    @property
+    def node_packages(self) -> list[str]:
+        """The packages of a node that generates no load; a ready-made client also checks its health."""
+        return [*self.packages, *(self.load_packages if self.client else ())]
 
     def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
         if "client" not in self.ports:
@@ -188,15 +206,18 @@ def read_system(name: str) -> System:
             [f"{folder / 'workloads'}: cannot be imported: {type(error).__name__}: {error}"]
         ) from None
     data, source = read_source(folder / "system.yml")
+    data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, data, source)
+    system._warnings = [*warnings, *_deprecated_imports(folder)]
     if bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
         raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
-    for workload in system.workloads:
-        try:
-            workload_class(workload, name)
-        except LookupError:
-            allowed = f"general ones, and those in roles/{name}/workloads"
-            problem = f"workloads: given {workload!r}, a workload of another system; allowed: {allowed}"
-            raise source.refused([problem]) from None
     return system
+
+
+def _deprecated_imports(role: Path) -> Iterator[str]:
+    """Yield a warning for each old import of a client; the module's own one appears only on the nodes."""
+    for path in _files(role, "files/client*.py"):
+        if re.search(rb"roles\.etcd\.files(\.| import )client_http", path.read_bytes()):
+            new = "roles.observer.files.client_connection"
+            yield f"{path}: roles.etcd.files.client_http is deprecated; import {new}"

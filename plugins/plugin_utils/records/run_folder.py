@@ -8,6 +8,7 @@ import contextlib
 import gzip
 import itertools
 import json
+import os
 import re
 import shutil
 import time
@@ -16,8 +17,10 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed
 from ..inputs.validation import InputError
+from .metric_pieces import join_pieces
 from .plan import Plan
 from .run_records import write_json, write_text
 
@@ -41,7 +44,7 @@ def create(
     if scenario_file.is_file():
         shutil.copyfile(scenario_file, folder / "scenario.yml")
     write_text(folder / "plan.json", plan_text)
-    write_json(folder / "run.json", {"run": folder.name, **about, "steps": []})
+    write_json(folder / "run.json", {"format": FORMAT, "run": folder.name, **about, "steps": []})
     fresh = runs_dir / f".latest.{folder.name}"
     fresh.symlink_to(folder.name)
     fresh.replace(runs_dir / "latest")
@@ -77,6 +80,35 @@ def find_run(runs_dir: Path, name: str) -> Path:
     runs = (path.parent.name for path in runs_dir.glob("*/run.json") if not path.parent.is_symlink())
     newest = sorted(runs, reverse=True)[:5]
     raise InputError([f"run: {not_allowed(name, ['latest', *newest] if newest else [])}"])
+
+
+def require_readable(folder: Path) -> None:
+    """Raise InputError, with the cause, unless this release can judge the run in a folder."""
+    if problem := _unreadable(folder):
+        raise InputError([f"{folder}: cannot be judged, and was not changed: {problem}"])
+
+
+def require_known_formats(folder: Path) -> None:
+    """Raise UnknownFormat if a record of a run has a format that this release cannot read."""
+    for name in ("run.json", "plan.json", "results.json"):
+        with contextlib.suppress(OSError, UnicodeError, json.JSONDecodeError, RecursionError):
+            require_known_format(json.loads((folder / name).read_bytes()), name)
+
+
+def _unreadable(folder: Path) -> str:
+    """Return why a folder cannot be judged; empty if it can. Damaged results are simply replaced."""
+    try:
+        require_known_formats(folder)
+        Plan.read(folder)
+    except (UnknownFormat, InputError) as error:
+        return str(error)
+    try:
+        record = read(folder)
+    except (OSError, ValueError, TypeError, RecursionError) as error:
+        return f"run.json cannot be read: {error}"
+    if "wall_s" not in record and not {"began_wall_ns", "steps"} <= set(record):
+        return "run.json has neither the duration of the run nor its steps"
+    return "" if os.access(folder, os.W_OK) else "the folder is read-only; judge a copy of it"
 
 
 def read(folder: Path) -> dict[str, Any]:
@@ -140,12 +172,24 @@ def missing_hosts(folder: Path) -> list[str]:
 
 def _merge_monitoring(folder: Path, parts: list[Path]) -> None:
     """Merge the monitoring records, which only one observer writes, if any."""
-    for path in _files(parts, "metrics.json"):
+    for path in _files(parts, "metrics.json"):  # from the agent of an earlier release
         shutil.move(path, folder / path.name)
+    with contextlib.suppress(InputError):  # the judge reports a plan that cannot be read
+        _merge_metrics(folder, Plan.read(folder), parts)
     probes = _files(parts, "probes.jsonl")
     if probes:
         lines = [line for path in probes for line in _whole_lines(path)]
         write_text(folder / "probes.jsonl", "".join(f"{line}\n" for line in sorted(lines, key=_time_of)))
+
+
+def _merge_metrics(folder: Path, plan: Plan, parts: list[Path]) -> None:
+    """Write metrics.json from the first observer's pieces; if it ran and left none, the file says so."""
+    own = [part for part in parts if part.name == plan.observers[0].name]
+    pieces = _files(own, "metrics.jsonl")
+    if pieces or (_files(own, "ledger.jsonl") and not (folder / "metrics.json").exists()):
+        planned = [series.model_dump() for series in plan.monitor.series]
+        metrics = join_pieces(planned, (line for path in pieces for line in _whole_lines(path)))
+        write_text(folder / "metrics.json", json.dumps(metrics))
 
 
 def _files(parts: Iterable[Path], pattern: str) -> list[Path]:

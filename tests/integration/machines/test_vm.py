@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import libvirt
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_vm import VmSwitch
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import switch_settings
@@ -95,6 +96,7 @@ def addresses(lab: Lab) -> dict[str, str]:
     return {name: lab.variables(name)["ansible_host"] for name in NAMES}
 
 
+@pytest.mark.short
 def test_machines_answer_with_kernels_of_their_own(made):
     """Each machine has its own boot id, and ssh accepts it only with the host key made for it."""
     print(f"three machines from nothing to ssh: {made.seconds:.1f} s")
@@ -107,6 +109,7 @@ def test_machines_answer_with_kernels_of_their_own(made):
         assert failed.strip() == "", f"{name}: {failed}"
 
 
+@pytest.mark.short
 def test_a_second_call_changes_nothing(made):
     before = boot_ids(made.lab)
     outcome = made.lab.playbook(MACHINES)
@@ -146,6 +149,15 @@ def test_a_changed_limit_costs_that_machine_alone_a_power_cycle(made, tmp_path):
 def record_of(staged: Any) -> dict[str, Any]:
     (result,) = [entry for entry in staged.finish() if entry["event"] == "record"]
     return result
+
+
+@pytest.mark.safety
+def test_machines_that_start_too_slowly_keep_their_data(made):
+    made.lab.on("n2", "echo kept > /root/kept && sync")
+    libvirt.cut(made.lab.variables("n2")["testbed_domain"])
+    assert made.lab.playbook(MACHINES, "-e", "lab_vm_timeout_s=0.1").status == 2
+    wait_until(lambda: switch_of(made.lab, "n2").answers(), "n2 to boot", BOOT_S)
+    assert made.lab.on("n2", "cat /root/kept").strip() == "kept"
 
 
 def test_a_link_is_delayed_by_the_guests_own_netem(lab):
@@ -246,6 +258,7 @@ def test_a_clock_fault_is_not_corrected_and_leaves_the_machine_in_step_and_the_h
     assert abs(time.time() - time.monotonic() - host_s) < 0.5
 
 
+@pytest.mark.short
 def test_a_power_cut_loses_what_was_not_fsynced(lab):
     witness = switch_of(lab, "n1").witness("cut")
     witness.write()
@@ -273,6 +286,7 @@ def test_a_reboot_is_orderly_and_keeps_what_was_not_fsynced(lab):
 
 
 @pytest.mark.safety
+@pytest.mark.short
 def test_what_cannot_start_is_named_and_nothing_is_left(untouched, made, tmp_path):
     """libvirt rejects n2, which asks for too many processors; the machines of another lab keep running."""
     changed_inventory(tmp_path, "testbed_id: ivm", "testbed_id: ivmfail")
