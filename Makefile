@@ -22,14 +22,14 @@ unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
-LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines tests/integration
+LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
 MACHINES = $(PYTEST) --timeout=1800
 # ansible-lint starts Ansible for each playbook and role, and needs no hosts.
 NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow labs machines molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -55,7 +55,7 @@ test: setup-dev ## Run the tests for a change (10 to 23 minutes on two cores)
 
 test-all: export HYPOTHESIS_PROFILE = thorough
 test-all: setup-dev ## Run all tests; resumes after an interruption (takes hours)
-	python tests/suite.py --resume nodes lint unit browser --then molecule-all slow labs machines bench-faults
+	python tests/suite.py --resume nodes lint unit browser --then molecule-all slow labs machines hosts bench-faults
 
 pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release
 	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE)
@@ -77,6 +77,9 @@ labs: setup-dev ## The slow tests that need a large lab of their own, one lab at
 
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
 	$(MACHINES) tests/integration/machines
+
+hosts: setup-dev setup-vm ## Tests inside an emulated Debian 13 with systemd and cgroup v2; needs root
+	$(PYTEST) tests/integration/hosts
 
 molecule: setup-dev ## molecule test
 	$(call MOLECULE,default)
