@@ -36,8 +36,8 @@ SCENARIO = f"{debian13.PROJECT}/tests/integration/scenarios/emulated.yml"
 TRACES = "import json, support; print(json.dumps(support.traces_on_machine()))"
 # Like `docker run --privileged`: a control group is the root of a private namespace, and there is no systemd.
 CONTAINER = (
-    "systemd-run --quiet --scope --collect --property=Delegate=yes"
-    " unshare --cgroup --mount --net --pid --kill-child --mount-proc bash -ec"
+    "systemd-run --quiet --pipe --collect --same-dir -E PATH -E HOME -E LANG"
+    " -p Delegate=yes -p PrivatePIDs=yes unshare --cgroup --mount --net bash -ec"
 )
 CONTAINER_MOUNTS = (
     "umount --recursive /sys; mount -t sysfs sysfs /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup;"
@@ -119,16 +119,6 @@ def test_the_host_is_of_the_ordinary_kind(booted: EmulatedHost) -> None:
     assert booted.run("python --version").startswith("Python 3.13.")
 
 
-def test_a_run_proves_a_partition_a_kill_memory_pressure_and_a_power_cut(host: EmulatedHost) -> None:
-    host.run(f"{PLAYBOOK} playbooks/provision.yml", STEP_S)
-    host.run(f"{PLAYBOOK} playbooks/deploy.yml", STEP_S)
-    host.run(f"{PLAYBOOK} playbooks/run.yml -e scenario={SCENARIO}", STEP_S)
-    results = json.loads(host.run("cat runs/latest/results.json"))
-    assert results["verdict"] == "pass", results["reasons"]
-    proved = [fault["type"] for fault in results["faults"] if fault["proved"]]
-    assert proved == ["partition", "process", "pressure", "power"]
-
-
 def test_a_layer_is_built_in_a_login_session_and_boots(host: EmulatedHost) -> None:
     host.run(f"{PLAYBOOK} tests/support/one_node.yml -e layer=session", STEP_S)
     assert host.run(ssh("deb13", "10.77.31.11", "cat /etc/layer")) == "session"
@@ -146,3 +136,13 @@ def test_a_node_has_its_limits_inside_a_container_whose_root_group_has_processes
     ]
     output = host.run(f"{CONTAINER} {shlex.quote('; '.join(steps))}", STEP_S)
     assert {"layer container", f"limit {384 * 2**20}"} <= set(output.splitlines())
+
+
+def test_a_run_proves_a_partition_a_kill_memory_pressure_and_a_power_cut(host: EmulatedHost) -> None:
+    host.run(f"{PLAYBOOK} playbooks/provision.yml", STEP_S)
+    host.run(f"{PLAYBOOK} playbooks/deploy.yml", STEP_S)
+    host.run(f"{PLAYBOOK} playbooks/run.yml -e scenario={SCENARIO}", STEP_S)
+    results = json.loads(host.run("cat runs/latest/results.json"))
+    assert results["verdict"] == "pass", results["reasons"]
+    proved = [fault["type"] for fault in results["faults"] if fault["proved"]]
+    assert proved == ["partition", "process", "pressure", "power"]
