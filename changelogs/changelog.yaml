@@ -281,3 +281,197 @@ releases:
           name: hosts_to
           namespace: null
     release_date: '2026-12-25'
+  0.3.0:
+    changes:
+      breaking_changes:
+        - A ``mix`` sends only the operations that it names, and the run prints those
+          that it leaves out. Give each operation that you want a share.
+        - A fault that takes nodes out of service needs ``nodes``, and counts against
+          ``max_down``. To hit every node, write ``nodes`` as ``all`` and ``max_down``
+          as their number.
+        - A run fails if its system logs a line that matches ``log_errors`` of its
+          ``system.yml``, such as a panic of etcd. To allow such lines, set ``log_errors``
+          in ``success_criteria`` to their number.
+        - The modules that are steps of a run (admit, ask_state, collect, confirm,
+          power_program, preflight, stage, steady_state, watch) read the run's ``folder``
+          instead of their other arguments. Call them as playbooks/carry_out.yml does,
+          or import the playbook ``run``.
+      bugfixes:
+        - A Locust user that stops keeps its ``wait_time`` before it starts again.
+        - A lab can be created inside a network namespace, such as that of a privileged
+          container.
+        - A mistake in ``system.yml`` no longer blocks ``testbed ssh`` and ``testbed
+          logs``.
+        - A new release no longer recreates nodes. If your own change does, a warning
+          says which nodes lose their data and why.
+        - A run is refused if the nodes were updated but their systems were not deployed
+          again.
+        - A run that ``lock.yml`` ended says so. No criterion or check passes if nothing
+          was answered.
+        - A scenario with ``options`` is judged even if all its nodes are down at
+          the end.
+        - A system's ``metrics.path`` may have a query, percent-encoding, and characters
+          that YAML treats specially. A path that Prometheus cannot request is an
+          error.
+        - A transaction that YugabyteDB reports as expired at ``COMMIT`` has an unknown
+          outcome.
+        - A write that gets HTTP status 202 no longer counts as done. If your server
+          has finished it by then, add ``successes`` with 202.
+        - An agent that is killed while it writes its undo journal no longer leaves
+          a temporary file on the node.
+        - Declared ``client_options`` of a ready-made client take effect; they were
+          ignored.
+        - Figures of 10,000 and more are printed without an exponent, and rates have
+          the unit ``ops/s``.
+        - IPMI - ``IPMITOOL_PASSWORD`` in the environment no longer replaces the inventory's
+          password.
+        - If existing virtual machines fail to start, their lab is no longer removed.
+        - Images can be built on Debian's cloud images, whose package sources name
+          a list of mirrors with ``mirror+file:``.
+        - Nodes can be created inside a privileged Docker container on cgroup v2,
+          such as the devcontainer and the GitLab job. The container's processes are
+          moved to the control group ``/sys/fs/cgroup/init``.
+        - On Debian 13, a container starts again after a power cut or ``destroy``,
+          and ``destroy`` leaves no mount below ``/run/systemd/nspawn``.
+        - On a machine without systemd, starting virtual machines no longer keeps
+          another lab's containers from booting after a disk fault or a power cut.
+        - On a slow node, ``disk_fill`` with ``target`` 100 could leave space free.
+        - Only a cycle of two writes and two reads is called a long fork; the others
+          are ``G-nonadjacent``.
+        - Partitions of the shapes ``bridge`` and ``one_way`` can be proved in a scenario.
+        - Redfish - an authority from a plain ``openssl req -x509`` works on Python
+          3.13.
+        - Redfish - redirects on the same host work with or without the default port,
+          also for a reset. Errors include the controller's explanation.
+        - Redfish - the power state ``PoweringOff`` no longer counts as off, nor null
+          as on. The testbed waits up to 20 s for a definite state, and refuses power
+          faults on a controller that reports none.
+        - Refused requests are no longer called unanswered, and a node that refuses
+          every write is not drawn as up.
+        - Runs of more than three hours, or more than a day, keep their metrics.
+        - Runs on emulated virtual machines are no longer refused for their clocks.
+          The machines follow the hypervisor's clock, also after a power cut or a
+          clock fault, and a clock is read by round trips to one process. Run ``testbed
+          up`` once on an existing lab.
+        - The Grafana dashboard shows rates at any ``scrape_interval``. Import it
+          again, and run ``testbed up`` once on an existing lab.
+        - The HTTP client sends an own ``Host`` or ``Content-Type`` only once, and
+          ``failures`` also applies to statuses below 300.
+        - The RabbitMQ example uses quorum queues, as classic ones deliver messages
+          again after a crash.
+        - The SQL client logs in to MySQL 8 after a restart of the server. For that,
+          make new nodes with ``testbed down`` and ``testbed up``.
+        - The SQL client sends the isolation level with each PostgreSQL transaction,
+          so it holds behind PgBouncer.
+        - The documented examples of faults that take nodes down name their nodes.
+        - The error for an unknown scenario lists the project's own scenarios, not
+          all shipped ones.
+        - The headline names a fault only if the anomaly began during or after it.
+        - The playbook ``heal`` fails if no host has a ``testbed_id``.
+        - The playbook ``lock`` heals and locks a host that is switched off, or whose
+          disk is full.
+        - The playbook ``report`` no longer destroys the result of a run of format
+          1, and plans of that format run again. A run that cannot be read is refused
+          and left untouched.
+        - The playbooks ``heal`` and ``lock`` and the module ``fault_info`` work on
+          nodes whose agent is from an earlier release, or damaged.
+        - The provider ``vm`` reports a missing ``community.libvirt`` before it changes
+          anything, and says how to install it.
+        - The provider ``vm`` works on Debian 13.
+        - Two reads of a list that contradict each other (``incompatible order``)
+          rule out read committed, as in Elle.
+        - Two systems with the same ``log_paths`` no longer lose their node's records.
+          If records cannot be collected, the verdict says why.
+        - heal - ``reverted`` also lists the faults of runs that were still active.
+        - pipeline - it no longer passes after a timeout that a command answers with
+          status 0, after Ctrl-C in an optional stage, or with a cluster left over.
+        - pipeline - it no longer removes a cluster that another pipeline is creating,
+          or one that was created by hand after a killed pipeline.
+        - power - two runs that use ``lose_unsynced`` on the same node no longer read
+          or remove each other's test files.
+      deprecated_features:
+        - In ``system.yml``, write ``client_packages`` instead of ``observer_packages``.
+        - In a contract, remove ``requirement``.
+        - In a scenario, write ``workload.users`` instead of ``workload.max_in_flight``.
+        - The imports ``client_http`` of the role etcd, ``agent.fault``, ``agent.values``,
+          ``exit_status``, ``criteria`` and ``fault_action`` have moved. The warning
+          names the new place.
+        - Use ``make nodes slow labs`` instead of ``make integration``, and ``make
+          machines`` instead of ``make vm``, ``vm-short`` and ``apart``.
+      major_changes:
+        - A server that does not come back after a run is a failure, with its last
+          log lines. ``recovery_step`` in ``system.yml`` names a command that an operator
+          would have to run first.
+        - A timing or availability criterion that is missed on a starved machine is
+          ``unknown``. ``excuse_starvation`` in a scenario switches this off.
+        - What was written against a release keeps working, and what it stored keeps
+          opening. docs/interface.txt lists the public interface.
+      minor_changes:
+        - A Redfish controller can be trusted by its certificate's SHA-256 fingerprint,
+          with ``fingerprint`` under ``power``. The error for an untrusted certificate
+          shows what to write.
+        - A key of any input file that can have no effect gets a warning.
+        - A scenario can name a weaker promise with ``workload.promise``, such as
+          an isolation level, ``at least once``, ``eventual`` or ``linearizable writes``.
+          ``testbed check`` takes it as ``--promise``.
+        - A suite resets a system that a run left unhealthy, and its table gives the
+          reason of each run that did not pass.
+        - A system may use the workloads of another one again.
+        - An IPMI account may be an operator, with the key ``privilege`` under ``power``.
+        - Client options of a ``client.py`` without ``client_options`` are accepted
+          again, with a warning in the terminal and the report.
+        - Every anomaly has a ``kind`` in ``results.json``, with counts. The headline
+          names the gravest kind with its total.
+        - Every stored record states its format, and a run states the testbed's version.
+          ``testbed --version`` prints it.
+        - If judging a run again changes its verdict, the earlier results and report
+          are kept beside the new ones.
+        - Missing metrics are reported in the terminal, too. A run keeps the metrics
+          that were fetched before its observer rebooted.
+        - The HTTP client has the key ``successes``, for further statuses that mean
+          done.
+        - The Molecule scenarios are in ``molecule/`` again; ``extensions/molecule``
+          links to it.
+        - The ``options`` of a scenario's clients can set any key of a ready-made
+          client. The terminal and the report show the settings, without secrets.
+        - The ``testbed`` command completes the names of nodes.
+        - The anomalies of the workload ``events`` have the same names as those of
+          other workloads.
+        - The default ``final_read_timeout`` is at least 12 times the cluster's ``min_operation_timeout``.
+        - The folder of several runs is now named ``<time>-suite`` instead of ``<time>-all``.
+        - The playbook ``healthy`` checks that every system is healthy.
+        - The report names the node that a fault on the leader hit, says in words
+          what the node lanes show, and folds unremarkable log lines away.
+        - The testbed leaves a slow cluster more of its CPU time. Probes add at most
+          a fifth of ``max_rate``, a slow observer is asked for its progress less
+          often, and new emulated machines start commands faster.
+        - When a run is refused for a host's clock, the message says how to synchronize
+          that host.
+        - '``ansible-doc`` marks internal plugins.'
+        - heal, fault_info - ``testbed_id`` defaults to that of the inventory.
+      release_summary: Upgrades keep your runs, labs and files, and the testbed starts
+        on more machines. To upgrade a lab, run ``testbed up``; docs/upgrading.md
+        has the details. Several commits called themselves 0.2.0, so the breaking
+        changes are those since the first one, 6b88768.
+    fragments:
+      - ad-hoc.yml
+      - blame.yml
+      - clocks.yml
+      - command.yml
+      - controllers-and-metrics.yml
+      - figures.yml
+      - journal.yml
+      - libvirt.yml
+      - machines.yml
+      - pipeline.yml
+      - power.yml
+      - promises.yml
+      - runs.yml
+      - settings.yml
+      - upgrades.yml
+    plugins:
+      filter:
+        - description: Prometheus's settings for the path of a system's metrics (internal)
+          name: scrape_target
+          namespace: null
+    release_date: '2026-12-26'
