@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from ..linux.tools import add_system_tools
-from . import apt_sources
+from . import apt_sources, nspawn_remains
 from .command import LabError, run
 
 # Increase this when the steps below change the resulting file system.
@@ -170,6 +170,7 @@ class ImageStore:
         for path in [*self.folder.glob("*.building"), *self.folder.glob("*.mnt")]:
             with contextlib.suppress(LabError):
                 run(["umount", "--recursive", str(path)])
+            nspawn_remains.remove_socket_folder(path.name)  # nspawn names a machine after its root
             shutil.rmtree(path)
 
     @contextlib.contextmanager

@@ -23,6 +23,7 @@ RECORDS = {
     "samples.jsonl",
     "metrics.json",
     "probes.jsonl",
+    "cpu.jsonl",
     "series.json",
     "summary.md",
     "logs",

@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup, node, nspawn_remains
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup, image, node, nspawn_remains
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 
 
@@ -35,3 +35,12 @@ def test_a_node_starts_without_the_socket_folder_of_its_last_boot(
     monkeypatch.setattr(node, "run", lambda _: at_start.extend(run_dir.glob("unix-export/*")))
     node.Node(LabPaths(tmp_path, "t"), "n1").start(cgroup.Limits(2**29, 1, 100))
     assert at_start == [run_dir / "unix-export/tb-t-n2"]
+
+
+def test_a_build_removes_the_socket_folder_of_a_killed_build(run_dir, tmp_path, monkeypatch):
+    (run_dir / "unix-export/killed.mnt").mkdir()
+    (tmp_path / "images/killed.mnt").mkdir(parents=True)
+    monkeypatch.setattr(image, "run", lambda _: "")
+    monkeypatch.setattr(image.ImageStore, "_build_base", lambda *_: None)
+    image.ImageStore(tmp_path, tmp_path).ensure(image.recipe(["systemd"]))
+    assert not (run_dir / "unix-export/killed.mnt").exists()
