@@ -183,6 +183,11 @@ def workload_class(name: str, system: str) -> type[Workload]:
     raise LookupError(f"there is no workload {name!r} for {system}")
 
 
+def checks_of(name: str) -> ModuleType:
+    """Return the checks of a general workload, which only the controller has."""
+    return importlib.import_module(f"{COLLECTION}.plugins.plugin_utils.checkers.workloads.{name}")
+
+
 def add_role(system: str, folder: Path) -> None:
     """Make a role of another project importable like one of this collection, as it is on the nodes."""
     if folder.resolve() == ADDED_ROLES.get(system, ROLES / system).resolve():

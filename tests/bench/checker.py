@@ -23,9 +23,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload, all_workloads
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._list_append_check import (
-    check_isolation,
-)
 from ansible_collections.foundation.testbed.plugins.module_utils.workloads.list_append import ListAppend
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.bounded import run_bounded
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linearizable import (
@@ -34,6 +31,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linear
     check_linearizable_bounded,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.planting import Planter, answered
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.list_append import (
+    check_isolation,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.detection import detections
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.load import enough_keys
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import (

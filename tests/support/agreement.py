@@ -10,10 +10,10 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations, permutations
 
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._cycles import LEVELS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.linearizable import (
     check_linearizable,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.cycles import LEVELS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.file import MODELS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck

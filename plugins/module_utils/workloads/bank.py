@@ -7,7 +7,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from ..workload import Refusal, Workload
+from ..workload import Refusal, Workload, checks_of
 
 DEPOSIT = 1_000_000
 """Opening balance of each account."""
@@ -56,9 +56,7 @@ class Bank(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._bank_check import check_bank
-
-        return {"bank-balances": check_bank}
+        return {"bank-balances": checks_of("bank").check_bank}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
-from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
 
 
 class Counter(Workload):
@@ -55,11 +55,9 @@ class Counter(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._counter_check import check_counter, check_eventual_counter
-
-        return {
-            "linearizable-counter": check_eventual_counter if cls.promise == "eventual" else check_counter
-        }
+        checks = checks_of("counter")
+        check = checks.check_eventual_counter if cls.promise == "eventual" else checks.check_counter
+        return {"linearizable-counter": check}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -8,7 +8,7 @@ import random
 from functools import partial
 from typing import Any, ClassVar
 
-from ..workload import REPEATED_WRITE, Promise, Workload
+from ..workload import REPEATED_WRITE, Promise, Workload, checks_of
 
 LISTS = ("x", "y", "z")
 MOST_STEPS = 4
@@ -75,9 +75,8 @@ class ListAppend(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._list_append_check import check_isolation
-
-        return {"transaction-isolation": partial(check_isolation, level=cls.promise or cls.level)}
+        check = checks_of("list_append").check_isolation
+        return {"transaction-isolation": partial(check, level=cls.promise or cls.level)}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

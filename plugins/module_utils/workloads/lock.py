@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..workload import Workload
+from ..workload import Workload, checks_of
 
 
 class Lock(Workload):
@@ -54,9 +54,7 @@ class Lock(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._lock_check import check_lock
-
-        return {"mutual-exclusion": check_lock}
+        return {"mutual-exclusion": checks_of("lock").check_lock}
 
 
 WORKLOAD = Lock

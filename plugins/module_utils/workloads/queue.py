@@ -7,7 +7,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ..workload import LOSSES, Promise, Workload
+from ..workload import LOSSES, Promise, Workload, checks_of
 
 AT_LEAST_ONCE, IN_ORDER = "at least once", "at least once in order"
 
@@ -65,12 +65,10 @@ class Queue(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._at_least_once_check import check_at_least_once
-        from ._queue_check import check_queue
-
         if cls.promise in (AT_LEAST_ONCE, IN_ORDER):
-            return {"linearizable-queue": partial(check_at_least_once, promise=cls.promise)}
-        return {"linearizable-queue": check_queue}
+            check = checks_of("at_least_once").check_at_least_once
+            return {"linearizable-queue": partial(check, promise=cls.promise)}
+        return {"linearizable-queue": checks_of("queue").check_queue}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any, Optional
 
 from ..model import CAS, DIFFERS, READ, WRITE, Effect, ValueModel
-from ..workload import LOSSES, REPEATED_WRITE, Promise, Refusal, Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Refusal, Workload, checks_of
 
 LINEARIZABLE_WRITES = "linearizable writes"
 
@@ -103,9 +103,7 @@ class Register(Workload):
         """Return the function that judges a history; none if linearizability with `model` is all."""
         if cls.promise != LINEARIZABLE_WRITES:
             return {}
-        from ._linearizable_writes_check import check_linearizable_writes
-
-        return {"linearizable-register": check_linearizable_writes}
+        return {"linearizable-register": checks_of("linearizable_writes").check_linearizable_writes}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload
+from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
 
 
 class Set(Workload):
@@ -45,9 +45,9 @@ class Set(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._set_check import check_eventual_set, check_set
-
-        return {"linearizable-set": check_eventual_set if cls.promise == "eventual" else check_set}
+        checks = checks_of("set")
+        check = checks.check_eventual_set if cls.promise == "eventual" else checks.check_set
+        return {"linearizable-set": check}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

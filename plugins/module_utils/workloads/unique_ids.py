@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..workload import Workload
+from ..workload import Workload, checks_of
 
 
 class UniqueIds(Workload):
@@ -32,9 +32,7 @@ class UniqueIds(Workload):
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
-        from ._unique_ids_check import check_unique_ids
-
-        return {"unique-ids": check_unique_ids}
+        return {"unique-ids": checks_of("unique_ids").check_unique_ids}
 
 
 WORKLOAD = UniqueIds

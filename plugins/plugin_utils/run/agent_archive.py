@@ -7,6 +7,7 @@ The providers' power program is packed the same way.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from hashlib import sha256
 from pathlib import Path, PurePosixPath
@@ -20,6 +21,7 @@ NAMESPACE = PurePosixPath("ansible_collections/foundation/testbed")
 PACKAGES = ("agent", "faults", "linux", "load", "monitor", "packets", "topology", "workloads")
 # Installs the archive from standard input.
 INSTALL = 'file=$(mktemp) && cat > "$file" && python3 "$file" install; status=$?; rm -f "$file"; exit $status'
+IMPORTS_CONTROLLER = re.compile(rb"^(?:from|import) \S*\.plugin_utils\b", re.MULTILINE)
 POWER_PACKAGES = ("agent", "lab", "linux")
 
 _MAIN = """import sys
@@ -33,11 +35,17 @@ def agent_files() -> dict[str, bytes]:
     files = _sources(PACKAGES)
     for name, role in role_folders().items():
         for path in (*role.glob("files/client*.py"), *role.glob("workloads/*.py")):
-            files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
+            if not _is_check(path):
+                files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
         if (role / "system.yml").exists() and not (role / "files/client.py").exists():
             files[f"roles/{name}/files/client.py"] = client_source(name).encode()
     files |= {f"roles/{name}/checksum": _checksum(role) for name, role in ADDED_ROLES.items()}
     return _program(files, "agent.cli")
+
+
+def _is_check(path: Path) -> bool:
+    """Whether a file is a workload's helper that imports the controller's code, which nodes lack."""
+    return path.name.startswith("_") and bool(IMPORTS_CONTROLLER.search(path.read_bytes()))
 
 
 def _checksum(role: Path) -> bytes:

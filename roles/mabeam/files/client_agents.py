@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.foundation.testbed.roles.mabeam.files.client_economics import chosen, within
-from ansible_collections.foundation.testbed.roles.mabeam.workloads.agents import KEPT_S
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import KEPT_S
 from ansible_collections.foundation.testbed.roles.service.files.client import Request, name_of
 
 BASE = "/v1/coordination"

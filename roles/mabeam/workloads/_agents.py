@@ -17,7 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findin
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
-from ansible_collections.foundation.testbed.roles.mabeam.workloads.agents import KEPT_S, READ_ONLY
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import AGENT_READS, KEPT_S
 
 NAME = "agents-coordinated"
 COMPLETED = "completed"
@@ -30,7 +30,7 @@ def check_agents(operations: Sequence[Operation], clock_error_ns: int = 0, gaps:
     """Check a history of the workload `agents`; with `gaps`, operations may be missing. Pure."""
     histories: dict[str, dict[str, list[Operation]]] = defaultdict(lambda: defaultdict(list))
     for one in operations:
-        if one.outcome == "ok" or (one.outcome == "info" and one.f not in READ_ONLY):
+        if one.outcome == "ok" or (one.outcome == "info" and one.f not in AGENT_READS):
             histories[one.key][one.f].append(one)
     findings = [
         finding
@@ -39,7 +39,7 @@ def check_agents(operations: Sequence[Operation], clock_error_ns: int = 0, gaps:
         for finding in rule(key, history)
         if not (gaps and finding.explained_by_gaps)
     ]
-    read = any(history.keys() & READ_ONLY for history in histories.values())
+    read = any(history.keys() & AGENT_READS for history in histories.values())
     return result_of(NAME, len(histories), len(operations), findings, {}, "" if read else "nothing was read")
 
 

@@ -22,7 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findin
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
-from ansible_collections.foundation.testbed.roles.mabeam.workloads.auctions import seller
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import seller
 
 NAME = "auction-winner"
 OPEN = "open"

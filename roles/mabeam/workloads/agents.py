@@ -12,13 +12,11 @@ from itertools import islice
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import AGENT_READS
 
-READ_ONLY = frozenset({"monitor", "detect", "shares"})
 AGENTS = 12
 POOLS = 10
 """Maximum number of pools in use; then one is released before the next allocation."""
-KEPT_S = 3600
-"""Seconds for which an agent stays registered without a heartbeat, and ended groups can be read."""
 STRATEGIES = ("fair_share", "priority")
 
 
@@ -43,8 +41,8 @@ class Agents(Workload):
     mix = {
         "coordinate": 0.15, "step": 0.6, "monitor": 0.1, "detect": 0.05, "allocate": 0.05, "release": 0.05
     }  # fmt: skip
-    read_only = READ_ONLY
-    returns_value = READ_ONLY | {"register", "beat"}
+    read_only = AGENT_READS
+    returns_value = AGENT_READS | {"register", "beat"}
     refusals = frozenset({"closed", "superseded"})
     ignores = frozenset({"keys", "operations_per_key"})
     criteria = {

@@ -15,16 +15,12 @@ from itertools import islice
 from typing import Any, Optional
 
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import Workload
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import seller
 
 READ_ONLY = frozenset({"auction", "accounts", "payment", "settlement", "market", "report"})
 BIDS = 3
 """Minimum number of bids before an auction is closed."""
 ALL = "all"
-
-
-def seller(auction: str) -> str:
-    """Return the account that sells an auction: KEY sells KEY, KEY.7, KEY.23, ..."""
-    return auction.partition(".")[0]
 
 
 def drawn(what: str, least: int, most: int) -> int:

@@ -11,11 +11,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-# Checks of workloads run on the controller only.
-CHECKS = set((ROOT / "plugins/module_utils/workloads").glob("_*_check.py"))
-SOURCES = sorted(
-    {*(ROOT / "plugins/module_utils").rglob("*.py"), *(ROOT / "plugins/modules").glob("*.py")} - CHECKS
-)
+SOURCES = sorted({*(ROOT / "plugins/module_utils").rglob("*.py"), *(ROOT / "plugins/modules").glob("*.py")})
 # Modules and their common base: Ansible sends its own library along with them.
 FACES = {
     *(ROOT / "plugins/modules").glob("*.py"),

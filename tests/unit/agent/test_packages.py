@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Packages depend on each other in one direction only, so that each can be read on its own."""
+"""Packages and modules depend on each other in one direction only, so that each can be read on its own."""
 
 from __future__ import annotations
 
@@ -9,8 +9,11 @@ from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_files
 
-PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
+ROOT = Path(__file__).resolve().parents[3]
+PLUGINS = ROOT / "plugins"
+COLLECTION = "ansible_collections.foundation.testbed."
 
 
 def package_of(root: Path, path: Path) -> str:
@@ -18,12 +21,15 @@ def package_of(root: Path, path: Path) -> str:
     return path.relative_to(root).parts[0].removesuffix(".py")
 
 
-def imported(path: Path) -> set[Path]:
+def imported(path: Path, for_types: bool = True) -> set[Path]:
     """Return what a module imports from the collection, as paths without suffixes."""
-    result = set()
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-        if isinstance(node, ast.ImportFrom) and node.level:
-            origin = path.parents[node.level - 1].joinpath(*(node.module or "").split("."))
+    tree, result = ast.parse(path.read_text(encoding="utf-8")), set()
+    if not for_types:
+        tree.body = [node for node in tree.body if not ast.unparse(node).startswith("if TYPE_CHECKING")]
+    for node in ast.walk(tree):
+        if isinstance(node, ast.ImportFrom) and (node.level or node.module.startswith(COLLECTION)):
+            base = path.parents[node.level - 1] if node.level else ROOT
+            origin = base.joinpath(*(node.module or "").removeprefix(COLLECTION).split("."))
             result |= {origin / alias.name for alias in node.names} if origin.is_dir() else {origin}
     return result
 
@@ -37,3 +43,16 @@ def test_no_package_needs_one_that_needs_it(side):
         graph.setdefault(package_of(root, path), set()).update(needs - {package_of(root, path)})
     assert len(graph) > 8
     TopologicalSorter(graph).prepare()  # raises CycleError, which names the packages
+
+
+def test_no_module_imports_one_that_imports_it():
+    paths = [*PLUGINS.rglob("*.py"), *ROOT.glob("roles/*/workloads/*.py")]
+    graph = {path.with_suffix(""): imported(path, for_types=False) for path in paths}
+    assert sum(map(len, graph.values())) > 1000
+    TopologicalSorter(graph).prepare()
+
+
+def test_the_agent_contains_no_check_so_editing_one_needs_no_deployment():
+    files = agent_files()
+    assert [name for name, text in files.items() if b"JudgedCheck" in text] == []
+    assert any(name.endswith("mabeam/workloads/_rules.py") for name in files)

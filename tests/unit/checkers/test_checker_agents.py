@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.roles.mabeam.workloads._agents import check_agents
-from ansible_collections.foundation.testbed.roles.mabeam.workloads.agents import KEPT_S
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import KEPT_S
 from ansible_collections.foundation.testbed.tests.support.gaps import thinned
 from hypothesis import given
 from hypothesis import strategies as st

@@ -8,8 +8,8 @@ from collections.abc import Generator
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._bank_check import check_bank
 from ansible_collections.foundation.testbed.plugins.module_utils.workloads.bank import OPENING, Bank
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.bank import check_bank
 from ansible_collections.foundation.testbed.tests.support.bank_histories import moved, op
 from ansible_collections.foundation.testbed.tests.support.gaps import thinned
 from ansible_collections.foundation.testbed.tests.support.transaction_histories import (

@@ -7,7 +7,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._counter_check import check_counter
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.counter import (
+    check_counter,
+)
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import SECOND, history
 
 TWO = [("increment", None, 0, 1), ("increment", None, 2, 3)]

@@ -7,11 +7,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._cycles import LEVELS
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._list_append_check import (
+from ansible_collections.foundation.testbed.plugins.module_utils.workloads.list_append import ListAppend
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.cycles import LEVELS
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.list_append import (
     check_isolation,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads.list_append import ListAppend
 from ansible_collections.foundation.testbed.tests.support.gaps import thinned
 from ansible_collections.foundation.testbed.tests.support.isolation_judge import strongest_level
 from ansible_collections.foundation.testbed.tests.support.list_histories import ANOMALIES, history

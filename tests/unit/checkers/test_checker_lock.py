@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._lock_check import check_lock
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.lock import check_lock
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import SECOND, history
 
 HELD = [("acquire", 7, 0, 1), ("release", 7, 4, 5)]

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._queue_check import check_queue
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.queue import check_queue
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import SECOND, history
 
 SENT = [("enqueue", 1, 0, 1), ("enqueue", 2, 2, 3)]

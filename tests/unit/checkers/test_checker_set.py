@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._set_check import check_set
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.set import check_set
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import SECOND, history
 
 ADDED = [("add", 1, 0, 1), ("add", 2, 2, 3)]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.foundation.testbed.plugins.module_utils.workloads._unique_ids_check import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.workloads.unique_ids import (
     check_unique_ids,
 )
 from ansible_collections.foundation.testbed.tests.support.tiny_histories import history

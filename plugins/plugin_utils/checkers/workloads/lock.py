@@ -14,11 +14,11 @@ from dataclasses import dataclass, field
 from operator import attrgetter
 from typing import Any
 
-from ...plugin_utils.checkers.anomaly import ended_at, ended_ns
-from ...plugin_utils.checkers.entries import FOREVER, NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, ended_ns
+from ..entries import FOREVER, NEVER
+from ..findings import Finding, result_of
 
 NAME = "mutual-exclusion"
 

@@ -18,12 +18,12 @@ from itertools import pairwise
 from operator import attrgetter, itemgetter
 from typing import Any
 
-from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
-from ...plugin_utils.checkers.convergence import NOT_READ, Round, last_rounds
-from ...plugin_utils.checkers.entries import NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, ended_ns, who
+from ..convergence import NOT_READ, Round, last_rounds
+from ..entries import NEVER
+from ..findings import Finding, result_of, under_promise
 
 NAME = "linearizable-set"
 

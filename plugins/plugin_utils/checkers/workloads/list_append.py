@@ -17,17 +17,16 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import Any
 
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import ended_ns
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import (
+from ...records.anomaly_kinds import rank
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_ns
+from ..findings import (
     Finding,
     result_of,
     under_promise,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import rank
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
-
-from ._cycles import (
+from .cycles import (
     LEVELS,
     NONE,
     READ_COMMITTED,
@@ -167,7 +166,7 @@ class Group:
         if len(history.reads) < len(reads):
             history.forks = [read for read in reads if read[1] != order[: len(read[1])]]
         for reader, content in history.forks:
-            element, other = next(pair for pair in zip(content, order) if pair[0] != pair[1])
+            element, other = next(pair for pair in zip(content, order, strict=False) if pair[0] != pair[1])
             self._observe(FORK, reader, longest, history.name, element, other)
         for reader, content in [(longest, order), *history.forks]:
             if len(set(content)) < len(content):

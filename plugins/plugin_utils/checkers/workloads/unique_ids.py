@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ...plugin_utils.checkers.anomaly import ended_at, who
-from ...plugin_utils.checkers.findings import Finding, result_of
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, who
+from ..findings import Finding, result_of
 
 NAME = "unique-ids"
 

@@ -18,12 +18,12 @@ from itertools import islice
 from operator import attrgetter
 from typing import Any
 
-from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
-from ...plugin_utils.checkers.convergence import NOT_READ, Round, last_rounds
-from ...plugin_utils.checkers.entries import FOREVER, NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, ended_ns, who
+from ..convergence import NOT_READ, Round, last_rounds
+from ..entries import FOREVER, NEVER
+from ..findings import Finding, result_of, under_promise
 
 NAME = "linearizable-counter"
 MOST_INCREMENTS = 8
@@ -89,7 +89,8 @@ def check_eventual_counter(
         if not last or last.last.value < one.acknowledged:
             doubts[key] = NOT_READ
         if not own:
-            low = (read for read, (least, _) in zip(one.reads, _least(one)) if read.number < least)
+            limits = zip(one.reads, _least(one), strict=True)
+            low = (read for read, (least, _) in limits if read.number < least)
             allowed += (Finding(key, "", [read.operation], kind="stale") for read in low)
         findings += own
     why_empty = "" if counters else "there was no operation to check"
@@ -161,7 +162,7 @@ def _least(one: History) -> Iterator[tuple[int, Interval]]:
 
 def _too_low(key: str, one: History) -> Iterator[Finding]:
     """Find reads that returned too little. If all the last ones did, report the first of them as a loss."""
-    limits = list(zip(one.reads, _least(one)))
+    limits = list(zip(one.reads, _least(one), strict=True))
     right = [place for place, (read, (least, _before)) in enumerate(limits) if read.number >= least]
     last_right = max(right, default=-1)
     for place, (read, (least, before)) in enumerate(limits[: last_right + 2]):

@@ -22,13 +22,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import accumulate
 from operator import attrgetter
-from typing import Any
+from typing import Any, cast
 
-from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
-from ...plugin_utils.checkers.entries import FOREVER, NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, ended_ns, who
+from ..entries import FOREVER, NEVER
+from ..findings import Finding, result_of
 
 NAME = "linearizable-queue"
 
@@ -131,7 +131,8 @@ def messages_of(one: History, error_ns: int, gaps: bool) -> list[Message]:
         elif enqueue.outcome == "ok" and not gaps:
             left.append(message)
     left.sort(key=lambda message: message.there_ns)
-    for message, dequeue in zip(left, sorted(one.unanswered, key=lambda dequeue: dequeue.invoke_ns)):
+    unanswered = sorted(one.unanswered, key=attrgetter("invoke_ns"))
+    for message, dequeue in zip(left, unanswered, strict=False):
         message.taken_ns = dequeue.invoke_ns - error_ns
     return messages + left
 
@@ -188,8 +189,7 @@ def _overtaken(key: str, one: History, messages: Sequence[Message], error_ns: in
 
 def _against(key: str, message: Message, first: Message, unanswered: int) -> Finding:
     """Return why a message should have been dequeued before another one, or before the queue was empty."""
-    enqueue, dequeue = message.enqueue, first.dequeue
-    assert dequeue is not None
+    enqueue, dequeue = message.enqueue, cast(Operation, first.dequeue)
     before = f"message {enqueue.value} was enqueued by {ended_at(enqueue)}, but {who(dequeue)}"
     if dequeue.value is None:
         kind, sentence = "stale", f"{before} found the queue empty at {ended_at(dequeue)}"

@@ -15,17 +15,17 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ...plugin_utils.checkers.anomaly import ended_at, ended_ns, who
-from ...plugin_utils.checkers.by_steps import has_order
-from ...plugin_utils.checkers.convergence import NOT_READ, Round, last_rounds
-from ...plugin_utils.checkers.entries import FOREVER, NEVER, Entry, entries_by_key
-from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
-from ...plugin_utils.checkers.witness import findings_of
-from ...plugin_utils.records.anomaly_kinds import NOT_LINEARIZABLE
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
-from ..model import IMPOSSIBLE, READ, Model
-from .register import LINEARIZABLE_WRITES, RegisterModel
+from ....module_utils.model import IMPOSSIBLE, READ, Model
+from ....module_utils.workloads.register import LINEARIZABLE_WRITES, RegisterModel
+from ...records.anomaly_kinds import NOT_LINEARIZABLE
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, ended_ns, who
+from ..by_steps import has_order
+from ..convergence import NOT_READ, Round, last_rounds
+from ..entries import FOREVER, NEVER, Entry, entries_by_key
+from ..findings import Finding, result_of, under_promise
+from ..witness import findings_of
 
 NAME = "linearizable-register"
 MODEL = RegisterModel()

@@ -14,20 +14,19 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import islice, pairwise, product
 
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.anomaly import (
+from ....module_utils.workloads.bank import OPENING
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import (
     ended_at,
     ended_ns,
     who,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.checkers.findings import (
+from ..findings import (
     MOST_OPERATIONS,
     Finding,
     result_of,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
-
-from .bank import OPENING
 
 NAME = "bank-balances"
 TOTAL = sum(OPENING.values())

@@ -10,14 +10,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from operator import attrgetter
+from typing import cast
 
-from ...plugin_utils.checkers.anomaly import ended_at, who
-from ...plugin_utils.checkers.entries import FOREVER, NEVER
-from ...plugin_utils.checkers.findings import Finding, result_of, under_promise
-from ...plugin_utils.records.history import Operation
-from ...plugin_utils.records.results import JudgedCheck
-from ._queue_check import NAME, History, Message, findings_of, messages_of, queues_of
-from .queue import AT_LEAST_ONCE, IN_ORDER
+from ....module_utils.workloads.queue import AT_LEAST_ONCE, IN_ORDER
+from ...records.history import Operation
+from ...records.results import JudgedCheck
+from ..anomaly import ended_at, who
+from ..entries import FOREVER, NEVER
+from ..findings import Finding, result_of, under_promise
+from .queue import NAME, History, Message, findings_of, messages_of, queues_of
 
 ALLOWED = ("duplicate", "reordered", "stale")
 
@@ -74,8 +75,7 @@ def _reordered(one: History, messages: Sequence[Message], end_ns: int, error_ns:
         if spare_ns and spare_ns[-1] <= later.gone_ns:
             spare_ns.pop()
             continue
-        enqueue, dequeue = message.enqueue, later.dequeue
-        assert dequeue is not None
+        enqueue, dequeue = message.enqueue, cast(Operation, later.dequeue)
         sentence = (
             f"message {enqueue.value} was enqueued by {ended_at(enqueue)}, but {who(dequeue)} got the later "
             f"message {dequeue.value} at {ended_at(dequeue)}, before any client got {enqueue.value}"
