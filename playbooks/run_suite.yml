@@ -1,7 +1,6 @@
 ---
 - name: Run several scenarios
   hosts: localhost
-  connection: local
   gather_facts: false
   tasks:
     - name: Run the scenarios in sequence, each with its own folder and verdict
@@ -11,6 +10,7 @@
         allow_unmapped: "{{ allow_unmapped | default(omit) }}"
         experiment_nodes: "{{ experiment_nodes | default(omit) }}"
         seed: "{{ seed | default(omit) }}"
+        time_scale: "{{ time_scale | default(omit) }}"
         repeat: "{{ repeat | default(omit) }}"
         runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
         playbook: "{{ playbook_dir }}/run_scenario.yml"

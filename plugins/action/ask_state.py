@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from ..plugin_utils.engine.preflight import ask_state
 from ..plugin_utils.run.step import Question
 
 
@@ -11,4 +12,4 @@ class ActionModule(Question):
     """Read a host's values of the steady state after a run."""
 
     def answer(self):
-        return self.ask_state(wait_s=2.0)
+        return ask_state(self.the_run, self.host)

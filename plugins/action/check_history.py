@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
@@ -26,6 +27,6 @@ class ActionModule(ActionBase):
             }
         )
         try:
-            return {**result, **check_history(**options)}
+            return {**result, **check_history(**options, show=Display().display)}
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}

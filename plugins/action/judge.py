@@ -7,11 +7,12 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.run.conclude import conclude
+from ..plugin_utils.run.conclude import conclude_run
 
 
 class ActionModule(ActionBase):
@@ -27,16 +28,4 @@ class ActionModule(ActionBase):
             run_folder.require_readable(folder)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
-        if (folder / "nodes").is_dir():
-            run_folder.merge(folder)
-        if "wall_s" not in run_folder.read(folder):
-            run_folder.mark_step(folder, "judge")
-        refused = run_folder.read(folder).get("refused")
-        if refused:  # there are no records to judge
-            status = ExitStatus(refused["status"])
-            return {**result, **conclude(folder, preflight=refused["reasons"], status=status)}
-        record = run_folder.read(folder)
-        if record.get("aborted"):
-            status = ExitStatus.VERDICT_UNKNOWN if "stopped" in record else ExitStatus.TESTBED_FAILED
-            return {**result, **conclude(folder, preflight=record["aborted"], status=status)}
-        return {**result, **conclude(folder)}
+        return {**result, **conclude_run(folder, Display().display)}

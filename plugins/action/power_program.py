@@ -11,8 +11,10 @@ from ansible.utils.display import Display
 
 from ..module_utils.lab.command import LabError
 from ..module_utils.values import parse_run_name
-from ..plugin_utils.records import run_folder
+from ..plugin_utils.engine.ending import HEAL
+from ..plugin_utils.engine.run import Run
 from ..plugin_utils.run.power_client import power_client
+from ..plugin_utils.run.provider import InventoryProvider
 from ..plugin_utils.run.step import refuse_other_arguments
 
 
@@ -30,30 +32,20 @@ class ActionModule(ActionBase):
             },
             mutually_exclusive=[("run", "folder")],
         )
+        if options["folder"]:
+            provider, run = InventoryProvider(task_vars), Run(Path(options["folder"]))
+            return result if self._task.check_mode else {**result, **finish(provider, run)}
         try:
             client = power_client(options["testbed_id"], task_vars)
-            if options["folder"]:
-                return {
-                    **result,
-                    **({} if self._task.check_mode else finish(client, Path(options["folder"]))),
-                }
             run = "*" if options["run"] is None else parse_run_name(options["run"])
             return {**result, **client.heal(run, self._task.check_mode)}
         except (LabError, ValueError) as error:
             return {**result, "failed": True, "msg": str(error)}
 
 
-def finish(client, folder):
-    """Wait for the faults of a run to end, or revert them if the run ends early; then fetch their ledgers."""
-    result, problem = {"changed": False}, None
-    if run_folder.ends_early(run_folder.read(folder)):
-        result = client.heal(folder.name)
-    else:
-        problem = client.await_end(folder.name)
-    try:
-        client.fetch_ledgers(folder.name, folder / "nodes")
-    except LabError as error:  # the verdict reports faults without a ledger as not proved
-        problem = str(error)
-    if problem:
-        Display().warning(f"{problem}; playbooks/heal.yml reverts what may be left")
+def finish(provider, run):
+    """Wait for the faults of a run to end, or revert them if the run ends early; a problem is a warning."""
+    result = provider.finish(run, run.state.ends_early)
+    if result.pop("failed", False):
+        Display().warning(f"{result.pop('msg')}; {HEAL}")
     return result

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils.plan.programs import program_of
+from ..plugin_utils.engine.starting import stage
 from ..plugin_utils.run.step import Question
 
 
@@ -12,6 +12,4 @@ class ActionModule(Question):
     """Give a host its part of the plan, and arm it."""
 
     def answer(self):
-        systems = self.variables["testbed_applications"]
-        program = program_of(self.plan, self.host, self.folder.name, self.start_wall_ns, systems)
-        return self.ask("stage", program=program)
+        return stage(self.the_run, self.host)

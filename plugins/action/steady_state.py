@@ -4,11 +4,8 @@
 
 from __future__ import annotations
 
-import time
-
-from ..plugin_utils.judge import steady_state
-from ..plugin_utils.records import run_folder
-from ..plugin_utils.run import main_process
+from ..plugin_utils.engine.ending import judge_steady_state
+from ..plugin_utils.run.main_process import ansible_user
 from ..plugin_utils.run.step import Step
 
 
@@ -16,14 +13,4 @@ class ActionModule(Step):
     """Judge whether the steady state is back after a run, record it, and return whether to check again."""
 
     def take(self):
-        folder, plan = self.folder, self.plan
-        after_s = time.time() - self.start_wall_ns / 1e9 - plan.duration_s
-        after = steady_state.judged(plan.steady_state, plan.members, self.take_answers())
-        if main_process.interrupted():
-            after = [steady_state.not_awaited(entry) for entry in after]
-        held = all(entry.held for entry in after)
-        steady = {**run_folder.read(folder)["steady_state"], "after_s": round(after_s, 3)}
-        steady["after"] = [entry.model_dump(by_alias=True) for entry in after]
-        run_folder.update(folder, steady_state=steady)
-        again = not held and after_s < plan.recovery_wait_s and not main_process.interrupted()
-        return {"held": held, "again": again}
+        return judge_steady_state(self.the_run, self.take_answers(), ansible_user())

@@ -11,6 +11,7 @@ import subprocess
 import sys
 import threading
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 
 from ansible import context
@@ -21,14 +22,18 @@ from ansible.utils.display import Display
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.plan.importing import Importing
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.run_records import write_json, write_text
-from ..plugin_utils.run import outcome, suite
+from ..plugin_utils.run import main_process, outcome, suite
+from ..plugin_utils.run.compiling import importing
+from ..plugin_utils.run.engine_process import EngineProcess
+from ..plugin_utils.run.suite_engine import engine_runner
+
+RUN_SCENARIO = Path(__file__).resolve().parents[2] / "playbooks/run_scenario.yml"
 
 
 class ActionModule(ActionBase):
-    """Run scenarios one after the other, each in its own `ansible-playbook` process."""
+    """Run scenarios one after the other, in another process, so that a crash ends only one."""
 
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
@@ -37,6 +42,7 @@ class ActionModule(ActionBase):
                 "scenarios": {"type": "str", "required": True},
                 "scenarios_dir": {"type": "path"},
                 "seed": {"type": "int"},
+                "time_scale": {"type": "float"},
                 "repeat": {"type": "int", "default": 1},
                 "runs_dir": {"type": "path", "required": True},
                 "playbook": {"type": "path", "required": True},
@@ -46,20 +52,17 @@ class ActionModule(ActionBase):
         )
         try:
             folder = options["scenarios_dir"] and Path(options["scenarios_dir"])
-            overrides = {} if options["seed"] is None else {"seed": options["seed"]}
-            how = Importing(options["allow_unmapped"], options["experiment_nodes"], overrides)
-            chosen = suite.choose(
-                options["scenarios"], cluster_view(task_vars), folder, how, options["repeat"]
-            )
+            cluster, how = cluster_view(task_vars), importing(options)
+            chosen = suite.choose(options["scenarios"], cluster, folder, how, options["repeat"])
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         for name, reason in chosen.left_out.items():
             Display().display(f"left out: {name}, {reason}")
-        with Child() as child:
-            resets = any(
-                task_vars["hostvars"][node].get("testbed_reset") for node in task_vars["groups"]["nodes"]
-            )
-            runs = _run_all(child, chosen, Path(options["runs_dir"]), Path(options["playbook"]), resets)
+        runs_dir, playbook = Path(options["runs_dir"]), Path(options["playbook"])
+        resets = any(task_vars["hostvars"][node].get("testbed_reset") for node in cluster.nodes)
+        hosts, target = [*cluster.nodes, *cluster.observers], None if self._task.check_mode else runs_dir
+        with Child(partial(engine_runner, self, task_vars, hosts, how, target)) as child:
+            runs = _run_all(child, chosen, runs_dir, playbook, resets)
         if self._task.check_mode:
             statuses = [run.exit_status for run in runs if run.exit_status]
             return {**result, "failed": bool(statuses), "testbed_exit": next(iter(statuses), 0)}
@@ -74,7 +77,10 @@ def _run_all(child, chosen, runs_dir, playbook, resets):
             break
         Display().display(f"\nRun {number} of {len(chosen.runs)}: {title}")
         before = run_folder.all_runs(runs_dir)
-        status = child.run(_arguments(playbook, scenario=str(path), **variables), chosen.limit_s(path))
+        if path in chosen.with_roles or playbook.resolve() != RUN_SCENARIO:
+            status = child.run(_arguments(playbook, scenario=str(path), **variables), chosen.limit_s(path))
+        else:
+            status = child.engine.run((str(path), variables), chosen.limit_s(path))
         made = run_folder.all_runs(runs_dir) - before
         runs.append(outcome.outcome_of(made, title, status))
         if made and not (outcome.ended_by_itself(status) or child.stopped):
@@ -100,11 +106,19 @@ def _arguments(playbook, **variables):
 
 
 class Child:
-    """The running `ansible-playbook`; Ctrl-C is passed on to it, so that it can end cleanly."""
+    """The engine's process, or the running `ansible-playbook`. Ctrl-C is passed on, for a clean end."""
 
-    def __init__(self):
+    def __init__(self, opened=None):
         self.stopped = False
-        self._process = None
+        self.engine, self._process = EngineProcess(opened, self), None
+
+    def display(self, text):
+        if not self.stopped:  # this process's output is no longer read
+            Display().display(text)
+
+    def warning(self, text):
+        if not self.stopped:
+            Display().warning(text)
 
     def __enter__(self):
         # Ansible's main process passes Ctrl-C on to this one (SIGINT), and ends it a little later (SIGTERM).
@@ -114,12 +128,14 @@ class Child:
         return self
 
     def __exit__(self, *_error):
+        self.engine.end()
         for number, handler in self._handlers.items():
             signal.signal(number, handler)
 
     def _stop(self, _number, _frame):
         if not self.stopped and self._process:
             self._process.send_signal(signal.SIGINT)
+        main_process.interrupt()
         self.stopped = True
 
     def run(self, arguments, limit_s):
@@ -137,8 +153,7 @@ class Child:
         ) as self._process:
             threading.Thread(target=_end, args=(self._process, limit_s), daemon=True).start()
             for line in self._process.stdout:
-                if not self.stopped:  # this process's output is no longer read
-                    Display().display(line.rstrip("\n"))
+                self.display(line.rstrip("\n"))
         return self._process.returncode
 
 

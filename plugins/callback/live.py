@@ -14,7 +14,7 @@ description:
   - During a run, the first Ctrl-C (SIGINT or SIGTERM) reverts all faults, then collects and judges the
     records; the verdict is C(unknown). Before the start instant, the run does not start at all. The second
     Ctrl-C stops at once and prints what is left to do.
-  - Gives M(foundation.testbed.watch) the terminal for its live view. Without a terminal, or if E(TERM) is
+  - Gives M(foundation.testbed.carry_out) the terminal for its live view. Without a terminal, or if E(TERM) is
     C(dumb) or E(CI) is set, the module prints a line every few seconds.
   - Removes control characters from the nodes' output, except for line breaks and colours.
   - Limits every process of the playbook to half of this machine's memory, however much data a node returns.
@@ -29,7 +29,7 @@ import signal
 import sys
 from pathlib import Path
 
-from ansible import context
+from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils.inputs.printable import Terminal
@@ -38,7 +38,9 @@ from ..plugin_utils.run import main_process
 INTERRUPTED = 99
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
-# Phase of the run once a task with this module has started.
+# Ansible looks for a task's result a thousand times a second, which takes CPU time from the nodes.
+LONG_TASKS, LONG_TASK_POLL_S = ("carry_out", "suite", "pipeline"), 0.03
+# Phase of the run once a task with this module has started; the engine names the phases itself.
 PHASES = {"compile": "before", "watch": "during", "collect": "after", "pipeline": "pipeline"}
 FIRST_WORDS = {
     "before": "Interrupted: the run will not start. Healing the nodes that wait for it.",
@@ -66,9 +68,9 @@ class CallbackModule(CallbackBase):
 
     def __init__(self):
         super().__init__()
-        self.phase, self.folder = None, None
+        self.folder = None
         self.pid, self.handlers = os.getpid(), {}
-        self.stopped = False
+        self.stopped, self.poll_s = False, constants.DEFAULT_INTERNAL_POLL_INTERVAL
 
     def v2_playbook_on_start(self, playbook):
         Terminal.install()
@@ -78,23 +80,24 @@ class CallbackModule(CallbackBase):
         if self.stopped:  # a catch-all handler may have swallowed the exception
             raise KeyboardInterrupt
         name = step_of(task)
+        constants.DEFAULT_INTERNAL_POLL_INTERVAL = LONG_TASK_POLL_S if name in LONG_TASKS else self.poll_s
         if name in ("compile", "pipeline"):
             main_process.forget_interrupt()
             main_process.remember_terminal()
             self.hold()
-        if self.handlers:
-            self.phase = PHASES.get(name, self.phase)
+        if self.handlers and name in PHASES:
+            main_process.enter(PHASES[name])
 
     def v2_runner_on_ok(self, result):
         if step_of(result.task) == "compile":
             self.folder = result.result.get("folder")
         if step_of(result.task) == "watch" and not main_process.interrupted():
-            self.phase = "ending"
+            main_process.enter("ending")
         if step_of(result.task) == "judge":
             self.release()
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
-        if step_of(result.task) in ("compile", "admit", "judge"):
+        if step_of(result.task) in ("compile", "carry_out", "admit", "judge"):
             self.release()
 
     def v2_playbook_on_stats(self, stats):
@@ -115,11 +118,11 @@ class CallbackModule(CallbackBase):
         """Ask the run to stop; on the second signal, or after the run, stop at once as Ansible does."""
         if os.getpid() != self.pid:
             return  # a newly forked worker; the main process gets the signal too
-        if self.phase in FIRST_WORDS and not main_process.interrupted():
+        if main_process.phase() in FIRST_WORDS and not main_process.interrupted():
             main_process.interrupt()
-            say(f"{FIRST_WORDS[self.phase]} {AGAIN}")
+            say(f"{FIRST_WORDS[main_process.phase()]} {AGAIN}")
             return
-        say(f"{LAST_WORDS[self.phase]}{self.what_is_left()}")
+        say(f"{LAST_WORDS[main_process.phase()]}{self.what_is_left()}")
         handler = self.handlers[number]
         self.stopped = True
         self.release()
@@ -129,11 +132,11 @@ class CallbackModule(CallbackBase):
 
     def what_is_left(self):
         """Return the commands that heal the nodes and judge the records."""
-        if self.phase == "pipeline":
+        if main_process.phase() == "pipeline":
             return ""
         sources = "".join(f" -i {short_name(source)}" for source in context.CLIARGS.get("inventory") or ())
         playbook = f"ansible-playbook{sources} foundation.testbed"
-        lines = [] if self.phase == "after" else [f"Heal now with: {playbook}.heal"]
+        lines = [] if main_process.phase() == "after" else [f"Heal now with: {playbook}.heal"]
         if self.folder:
             folder = Path(self.folder)
             elsewhere = (

@@ -8,8 +8,10 @@ DOCUMENTATION = r"""
 module: suite
 short_description: Run several scenarios one after the other
 description:
-  - Checks all scenarios against the inventory's cluster before the first one starts, then runs each in its
-    own C(ansible-playbook) process with the same options. It continues after a verdict other than C(pass).
+  - Checks all scenarios against the inventory's cluster before the first one starts, then runs them over the
+    same sessions. It continues after a verdict other than C(pass).
+  - A scenario with C(options) or a locustfile gets an C(ansible-playbook) process of its own, with the same
+    options as this one. So does every scenario if O(playbook) is not the collection's C(run_scenario.yml).
   - A run that crashes, or takes an hour longer than its scenario, is ended and healed before the next one
     starts.
   - Writes C(suite.json) and C(suite.md) to the suite's folder, next to the folders of the runs.
@@ -37,6 +39,10 @@ options:
   seed:
     description: Seed that replaces each scenario's own.
     type: int
+  time_scale:
+    description: See M(foundation.testbed.compile).
+    type: float
+    version_added: 0.3.0
   repeat:
     description: Run each scenario this often, each time with the next seed.
     type: int

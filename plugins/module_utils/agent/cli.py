@@ -1,45 +1,61 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The agent's command line: `python3 /usr/local/lib/foundation-testbed/agent VERB ARGUMENTS`."""
+"""The agent's command line: `python3 /usr/local/lib/foundation-testbed/agent VERB ARGUMENTS`.
+
+Each verb imports only what it needs: a run starts the agent several times on every host.
+"""
 
 from __future__ import annotations
 
 import json
 import os
 import sys
+from importlib import import_module
 from pathlib import Path
 from typing import Any, Callable
 
-from ..load import locust
-from ..load.main import run_load
-from ..monitor.main import run_monitor
-from . import heal, recover, runner, system, tasks
-from .install import install
+from .staging import await_program, read_staged
+from .system import client_module, status
 from .undo import UndoJournal
 
 
 def load(folder: str, generator: str) -> int:
     """Run one load generator of the run staged in `folder`."""
-    program = json.loads((Path(folder) / "program.json").read_text(encoding="utf-8"))
-    wanted = next(part for part in program["load"] if part["generator"] == generator)
-    if "locustfile" in wanted:
+    from ..load import locust
+    from ..load.main import run_load
+
+    wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
+    adapter = None if "locustfile" in wanted else client_module(wanted["system"])
+    program = await_program(Path(folder), "load", generator)
+    if adapter is None:
         command = [*locust.command(), folder, generator]
         os.execvp(command[0], command)
-    return run_load(wanted, program["start_wall_ns"], folder, adapter=system.client_module(wanted["system"]))
+    return run_load(wanted, program["start_wall_ns"], folder, adapter)
 
 
 def monitor(folder: str) -> int:
     """Monitor the run staged in `folder` until told to stop."""
-    program = json.loads((Path(folder) / "program.json").read_text(encoding="utf-8"))
-    return run_monitor(folder, system.client_module(program["monitor"]["system"]))
+    from ..monitor.main import run_monitor
+
+    adapter = client_module(read_staged(Path(folder))["monitor"]["system"])
+    await_program(Path(folder), "monitor")
+    return run_monitor(folder, adapter)
 
 
 def revert(run: str, fault: str = "") -> None:
     """Revert one fault of a run, or all that its agent left behind."""
+    journal = UndoJournal()
     if fault:
-        UndoJournal().revert_one(run, fault)
-    else:
-        recover.revert_run(run)
+        journal.revert_one(run, fault)
+        return
+    journal.remove_unfinished(run)
+    if journal.entries(run):
+        part("recover").revert_run(run)
+
+
+def part(name: str) -> Any:
+    """Import a module of the agent."""
+    return import_module(f"{__package__}.{name}")
 
 
 def say(answer: Any) -> None:
@@ -48,18 +64,19 @@ def say(answer: Any) -> None:
 
 
 VERBS: dict[str, Callable[..., Any]] = {
-    "install": lambda: install(Path(sys.argv[0])),
-    "task": tasks.main,
-    "run": runner.main,
-    "resume": lambda folder: runner.main(folder, resumed=True),
+    "install": lambda: part("install").install(Path(sys.argv[0])),
+    "serve": lambda: part("serve").serve(),
+    "task": lambda: part("tasks").main(),
+    "run": lambda folder: part("runner").main(folder),
+    "resume": lambda folder: part("runner").main(folder, resumed=True),
     "load": load,
     "monitor": monitor,
     "revert": revert,
-    "recover": recover.recover,
-    "heal": lambda run=None: say(heal.heal(run)),
-    "to-heal": lambda run=None: say(heal.to_heal(run)),
-    "active": lambda: say(heal.active()),
-    "health": lambda name: say(system.status(name)),
+    "recover": lambda: part("recover").recover(),
+    "heal": lambda run=None: say(part("heal").heal(run)),
+    "to-heal": lambda run=None: say(part("heal").to_heal(run)),
+    "active": lambda: say(part("heal").active()),
+    "health": lambda name: say(status(name)),
 }
 
 

@@ -13,6 +13,7 @@ from ..fault import fault_class, fault_kinds
 from ..linux.files import write_json
 from ..paths import RUNS, unit_name
 from .problems import Problems
+from .staging import PROGRAM, STAGED
 from .undo import UndoJournal
 from .unit import TAKE_BACK_S
 
@@ -74,7 +75,7 @@ def heal(run: Optional[str] = None) -> dict[str, Any]:
 
 def end_plans(problems: Problems, run: str = "*") -> None:
     """Mark all staged plans as done, so that none is resumed after a reboot."""
-    for program in RUNS.glob(f"{run}/program.json"):
+    for program in (*RUNS.glob(f"{run}/{STAGED}"), *RUNS.glob(f"{run}/{PROGRAM}")):
         if not (done := program.with_name("done.json")).exists():
             with problems.of(str(done)):
                 write_json(done, {"healed_wall_ns": time.time_ns()}, durable=True)

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import json
 import os
 import signal
 import sys
@@ -14,17 +13,18 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
+from typing import Any, Optional
 
 from ..linux import own_limits, service_units
 from ..linux.cpu_time import machine_cpu
 from ..linux.files import Lines, sync, write_json
-from ..paths import AGENT
 from ..run_clock import TOO_LATE, RunClock
 from . import enrolment, system
+from .helpers import Helpers, end
 from .ledger import STOPPED_EARLY, Ledger
 from .lifecycle import FaultRun
 from .lock import read_lock
+from .staging import PROGRAM, await_program, read_staged
 from .undo import UndoJournal
 
 # Faults start and end at whole seconds. Samples are taken halfway between, so that they do not interfere.
@@ -60,8 +60,11 @@ class Agent:
     `resumed` means that the node rebooted during the run: only faults that have not started yet are applied.
     """
 
-    def __init__(self, folder: Path, program: dict[str, Any], resumed: bool = False):
+    def __init__(
+        self, folder: Path, program: dict[str, Any], resumed: bool = False, helpers: Optional[Helpers] = None
+    ):
         self.folder = folder
+        self.helpers = helpers or Helpers(folder)
         self.program = program
         self.resumed = resumed
         self.clock = RunClock(program["start_wall_ns"])
@@ -204,47 +207,36 @@ class Agent:
         if "monitor" not in self.program or self.resumed:
             await work
             return
-        monitor = await self._start("monitor")
+        monitor = await self.helpers.process("monitor")
         try:
             await work
         finally:
-            await self._end(monitor, STOP_MONITOR_S)
+            await end(monitor, STOP_MONITOR_S)
         if monitor.returncode != 0:
             self.ledger.write("monitor", message=f"the monitor ended with status {monitor.returncode}")
 
     async def _generate(self, load: dict[str, Any]) -> None:
         """Run one load generator in its own process."""
-        process = await self._start("load", load["generator"])
+        process = await self.helpers.process("load", load["generator"])
         try:
             status = await process.wait()
         except asyncio.CancelledError:
-            await self._end(process, STOP_LOAD_S)
+            await end(process, STOP_LOAD_S)
             raise
         if status != 0:
             self.ledger.write(
                 "error", message=f"load generator {load['generator']} ended with status {status}"
             )
 
-    async def _start(self, verb: str, *arguments: str) -> asyncio.subprocess.Process:
-        return await asyncio.create_subprocess_exec(
-            sys.executable, str(AGENT), verb, str(self.folder), *arguments
-        )
 
-    @staticmethod
-    async def _end(process: asyncio.subprocess.Process, patience_s: float) -> None:
-        """Terminate a process, and kill it if it does not end in time."""
-        with contextlib.suppress(ProcessLookupError):
-            process.terminate()
-        with contextlib.suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(process.wait(), patience_s)
-        if process.returncode is None:
-            process.kill()
-            await process.wait()
+async def _carry_out(folder: Path, resumed: bool) -> int:
+    helpers = Helpers(folder)
+    if not (folder / PROGRAM).exists():
+        await helpers.prepare(read_staged(folder))
+    return await Agent(folder, await_program(folder, "run"), resumed, helpers).run()
 
 
 def main(folder: str, resumed: bool = False) -> int:
     """Run the agent of the run staged in `folder`."""
-    path = Path(folder)
     sys.setswitchinterval(SWITCH_INTERVAL_S)
-    program = json.loads((path / "program.json").read_text(encoding="utf-8"))
-    return asyncio.run(Agent(path, program, resumed).run())
+    return asyncio.run(_carry_out(Path(folder), resumed))

@@ -1,22 +1,24 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The agent's part of Ansible modules: one function for each, named after the module."""
+"""What a controller may ask of the agent: one function for each task, named after its module, if any."""
 
 from __future__ import annotations
 
+import base64
 import json
 import sys
 import time
 from pathlib import Path
 from typing import Any, Callable, Optional
 
+from ..linux.files import read_json
 from ..linux.tools import add_system_tools
 from ..load import locust
 from ..monitor import prometheus as metrics
-from ..paths import CHECKSUM, DEPLOYED, ROLE_VARIABLES, run_dir
+from ..paths import CHECKSUM, DEPLOYED, ROLE_VARIABLES, packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
-from . import format_1, lock, records, system
+from . import format_1, lock, records, staging, system
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault
@@ -28,7 +30,7 @@ from .states import holds
 from .unit import start_unit
 
 Answer = dict[str, Any]
-ARMED_TIMEOUT_S = 60.0
+PIECE_BYTES = 2**21
 # Seconds for the agent to end after its plan.
 FINISHED_TIMEOUT_S = 20.0
 POLL_S = 0.2
@@ -72,25 +74,42 @@ def role_variables_here(path: Path = ROLE_VARIABLES) -> dict[str, Any]:
 
 
 def stage(check: bool, program: dict[str, Any]) -> Answer:
-    """Stage this node's part of a run, and arm it."""
+    """Stage this node's part of a run, and arm it if the program has its start instant."""
     if check:
         return {"changed": True, "armed": False}
     with claimed(program["run"]):
         start_unit(program)
-    answer = _armed(run_dir(program["run"]))
+    folder = run_dir(program["run"])
+    if "start_wall_ns" in program:
+        return _armed(folder)
+    if not staging.wait_for(staging.ready_file(folder, "run").exists):
+        raise TaskFailed(f"the run's agent is not ready after {staging.WAIT_S:g} s")
+    return {"changed": True, "staged": True}
+
+
+def arm(check: bool, run: str, start_wall_ns: int) -> Answer:
+    """Give a staged run its start instant."""
+    lock.require_unlocked()
+    if (run_dir(run) / "done.json").exists():
+        raise TaskFailed("the run was ended by heal.yml before it started")
+    staging.set_start(run_dir(run), start_wall_ns)
+    return _armed(run_dir(run))
+
+
+def _armed(folder: Path) -> Answer:
+    """Wait until the agent reports that it is armed; raises TaskFailed."""
+    staging.wait_for((folder / "armed.json").exists)
+    answer = read_json(folder / "armed.json") or {"armed": False, "silent_s": staging.WAIT_S}
     if not answer["armed"]:
         raise TaskFailed(f"the agent is not armed: {answer}", **answer)
     return {"changed": True, **answer}
 
 
-def _armed(folder: Path) -> Answer:
-    """Wait until the agent reports whether it is armed; it counts as not armed after the timeout."""
-    deadline = time.monotonic() + ARMED_TIMEOUT_S
-    while time.monotonic() < deadline:
-        if (folder / "armed.json").exists():
-            return dict(json.loads((folder / "armed.json").read_text(encoding="utf-8")))
-        time.sleep(0.02)
-    return {"armed": False, "silent_s": ARMED_TIMEOUT_S}
+def progress(check: bool, run: str) -> Answer:
+    """Return whether the run's agent has finished, and one line of progress for each load generator."""
+    done = (run_dir(run) / "done.json").exists()
+    lines = (path.read_text(encoding="utf-8") for path in run_dir(run).glob("progress.*.json"))
+    return {"done": done, "generators": "\n".join(lines)}
 
 
 def heal(check: bool, run: Optional[str] = None) -> Answer:
@@ -188,25 +207,43 @@ def collect(
     return {"changed": True, "finished": finished}
 
 
+def fetch(check: bool, run: str, offset: int) -> Answer:
+    """Return the next piece of a run's packed records; an empty one at their end."""
+    with packed_run(run).open("rb") as archive:
+        archive.seek(offset)
+        return {"piece": base64.b64encode(archive.read(PIECE_BYTES)).decode()}
+
+
+def collected(check: bool, run: str) -> Answer:
+    """Remove a run's packed records, which the controller has."""
+    packed_run(run).unlink()
+    (run_dir(run) / "collected").touch()
+    return {"changed": True}
+
+
+OF_A_RUN = (preflight, stage, arm, progress, ask_state, collect, fetch, collected)
 TASKS: dict[str, Callable[..., Answer]] = {
-    task.__name__: task for task in (preflight, stage, fault, heal, fault_info, healthy, ask_state, collect)
+    task.__name__: task for task in (*OF_A_RUN, fault, heal, fault_info, healthy)
 }
 
 
-def main() -> None:
-    """Run the task described on standard input, and print its result."""
-    add_system_tools()
-    task = json.load(sys.stdin)
+def answer(task: dict[str, Any]) -> Answer:
+    """Run a task, if this node is enrolled in its testbed."""
     arguments = task["arguments"]
     try:
         require(parse_testbed_id(arguments.pop("testbed_id")))
         if arguments.get("run") is not None:
             parse_run_name(arguments["run"])
-        answer = {"changed": False, **TASKS[task["module"]](task["check"], **arguments)}
+        return {"changed": False, **TASKS[task["module"]](task["check"], **arguments)}
     except (NotEnrolled, lock.Locked, NodeBusy, ValueError, RuntimeError) as error:
-        answer = {"failed": True, "msg": str(error)}
+        return {"failed": True, "msg": str(error)}
     except PermissionError as error:
-        answer = {"failed": True, "msg": f"{error}; the agent needs root: log in as root, or use become (-b)"}
+        return {"failed": True, "msg": f"{error}; the agent needs root: log in as root, or use become (-b)"}
     except TaskFailed as error:
-        answer = {"failed": True, "msg": str(error), **error.values}
-    print(json.dumps(answer))
+        return {"failed": True, "msg": str(error), **error.values}
+
+
+def main() -> None:
+    """Run the task described on standard input, and print its result."""
+    add_system_tools()
+    print(json.dumps(answer(json.load(sys.stdin))))

@@ -11,8 +11,10 @@ from typing import Any
 from ..linux.files import write_json
 from ..paths import AGENT, run_dir, unit_name
 from .problems import TaskFailed
+from .staging import PROGRAM, STAGED
 
-# A unit that still runs this long after its plan is stopped, and reverts its faults.
+# A unit that still runs this long after its plan is stopped, and reverts its faults. The time in which a
+# staged unit waits for its start instant is taken from this.
 SLACK_S = 120
 # Seconds to revert everything, including large files; the agent itself ends much sooner.
 TAKE_BACK_S = 300
@@ -29,13 +31,13 @@ def unit_command(program: dict[str, Any], resumed: bool = False) -> list[str]:
     """Return the command that starts a run's agent in its own unit."""
     run = program["run"]
     agent = f"/usr/bin/python3 {AGENT}"
-    lifetime_s = program["start_wall_ns"] / 1e9 - time.time() + plan_end_s(program) + SLACK_S
+    ahead_s = program["start_wall_ns"] / 1e9 - time.time() if "start_wall_ns" in program else 0.0
     properties = {
         "ExecStopPost": f"{agent} revert {run}",
         "KillMode": "control-group",
         "Nice": "-10",
         "OOMPolicy": "continue",
-        "RuntimeMaxSec": str(int(lifetime_s)),
+        "RuntimeMaxSec": str(int(ahead_s + plan_end_s(program) + SLACK_S)),
         "TasksMax": "infinity",
         "TimeoutStopSec": str(TAKE_BACK_S),
         "WorkingDirectory": str(run_dir(run)),
@@ -57,7 +59,7 @@ def start_unit(program: dict[str, Any]) -> None:
     """Stage a host's part of a run and start its agent; raises TaskFailed."""
     folder = run_dir(program["run"])
     folder.mkdir(parents=True)
-    write_json(folder / "program.json", program, durable=True)
+    write_json(folder / (PROGRAM if "start_wall_ns" in program else STAGED), program, durable=True)
     # A power cut during the run must not lose data that was written before it.
     subprocess.run(["sync", "-f", str(folder)], check=False)
     done = subprocess.run(unit_command(program), capture_output=True, text=True, check=False)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from ..chaos_toolkit.experiment import is_experiment, translate
 from ..chaos_toolkit.words import Surroundings
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
+from ..records.plan import Plan
 from ..scenario.scenario import Scenario, load_scenario
 from .compiler import compile_plan, plan_text
 from .saved import load_plan
@@ -37,13 +39,18 @@ class Importing:
 
 @dataclass(frozen=True)
 class Compiled:
-    """A plan and its text; for an experiment, also its scenario and the parts that could not be mapped."""
+    """A plan, also as JSON data and as text; for an experiment, its scenario and the unmapped parts."""
 
-    plan: dict[str, Any]
+    data: dict[str, Any]
     text: str
     imported: str | None = None
     unmapped: Sequence[str] = ()
     warnings: Sequence[str] = ()
+
+    @cached_property
+    def plan(self) -> Plan:
+        """The plan, as every later step reads it from its text."""
+        return Plan.model_validate_json(self.text)
 
 
 def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:

@@ -12,12 +12,12 @@ from pydantic import BaseModel
 from ..records.plan import Plan, Program
 
 
-def program_of(plan: Plan, host: str, run: str, start_wall_ns: int, systems: Sequence[str]) -> Program:
-    """Return the part of a host that runs `systems`."""
+def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, systems: Sequence[str]) -> Program:
+    """Return the part of a host that runs `systems`; its start instant may follow later."""
     program: Program = {
         "run": run,
         "testbed_id": plan.testbed_id,
-        "start_wall_ns": start_wall_ns,
+        **({} if start_wall_ns is None else {"start_wall_ns": start_wall_ns}),
         "duration_s": plan.duration_s,
         "sample_every_s": plan.sample_every_s,
         "node": host,

@@ -11,7 +11,6 @@ import json
 import os
 import re
 import shutil
-import time
 from collections.abc import Iterable
 from datetime import UTC, datetime
 from pathlib import Path
@@ -23,6 +22,7 @@ from ..inputs.validation import InputError
 from .metric_pieces import join_pieces
 from .plan import Plan
 from .run_records import write_json, write_text
+from .run_state import RunState
 
 # This file in `nodes/<host>/` marks that all records of the host were collected.
 COLLECTED = "collected"
@@ -34,7 +34,7 @@ def run_name(scenario: str, now: datetime) -> str:
 
 
 def create(
-    runs_dir: Path, scenario_file: Path, plan_text: str, about: dict[str, Any], name: str | None = None
+    runs_dir: Path, scenario_file: Path, plan_text: str, about: RunState, name: str | None = None
 ) -> Path:
     """Create the folder of a new run with its scenario, plan and `run.json`, and point `latest` to it.
 
@@ -44,7 +44,7 @@ def create(
     if scenario_file.is_file():
         shutil.copyfile(scenario_file, folder / "scenario.yml")
     write_text(folder / "plan.json", plan_text)
-    write_json(folder / "run.json", {"format": FORMAT, "run": folder.name, **about, "steps": []})
+    about.model_copy(update={"format": FORMAT, "run": folder.name, "steps": about.steps}).write(folder)
     fresh = runs_dir / f".latest.{folder.name}"
     fresh.symlink_to(folder.name)
     fresh.replace(runs_dir / "latest")
@@ -103,37 +103,17 @@ def _unreadable(folder: Path) -> str:
     except (UnknownFormat, InputError) as error:
         return str(error)
     try:
-        record = read(folder)
-    except (OSError, ValueError, TypeError, RecursionError) as error:
+        state = RunState.read(folder)
+    except (OSError, ValueError, RecursionError) as error:
         return f"run.json cannot be read: {error}"
-    if "wall_s" not in record and not {"began_wall_ns", "steps"} <= set(record):
+    if state.wall_s is None and not {"began_wall_ns", "steps"} <= state.model_fields_set:
         return "run.json has neither the duration of the run nor its steps"
     return "" if os.access(folder, os.W_OK) else "the folder is read-only; judge a copy of it"
 
 
 def read(folder: Path) -> dict[str, Any]:
-    """Return the content of `run.json`."""
+    """Return the content of `run.json` as it was written."""
     return dict(json.loads((folder / "run.json").read_text(encoding="utf-8")))
-
-
-def update(folder: Path, **fields: Any) -> dict[str, Any]:
-    """Set fields of `run.json`; returns the whole record. Only one process of a run may do so at a time."""
-    record = {**read(folder), **fields}
-    write_json(folder / "run.json", record)
-    return record
-
-
-def ends_early(record: dict[str, Any]) -> bool:
-    """Whether `run.json` says that the run could not start, or was stopped."""
-    return bool(record.get("aborted") or record.get("stopped"))
-
-
-def mark_step(folder: Path, name: str | None) -> None:
-    """Record in `run.json` that the last step ends now, and that a new one starts unless `name` is None."""
-    record = read(folder)
-    now_s = round(time.time() - record["began_wall_ns"] / 1e9, 3)
-    steps = [{**step, "ended_s": step.get("ended_s", now_s)} for step in record["steps"]]
-    update(folder, steps=[*steps, *([{"name": name, "started_s": now_s}] if name else [])])
 
 
 def merge(folder: Path) -> None:

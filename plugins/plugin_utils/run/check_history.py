@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import re
 import shlex
+from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -22,7 +23,12 @@ from .conclude import STATUS_OF_VERDICT, announce
 
 
 def check_history(
-    history: str, model: str, runs_dir: str, export: str | None = None, promise: str | None = None
+    history: str,
+    model: str,
+    runs_dir: str,
+    export: str | None = None,
+    promise: str | None = None,
+    show: Callable[[str], None] = print,
 ) -> dict[str, Any]:
     """Check the history in a file, write a report into a new folder, and return the task's result.
 
@@ -45,7 +51,7 @@ def check_history(
     records = _records(history, read, derived=not model)
     notes = [f"{key.lower():<8}{text}" for key, text in records.run["history"].items()]
     status = STATUS_OF_VERDICT[results.verdict]
-    return {"model": read.model, **announce(folder, results, records, status, notes)}
+    return {"model": read.model, **announce(folder, results, records, status, notes, show)}
 
 
 def _records(path: str, history: History, derived: bool) -> RunRecords:

@@ -10,8 +10,6 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible.utils.display import Display
-
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.verdict import judge
@@ -19,6 +17,7 @@ from ..records import run_folder
 from ..records.earlier_results import earlier_verdicts
 from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
+from ..records.run_state import RunState, editing
 from ..report.index import write_index
 from ..report.junit import junit_xml
 from ..report.markdown import summary
@@ -33,33 +32,59 @@ STATUS_OF_VERDICT = {
 }
 
 
-def conclude(folder: Path, preflight: Sequence[str] = (), status: ExitStatus | None = None) -> dict[str, Any]:
-    """Judge a run, write its reports, print the table and return the task's result.
+def conclude_run(folder: Path, show: Callable[[str], None] = print) -> dict[str, Any]:
+    """Merge the records of a run and judge it, also if it was refused or could not start."""
+    if (folder / "nodes").is_dir():
+        run_folder.merge(folder)
+    state = RunState.read(folder)
+    if state.wall_s is None:
+        state.begin_step("judge")
+        state.write(folder)
+    if state.refused:
+        return conclude(folder, state.refused.reasons, ExitStatus(state.refused.status), show)
+    if state.aborted:
+        status = ExitStatus.VERDICT_UNKNOWN if state.stopped else ExitStatus.TESTBED_FAILED
+        return conclude(folder, state.aborted, status, show)
+    return conclude(folder, show=show)
+
+
+def conclude(
+    folder: Path,
+    preflight: Sequence[str] = (),
+    status: ExitStatus | None = None,
+    show: Callable[[str], None] = print,
+) -> dict[str, Any]:
+    """Judge a run, write its reports, show the table and return the task's result.
 
     `preflight` holds the reasons why nothing was started; `status` replaces the verdict's exit status.
     The task fails unless the exit status is 0.
     """
     results, records = judge(folder, preflight=preflight)
-    records.run = run_folder.read(folder)
-    if "wall_s" not in records.run:
-        run_folder.mark_step(folder, None)
-        wall_s = round((time.time_ns() - records.run["began_wall_ns"]) / 1e9, 3)
-        records.run = run_folder.update(folder, wall_s=wall_s)
+    if RunState.read(folder).wall_s is None:
+        with editing(folder) as state:
+            state.begin_step(None)
+            state.wall_s = round((time.time_ns() - state.began_wall_ns) / 1e9, 3)
         if records.plan and not preflight:
-            results.overhead_s = round(wall_s - records.plan.duration_s, 3)
+            results.overhead_s = round(state.wall_s - records.plan.duration_s, 3)
             results.write(folder)
+    records.run = run_folder.read(folder)
     status = STATUS_OF_VERDICT[results.verdict] if status is None else status
     notes = [*missing_metrics(records.metrics), *earlier_verdicts(folder)]
-    return announce(folder, results, records, status, notes)
+    return announce(folder, results, records, status, notes, show)
 
 
 def announce(
-    folder: Path, results: Results, records: RunRecords, status: ExitStatus, notes: Sequence[str] = ()
+    folder: Path,
+    results: Results,
+    records: RunRecords,
+    status: ExitStatus,
+    notes: Sequence[str],
+    show: Callable[[str], None],
 ) -> dict[str, Any]:
-    """Write all reports, print the table and some notes, and return the task's result."""
+    """Write all reports, show the table and some notes, and return the task's result."""
     problems = publish(folder, results, records)
     lines = [verdict_table(results), "", *notes, f"report  {folder / 'report.html'}", *problems]
-    Display().display("\n" + "\n".join(lines) + "\n")
+    show("\n" + "\n".join(lines) + "\n")
     return {
         "changed": True,
         "verdict": results.verdict,

@@ -6,34 +6,32 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ..engine.collecting import uncollected
+from ..engine.following import with_progress
+from ..engine.run import Run
 from ..inputs.validation import InputError
 from ..records import run_folder
-from ..records.plan import Plan
 
 
 def hosts_to(folder: Path, step: str) -> list[str]:
     """Return the hosts that take a step of the run in `folder`; none if there is no readable run."""
+    run = Run(folder)
     try:
         run_folder.require_known_formats(folder)
-        plan, record = Plan.read(folder), run_folder.read(folder)
+        plan, ends_early, missing = run.plan, run.state.ends_early, uncollected(run)
     except (InputError, OSError, ValueError):
         return []
-    ends_early = run_folder.ends_early(record)
-    merged = (folder / "ledger.jsonl").exists() and not (folder / "nodes").exists()
-    missing = [] if merged or "start_wall_ns" not in record else run_folder.missing_hosts(folder)
-    with_progress = [*(observer.name for observer in plan.observers), *(part.host for part in plan.load)]
     configured = plan.members if plan.role_variables else []
-    uncollected = [host for host in missing if host not in record.get("declined", [])]
     return {
         "control": ["localhost"],
         "configure": configured,
         "equip": [part.host for part in plan.load if part.locustfile],
         "prepare": plan.hosts,
-        "watch": [] if ends_early else list(dict.fromkeys(with_progress)),
+        "watch": [] if ends_early else with_progress(plan),
         "switch": ["localhost"] if any(fault.power for fault in plan.faults) else [],
         "heal": plan.hosts if ends_early else [],
         "recover": plan.hosts if plan.steady_state and not ends_early else [],
-        "collect": uncollected,
+        "collect": missing,
         # Ansible would end the playbook, without a verdict, if all hosts of the play were down.
-        "restore": [] if set(configured) <= set(uncollected) else configured,
+        "restore": [] if set(configured) <= set(missing) else configured,
     }[step]

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Share an interrupt and the terminal of Ansible's main process with the workers it forks.
+"""Share an interrupt, the run's phase and the terminal of Ansible's main process with the workers it forks.
 
 Each task runs in a worker that has its own session and no terminal, so Ctrl-C reaches only the main process.
 The callback `foundation.testbed.live` imports this module there, so that all workers share its memory.
@@ -16,8 +16,12 @@ import sys
 from collections.abc import Mapping
 
 from ansible import constants
+from ansible.utils.display import Display
 
-_INTERRUPTED = mmap.mmap(-1, 1)  # shared with every process that is forked from here
+from ..engine.user import User
+
+PHASES = ("before", "during", "ending", "after", "pipeline")
+_INTERRUPTED, _PHASE = mmap.mmap(-1, 1), mmap.mmap(-1, 1)  # shared with every process forked from here
 _TERMINAL: list[str] = []
 
 
@@ -34,6 +38,21 @@ def forget_interrupt() -> None:
 def interrupted() -> bool:
     """Whether the user has asked the run to stop."""
     return _INTERRUPTED[0] == 1
+
+
+def enter(name: str) -> None:
+    """Set the phase of the run, which decides what an interrupt does."""
+    _PHASE[0] = PHASES.index(name)
+
+
+def phase() -> str:
+    """Return the phase of the run."""
+    return PHASES[_PHASE[0]]
+
+
+def ansible_user() -> User:
+    """Return the user of this playbook, for the engine."""
+    return User(Display(), interrupted, enter, terminal_size, is_quiet())
 
 
 def is_quiet() -> bool:

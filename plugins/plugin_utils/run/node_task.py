@@ -15,7 +15,7 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.paths import AGENT, ENROLMENT
-from ..inputs.printable import printable
+from ..engine.answers import RETURNED, agent_failed, allowed
 from .agent_archive import rescue_archive
 
 TASK = f"/usr/bin/python3 {AGENT} task"
@@ -54,22 +54,13 @@ def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, 
         rescue = RESCUE.format(task=shlex.quote(task))
         again = action._low_level_execute_command(rescue, in_data=rescue_archive())
         answer, done = _answer(again, module), again if again["stderr"] else done
-    if answer is not None:
-        return answer
-    reason = printable((done["stderr"] or done["stdout"]).strip()[-300:]) or "no answer"
-    return {
-        "failed": True,
-        "msg": f"the agent on this node failed: {reason}; if it is missing or old, apply the role "
-        "foundation.testbed.node (`testbed up`, or playbooks/provision.yml), which keeps the node's data",
-    }
+    return agent_failed(done["stderr"] or done["stdout"]) if answer is None else answer
 
 
 def _answer(done: dict[str, Any], module: str) -> dict[str, Any] | None:
-    """Return the values of an agent's answer that the module documents; None if it gave no answer."""
+    """Return the values of an agent's answer that its task may return; None if it gave no answer."""
     try:
-        answer = json.loads(done["stdout"])
-        returned = {"changed", "failed", "msg", *_documentation(module, "RETURN")}
-        return {key: answer[key] for key in returned if key in answer}
+        return allowed(json.loads(done["stdout"]), RETURNED.get(module) or _documentation(module, "RETURN"))
     except (ValueError, TypeError, RecursionError):
         return None
 

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outcome of a scenario that ran in its own `ansible-playbook` process."""
+"""The outcome of a scenario that ran in another process."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from ..inputs.exit_status import ExitStatus
-from ..records import run_folder
 from ..records.results import Results, Verdict
+from ..records.run_state import RunState
 
 # Worst first.
 VERDICTS = {
@@ -40,10 +40,10 @@ def ended_by_itself(exit_status: int) -> bool:
 
 
 def how_it_ended(exit_status: int) -> str:
-    """Describe how the `ansible-playbook` of a run without a verdict ended."""
+    """Describe how the process of a run without a verdict ended."""
     if exit_status < 0:
-        return f"ansible-playbook was killed by {signal.Signals(-exit_status).name}"
-    return f"ansible-playbook ended with status {exit_status}"
+        return f"its process was killed by {signal.Signals(-exit_status).name}"
+    return f"its process ended with status {exit_status}"
 
 
 def outcome_of(made: Collection[Path], scenario: str, exit_status: int) -> Run:
@@ -57,17 +57,17 @@ def outcome_of(made: Collection[Path], scenario: str, exit_status: int) -> Run:
 def run_of(folder: Path, scenario: str, exit_status: int) -> Run:
     """Return the outcome of a scenario, read from the folder of its run."""
     try:
-        results, about = Results.read(folder), run_folder.read(folder)
+        results, about = Results.read(folder), RunState.read(folder)
     except (OSError, ValueError):
         reason = f"It was not judged: {how_it_ended(exit_status)}."
         return Run(scenario, "unknown", folder.name, exit_status, reasons=[reason])
-    return Run(scenario, results.verdict, folder.name, exit_status, about.get("wall_s"), results.reasons)
+    return Run(scenario, results.verdict, folder.name, exit_status, about.wall_s, results.reasons)
 
 
 def may_have_broken(folder: Path) -> bool:
     """Whether a run may have left its system broken: it started, and did not end with healthy servers."""
     try:
-        if "refused" in run_folder.read(folder):
+        if RunState.read(folder).refused:
             return False
         results = Results.read(folder)
     except (OSError, ValueError):

@@ -34,6 +34,8 @@ class Choice:
     durations_s: dict[Path, float] = field(default_factory=dict)
     seeds: dict[Path, range] = field(default_factory=dict)
     """The seeds of scenarios that are repeated."""
+    with_roles: set[Path] = field(default_factory=set)
+    """Scenarios that need plays of their own: to deploy their options, or to install Locust."""
 
     @property
     def runs(self) -> list[tuple[str, Path, dict[str, int]]]:
@@ -78,9 +80,11 @@ def choose(
                 chosen.left_out[path.stem] = elsewhere
                 continue
             plan = compiled(path, cluster, how).plan
-            chosen.durations_s[path] = plan["duration_s"]
+            chosen.durations_s[path] = plan.duration_s
+            if plan.role_variables or any(part.locustfile for part in plan.load):
+                chosen.with_roles.add(path)
             if repeat > 1:
-                chosen.seeds[path] = range(plan["seed"], plan["seed"] + repeat)
+                chosen.seeds[path] = range(plan.seed, plan.seed + repeat)
                 for seed in chosen.seeds[path]:  # another seed may take too many nodes down
                     compiled(path, cluster, replace(how, overrides={**how.overrides, "seed": seed}))
         except InputError as error:

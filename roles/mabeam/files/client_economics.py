@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import seller
 from ansible_collections.foundation.testbed.roles.mabeam.workloads.auctions import READ_ONLY as READS
-from ansible_collections.foundation.testbed.roles.mabeam.workloads.auctions import seller
 from ansible_collections.foundation.testbed.roles.service.files.client import Request, name_of
 
 BASE = "/v1/economics"

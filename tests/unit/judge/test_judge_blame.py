@@ -10,6 +10,7 @@ import json
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.ledger import STOPPED_EARLY
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hypervisor_cpu import HypervisorCpu
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks import run_checks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.machine import HYPERVISOR, machine_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide
@@ -20,7 +21,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.junit im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import render
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary import verdict_table
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.hypervisor_cpu import HypervisorCpu
 from ansible_collections.foundation.testbed.tests.support.small_run import check, criterion, plan
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given

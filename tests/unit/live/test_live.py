@@ -12,15 +12,15 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.callback import live
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import abort_reason, combined
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedAbort
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import live_view, main_process
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.watching import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.watching import (
     Progress,
     Watch,
     pause_s,
     read_progress,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import abort_reason, combined
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedAbort
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import live_view, main_process
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st

@@ -7,6 +7,10 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import tasks
 from ansible_collections.foundation.testbed.plugins.module_utils.monitor import prometheus
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import (
+    Admission,
+    refuse_unsteady,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.steady_state import (
     after_verdicts,
@@ -14,10 +18,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.steady_st
     not_awaited,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import SteadyStates
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.admission import (
-    Admission,
-    refuse_unsteady,
-)
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 
 NODES = ["n1", "n2", "n3"]

@@ -25,8 +25,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
     all_systems,
     read_system,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import admit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.admission import admit
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st

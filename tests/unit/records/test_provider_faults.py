@@ -15,8 +15,11 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fa
     living_runs,
     power_dir,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import (
+    Admission,
+    refuse_living,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.admission import Admission, refuse_living
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.provider_faults import (
     lab_of,
     listed,

@@ -8,19 +8,19 @@ import contextlib
 import json
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 
 from ..judge.abort import abort_reason, combined
 from ..records.plan import Plan
 from ..records.run_records import write_json
 from . import live_view
-from .main_process import terminal_size
 from .progress import end_words, progress_line
+from .user import Output
 
 # Seconds to keep waiting for an observer after the time for the final read.
 PATIENCE_S = 30.0
 # Seconds between two looks at a host: usually, at the most, and within `ENDING_S` of the planned end.
-PAUSE_S, LONGEST_PAUSE_S, ENDING_PAUSE_S, ENDING_S = 1.0, 5.0, 0.2, 2.0
+PAUSE_S, LONGEST_PAUSE_S, ENDING_PAUSE_S, ENDING_S = 1.0, 5.0, 0.1, 2.0
 # A slow host spends at most this share of its time on answering, as its load generator needs the rest.
 ANSWERING_SHARE = 0.2
 
@@ -51,15 +51,6 @@ def _number(value: Any) -> float:
     return value
 
 
-class Output(Protocol):
-    """The part of Ansible's display that `Watch` uses."""
-
-    verbosity: int
-
-    def display(self, msg: str, *, screen_only: bool = ..., newline: bool = ...) -> None:
-        """Show a text."""
-
-
 def give_up_s(plan: Plan) -> float:
     """Return how many seconds after the start instant to stop waiting for the load to end."""
     final_read_s = max((part.final_read_timeout_s for part in plan.load), default=0.0)
@@ -73,7 +64,7 @@ def pause_s(left_s: float, took_s: float) -> float:
 
 
 class Progress:
-    """The newest progress of each watched host, which its worker shares in the run's folder."""
+    """The newest progress of each watched host, shared in the run's folder."""
 
     def __init__(self, folder: Path):
         self.folder = folder / "nodes"
@@ -101,7 +92,7 @@ class Watch:
         plan: Plan,
         interval_s: float,
         output: Output,
-        size: Callable[[], tuple[int, int] | None] = terminal_size,
+        size: Callable[[], tuple[int, int] | None],
     ):
         self.plan, self.interval_s, self.output, self.size = plan, interval_s, output, size
         self.samples: list[dict[str, Any]] = []

@@ -1,0 +1,26 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.carry_out`."""
+
+from __future__ import annotations
+
+from ansible.utils.display import Display
+
+from ..plugin_utils.engine.life import carry_out
+from ..plugin_utils.run.connections import connected
+from ..plugin_utils.run.main_process import ansible_user
+from ..plugin_utils.run.step import Step
+
+
+class ActionModule(Step):
+    """Carry out a run with the engine; a refused run is judged at once."""
+
+    def take(self):
+        run = self.the_run
+        with connected(self, self.task_vars, run.plan.hosts) as hosts:
+            carry_out(run, hosts, ansible_user())
+        if run.state.refused:
+            from ..plugin_utils.run.conclude import conclude_run  # slow import, only needed here
+
+            return conclude_run(run.folder, Display().display)
+        return {"changed": True, "as_planned": not run.state.ends_early}

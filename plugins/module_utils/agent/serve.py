@@ -1,0 +1,88 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The standing agent: answers a controller's requests, one JSON line each, until the connection is gone.
+
+The process imports everything once and forks for each request, so no request changes what the next one sees.
+It applies no fault and holds no lease: a run has its own unit, which does not depend on this process.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import select
+import time
+import traceback
+from pathlib import Path
+from typing import Any, BinaryIO, Optional
+
+from ..fault import fault_class, fault_kinds
+from ..linux.tools import add_system_tools
+from ..paths import CHECKSUM
+from . import system, tasks
+
+# Seconds without a request after which the agent exits: a controller may vanish without closing anything.
+IDLE_S = 600.0
+
+
+def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:
+    """Answer the requests on standard input. An agent that was replaced exits, so that the new one starts."""
+    own = _read(checksum)
+    requests, answers = _take_streams()
+    add_system_tools()
+    for kind in fault_kinds():
+        fault_class(kind)
+    while select.select([requests], [], [], idle_s)[0] and (line := requests.readline()):
+        request = json.loads(line)
+        if request["module"] == "clock":  # a fork would add to the reading's error
+            _send(answers, {"wall_ns": time.time_ns()})
+        elif _read(checksum) == own:
+            _import_clients(request["arguments"].get("systems", ()))
+            _answer_in_child(request, answers)
+        else:
+            return
+
+
+def _read(checksum: Path) -> Optional[bytes]:
+    return checksum.read_bytes() if checksum.exists() else None
+
+
+def _take_streams() -> tuple[BinaryIO, BinaryIO]:
+    """Return standard input and output, and keep a system's client and its commands away from both."""
+    requests, answers = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    with Path(os.devnull).open("rb") as nothing:
+        os.dup2(nothing.fileno(), 0)
+    os.dup2(2, 1)
+    return requests, answers
+
+
+def _import_clients(systems: list[str]) -> None:
+    for name in systems:
+        with contextlib.suppress(Exception):  # the task reports it
+            system.client_module(name)
+
+
+def _answer_in_child(request: dict[str, Any], answers: BinaryIO) -> None:
+    child = os.fork()
+    if child == 0:
+        status = 1
+        try:
+            _send(answers, _answer(request))
+            status = 0
+        finally:
+            os._exit(status)
+    if status := os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]):
+        _send(answers, {"failed": True, "msg": f"the agent's task ended with status {status}"})
+
+
+def _answer(request: dict[str, Any]) -> dict[str, Any]:
+    try:
+        return tasks.answer(request)
+    except Exception:
+        return {"failed": True, "msg": f"the agent on this node failed: {traceback.format_exc(0).strip()}"}
+
+
+def _send(answers: BinaryIO, answer: dict[str, Any]) -> None:
+    answers.write(json.dumps(answer).encode() + b"\n")
+    answers.flush()

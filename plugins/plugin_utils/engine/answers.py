@@ -1,0 +1,47 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a host answers. A hostile one may send anything, so only known values are kept."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ..inputs.printable import printable
+
+Answer = dict[str, Any]
+"""A host's answer. If there is none, `failed` or `unreachable` is true, and `msg` says why."""
+RETURNED = {
+    "preflight": ("blockers", "incapable", "queries", "mistakes", "unhealthy", "health", "versions"),
+    "stage": ("staged", "armed", "ahead_s"),
+    "arm": ("armed", "ahead_s"),
+    "progress": ("done", "generators"),
+    "heal": ("stopped", "reverted", "swept"),
+    "ask_state": ("health", "queries"),
+    "collect": ("finished",),
+    "fetch": ("piece",),
+    "collected": (),
+    "clock": ("wall_ns",),
+}
+"""What the agent's tasks may return; everything else in an answer is dropped."""
+
+
+def allowed(answer: Mapping[str, Any], returned: Iterable[str]) -> Answer:
+    """Return only the values of an answer that its task may return."""
+    return {key: answer[key] for key in ("changed", "failed", "msg", *returned) if key in answer}
+
+
+def agent_failed(output: str) -> Answer:
+    """Return the answer for an agent that printed this instead of one."""
+    reason = printable(output.strip()[-300:]) or "no answer"
+    return {
+        "failed": True,
+        "msg": f"the agent on this node failed: {reason}; if it is missing or old, apply the role "
+        "foundation.testbed.node (`testbed up`, or playbooks/provision.yml), which keeps the node's data",
+    }
+
+
+def problem_of(answer: Answer) -> str:
+    """Return why a host gave no answer; empty if it gave one."""
+    failed = answer.get("failed") or answer.get("unreachable")
+    return printable(answer.get("msg") or "it gave no answer", 1000) if failed else ""

@@ -1,0 +1,80 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Follow a run on the hosts that report its progress, until it ends or must be stopped."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+
+from ..inputs.printable import printable
+from ..records.plan import Plan
+from ..records.run_state import Stopped
+from .answers import Answer
+from .hosts import Host, Hosts, Provider
+from .hypervisor_cpu import HypervisorCpu
+from .run import Run
+from .user import User
+from .watching import Progress, Watch, give_up_s, pause_s, read_progress
+
+HEED_EVERY_S, LINE_EVERY_S, LOOK_S = 0.05, 2.0, 60.0
+
+
+def with_progress(plan: Plan) -> list[str]:
+    """Return the observers, and the nodes that generate load."""
+    return list(dict.fromkeys([*(each.name for each in plan.observers), *(part.host for part in plan.load)]))
+
+
+def follow_all(run: Run, hosts: Hosts, user: User) -> bool:
+    """Show the run's progress; returns whether the run came to its planned end."""
+    user.enter("during")
+    names = with_progress(run.plan)
+    answers = hosts.each(lambda _run, host: follow(run, host, names, hosts.provider, user), run, names)
+    if not user.interrupted():
+        user.enter("ending")
+    return not any(answer.get("stopped", True) for answer in answers.values())
+
+
+def follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user: User) -> Answer:
+    """Follow one of the named hosts. The first one shows the progress of all, and may stop the run."""
+    try:
+        return _follow(run, host, names, provider, user)
+    except Exception as error:  # abort conditions and Ctrl-C would no longer work
+        reason = f"The run could not be watched: {printable(error)}."
+        with run.editing() as state:
+            state.stopped = Stopped(by="error", at_s=None, reason=reason)
+        raise
+
+
+def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user: User) -> Answer:
+    plan, leads = run.plan, host.name == names[0]
+    every_s = max(LINE_EVERY_S, plan.duration_s / 5) if user.quiet else LINE_EVERY_S
+    progress, watch = Progress(run.folder), Watch(plan, every_s, user.output, user.terminal_size)
+    cpu = HypervisorCpu(run.folder, plan.testbed_id) if leads and provider.runs_machines_here else None
+    while True:
+        now_s, began_s = time.time() - run.start_wall_ns / 1e9, time.monotonic()
+        if cpu and 0 <= now_s <= plan.duration_s:
+            cpu.record(now_s)
+        answer = host.ask("progress", {"run": run.name}, LOOK_S)  # the run needs no connection
+        progress.post(host.name, answer.get("done") is True, read_progress(str(answer.get("generators"))))
+        took_s = time.monotonic() - began_s
+        finished, generators = progress.read(names if leads else [host.name])
+        if leads and (reason := watch.look(now_s, generators, user.interrupted())):
+            with run.editing() as state:
+                state.stopped = Stopped(**reason)
+        stopped = run.state.stopped is not None
+        if finished or stopped or now_s > give_up_s(plan):
+            break
+        _heed(user, pause_s(plan.duration_s - now_s, took_s))
+    if leads:
+        with run.editing() as state:
+            state.begin_step("collect")
+    return {"finished": finished, "stopped": stopped}
+
+
+def _heed(user: User, seconds: float) -> None:
+    """Wait for `seconds`, or until the user interrupts."""
+    deadline = time.monotonic() + seconds
+    time.sleep(HEED_EVERY_S)
+    while time.monotonic() < deadline and not user.interrupted():
+        time.sleep(HEED_EVERY_S)

@@ -1,0 +1,111 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The hosts of a cluster and their provider, as a run reaches them. No host is trusted."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Protocol
+
+from .admission import Admission
+from .answers import Answer
+from .run import Run
+
+ANSWER_S = 600.0
+
+
+@dataclass(frozen=True)
+class Settings:
+    """What the inventory says about a host."""
+
+    testbed_id: str
+    provider: str = "baremetal"
+    systems: list[str] = field(default_factory=list)
+    units: list[str] = field(default_factory=list)
+    log_paths: list[str] = field(default_factory=list)
+    load_packages: list[str] = field(default_factory=list)
+    recovery_steps: dict[str, str] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, variables: Mapping[str, Any]) -> Settings:
+        """Return the settings in a host's inventory variables."""
+        return cls(
+            variables["testbed_id"],
+            variables["testbed_provider"],
+            list(variables["testbed_applications"]),
+            list(variables["testbed_units"]),
+            list(variables["testbed_log_paths"]),
+            list(variables.get("testbed_load_packages") or ()),
+            dict(variables.get("testbed_recovery_steps") or {}),
+        )
+
+
+class Host(ABC):
+    """One host's agent."""
+
+    def __init__(self, name: str, settings: Settings):
+        self.name, self.settings = name, settings
+
+    @abstractmethod
+    def ask(self, task: str, arguments: Mapping[str, Any], timeout_s: float = ANSWER_S) -> Answer:
+        """Let the agent run one of the tasks in `RETURNED`."""
+
+    @abstractmethod
+    def read_clock(self) -> dict[str, float]:
+        """Return `offset_ms` and `error_ms` of the host's clock; raises ValueError."""
+
+    @abstractmethod
+    def fetch(self, run: str, target: Path) -> None:
+        """Copy the packed records of a run to a file; raises OSError."""
+
+    @abstractmethod
+    def forget(self, run: str) -> None:
+        """Remove the packed records of a run, and mark the run as collected."""
+
+
+class Provider(Protocol):
+    """Whoever made the nodes; it applies power and disk faults from outside."""
+
+    @property
+    def kind(self) -> str:
+        """The provider's name in the inventory."""
+
+    @property
+    def runs_machines_here(self) -> bool:
+        """Whether the nodes are virtual machines of the controller."""
+
+    def check(self, run: Run, admission: Admission) -> None:
+        """Refuse a run if the provider is busy with another one, unreachable, or has a wrong clock."""
+
+    def arm(self, run: Run) -> None:
+        """Start the provider's faults of a run; raises LabError or OSError."""
+
+    def finish(self, run: Run, early: bool) -> Answer:
+        """Wait for the provider's faults to end, or end them now, and fetch their ledgers."""
+
+
+@dataclass(frozen=True)
+class Hosts:
+    """All hosts of a cluster, by name."""
+
+    by_name: Mapping[str, Host]
+    provider: Provider
+
+    def each(
+        self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None
+    ) -> dict[str, Answer]:
+        """Take a step on these hosts at once, or on all of the plan; an error becomes that host's answer."""
+
+        def take(name: str) -> Answer:
+            try:
+                return step(run, self.by_name[name])
+            except Exception as error:
+                return {"failed": True, "msg": f"{type(error).__name__}: {error}"}
+
+        chosen = list(run.plan.hosts if names is None else names)
+        with ThreadPoolExecutor(len(chosen) or 1) as pool:
+            return dict(zip(chosen, pool.map(take, chosen), strict=True))

@@ -1,0 +1,32 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The life of a run."""
+
+from __future__ import annotations
+
+from .collecting import collect_all
+from .ending import await_steady_state, end_faults
+from .following import follow_all
+from .hosts import Hosts
+from .preflight import admit, preflight
+from .run import Run
+from .starting import start
+from .user import User
+
+
+def carry_out(run: Run, hosts: Hosts, user: User) -> None:
+    """Carry out a run's plan and bring its records home. Its state then says whether it was refused.
+
+    Whatever happens after the first host is staged, the run's faults are ended before this returns. If this
+    process is killed instead, the hosts end them on time.
+    """
+    if not admit(run, hosts.each(preflight, run), hosts.provider, user):
+        return
+    as_planned = False
+    try:
+        as_planned = start(run, hosts, user) and follow_all(run, hosts, user)
+    finally:
+        end_faults(run, hosts, user, early=not as_planned)
+    if as_planned:
+        await_steady_state(run, hosts, user)
+    collect_all(run, hosts, user)

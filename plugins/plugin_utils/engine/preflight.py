@@ -1,0 +1,84 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Before a run: ask every host whether it is ready, and admit the run or refuse it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..cluster.monitoring import queries_of
+from ..inputs.exit_status import ExitStatus
+from ..judge import steady_state
+from ..plan.programs import as_written, faults_to_check
+from ..records.run_state import Refused
+from . import admission
+from .answers import Answer, problem_of
+from .hosts import Host, Provider
+from .run import Run
+from .user import User
+
+
+def preflight(run: Run, host: Host) -> Answer:
+    """Run the preflight checks on a host, read its steady state, and measure its clock offset."""
+    answer = host.ask("preflight", _questions(run, host))
+    if problem_of(answer):
+        return answer
+    answer["state"] = ask_state(run, host, wait_s=0.0) if run.plan.steady_state else {}
+    if host.settings.provider == "container":  # containers share this machine's clock
+        return {**answer, "clock": {"offset_ms": 0.0, "error_ms": 0.0}}
+    try:
+        return {**answer, "clock": host.read_clock()}
+    except ValueError as error:
+        return {"failed": True, "msg": f"its clock cannot be read: {error}"}
+
+
+def _questions(run: Run, host: Host) -> dict[str, Any]:
+    plan, settings = run.plan, host.settings
+    locustfiles = (part.locustfile for part in plan.load if part.host == host.name and part.locustfile)
+    generates = any(part.host == host.name and not part.locustfile for part in plan.active_load)
+    return {
+        "agent_sha256": run.state.agent_sha256,
+        "systems": settings.systems,
+        "faults": faults_to_check(plan, host.name),
+        "prometheus": plan.monitor.prometheus,
+        "queries": queries_of(plan) if host.name == plan.observers[0].name else {},
+        "role_variables": plan.role_variables if host.name in plan.members else {},
+        "locustfile": next(map(as_written, locustfiles), None),
+        # A created node needs these only if it generates load.
+        "load_packages": settings.load_packages if generates and settings.provider != "baremetal" else [],
+    }
+
+
+def ask_state(run: Run, host: Host, wait_s: float = 2.0) -> Answer:
+    """Read a host's values of the steady state; a member may take `wait_s` to reach them."""
+    plan = run.plan
+    questions = {
+        "conditions": [as_written(condition) for condition in plan.steady_state],
+        "system": plan.scenario.system if host.name in plan.members else None,
+        "prometheus_url": plan.monitor.prometheus if host.name == plan.observers[0].name else None,
+        "wait_s": wait_s,
+    }
+    return host.ask("ask_state", questions)
+
+
+def admit(run: Run, answers: Mapping[str, Answer], provider: Provider, user: User) -> bool:
+    """Judge and record the answers of `preflight`; returns whether the run may start."""
+    verdict = admission.admit(answers, provider.kind)
+    provider.check(run, verdict)
+    states = {host: answer.get("state", {}) for host, answer in answers.items()}
+    steady = steady_state.judged(run.plan.steady_state, run.plan.members, states)
+    admission.refuse_unsteady(verdict, steady)
+    if user.interrupted():
+        verdict.refuse(admission.BEFORE_THE_START, ExitStatus.VERDICT_UNKNOWN)
+    with run.editing() as state:
+        state.steady_state = {"before": [each.model_dump(by_alias=True) for each in steady]} if steady else {}
+        state.begin_step("stage")
+        if verdict.reasons:
+            state.refused = Refused(reasons=verdict.reasons, status=int(verdict.status))
+        else:
+            state.clock_offset_ms = {host: answer["clock"]["offset_ms"] for host, answer in answers.items()}
+            state.clock_error_ms = {host: answer["clock"]["error_ms"] for host, answer in answers.items()}
+            versions = {host: each["versions"] for host, each in answers.items() if each.get("versions")}
+            state.versions = {**state.versions, "system": versions}
+    return not verdict.reasons

@@ -1,0 +1,40 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A run, as its steps see it: a folder with a plan and a state."""
+
+from __future__ import annotations
+
+from contextlib import AbstractContextManager
+from functools import cached_property
+from pathlib import Path
+
+from ..records.plan import Plan
+from ..records.run_state import RunState, editing
+
+
+class Run:
+    """Everything is in the folder, so that another process can take the next step."""
+
+    def __init__(self, folder: Path):
+        self.folder, self.name = folder, folder.name
+
+    @cached_property
+    def plan(self) -> Plan:
+        """The plan; raises InputError if it is damaged."""
+        return Plan.read(self.folder)
+
+    @property
+    def state(self) -> RunState:
+        """The present content of `run.json`."""
+        return RunState.read(self.folder)
+
+    def editing(self) -> AbstractContextManager[RunState]:
+        """Change `run.json`."""
+        return editing(self.folder)
+
+    @cached_property
+    def start_wall_ns(self) -> int:
+        """The start instant; raises ValueError until it is chosen."""
+        if (start_wall_ns := self.state.start_wall_ns) is None:
+            raise ValueError(f"the run {self.name} has no start instant")
+        return start_wall_ns

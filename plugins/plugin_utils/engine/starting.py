@@ -1,0 +1,94 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Start a run: stage every host, choose the start instant when all are ready, and arm them."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Mapping
+from datetime import UTC, datetime
+
+from ...module_utils.lab.command import LabError
+from ..inputs.printable import printable
+from ..plan.programs import program_of, provider_faults
+from ..records.plan import Plan
+from ..records.run_state import Stopped
+from .admission import BEFORE_THE_START
+from .answers import Answer, problem_of
+from .hosts import Host, Hosts, Provider
+from .run import Run
+from .user import User
+
+# Seconds from arming to the start instant, which also cover the error of the clocks; to the first fault,
+# whose rules a node loads ahead; and to the start if Locust or the provider's program have yet to start.
+AHEAD_S, FAULT_AHEAD_S, SLOW_AHEAD_S = 0.3, 2.0, 3.0
+
+
+def start(run: Run, hosts: Hosts, user: User) -> bool:
+    """Return whether every host and the provider wait for the start instant."""
+    began_s = time.monotonic()
+    answers = hosts.each(stage, run)
+    set_start(run, time.time_ns() + round(1e9 * ahead_s(run.plan, time.monotonic() - began_s)))
+    unready = {host: answer for host, answer in answers.items() if not answer.get("staged")}
+    if unready or user.interrupted():
+        _record(run, _unarmed(unready) or [BEFORE_THE_START], _declined(unready), user)
+        return False
+    return confirm(run, hosts.each(arm, run), hosts.provider, user)
+
+
+def ahead_s(plan: Plan, staging_s: float) -> float:
+    """Return the seconds to leave for arming a cluster that took `staging_s` to stage."""
+    if provider_faults(plan) or any(part.locustfile for part in plan.load):
+        return SLOW_AHEAD_S + staging_s
+    return max([AHEAD_S, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + staging_s
+
+
+def set_start(run: Run, earliest_wall_ns: int) -> None:
+    """Record the start instant."""
+    with run.editing() as state:
+        state.start_wall_ns = math.ceil(earliest_wall_ns / 1e9) * 10**9
+        state.started_at = datetime.fromtimestamp(state.start_wall_ns / 1e9, UTC).isoformat()
+
+
+def stage(run: Run, host: Host) -> Answer:
+    """Give a host its part of the plan; that also arms the host if the start instant is already chosen."""
+    program = program_of(run.plan, host.name, run.name, run.state.start_wall_ns, host.settings.systems)
+    return host.ask("stage", {"program": program})
+
+
+def arm(run: Run, host: Host) -> Answer:
+    """Give a staged host the start instant."""
+    return host.ask("arm", {"run": run.name, "start_wall_ns": run.start_wall_ns})
+
+
+def confirm(run: Run, answers: Mapping[str, Answer], provider: Provider, user: User) -> bool:
+    """Arm the provider if every host is armed; returns whether the run goes on."""
+    unarmed = {host: answer for host, answer in answers.items() if not answer.get("armed")}
+    problems = _unarmed(unarmed)
+    if not (problems or user.interrupted()):
+        try:
+            provider.arm(run)
+        except (LabError, OSError) as error:
+            problems = [f"the provider was not armed: {printable(error)}"]
+    _record(run, problems, _declined(unarmed), user)
+    return not run.state.ends_early
+
+
+def _unarmed(answers: Mapping[str, Answer]) -> list[str]:
+    return [
+        f"{host} was not armed: {problem_of(answer) or 'it gave no answer'}"
+        for host, answer in answers.items()
+    ]
+
+
+def _declined(answers: Mapping[str, Answer]) -> list[str]:
+    return [host for host, answer in answers.items() if answer.get("failed")]
+
+
+def _record(run: Run, problems: list[str], declined: list[str], user: User) -> None:
+    with run.editing() as state:
+        state.aborted, state.declined, state.armed_at_ns = problems, declined, time.time_ns()
+        state.begin_step("run")
+        if user.interrupted():  # not in `aborted`: after a second Ctrl-C, armed nodes carry out the plan
+            state.stopped = Stopped(by="user", at_s=None, reason=BEFORE_THE_START)

@@ -1,0 +1,79 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compile a scenario for the inventory's cluster, show its plan, and create the run's folder."""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+from collections.abc import Mapping
+from hashlib import sha256
+from pathlib import Path
+from typing import Any
+
+from ansible.release import __version__ as ansible_version
+
+from ..cluster.power_switches import unreadable_settings
+from ..cluster.view import cluster_view
+from ..engine.user import Output
+from ..inputs.validation import InputError
+from ..plan.client_options import used_settings
+from ..plan.importing import Importing, compiled
+from ..records import run_folder
+from ..records.run_records import write_json, write_text
+from ..records.run_state import RunState
+from ..report.timeline import overview, timeline
+from ..scenario.scenario import find_scenario
+from ..version import VERSION
+from .agent_archive import agent_archive
+
+OVERRIDES = ("seed", "time_scale")
+
+
+def importing(options: Mapping[str, Any]) -> Importing:
+    """Return how to read a scenario, from the arguments of a module."""
+    overrides = {key: options[key] for key in OVERRIDES if options[key] is not None}
+    return Importing(options["allow_unmapped"], options["experiment_nodes"], overrides)
+
+
+def create_run(
+    scenario: str, how: Importing, runs_dir: Path | None, task_vars: Mapping[str, Any], output: Output
+) -> Path | None:
+    """Return the folder of a new run; without `runs_dir`, only show its timeline. Raises InputError."""
+    state = RunState(began_wall_ns=time.time_ns())
+    cluster, path = cluster_view(task_vars), find_scenario(scenario)
+    read = compiled(path, cluster, how)
+    plan, hostvars = read.plan, task_vars["hostvars"]
+    switched = dict.fromkeys(node for fault in plan.faults for node in fault.power)
+    if problems := unreadable_settings(switched, hostvars):
+        raise InputError(problems)
+    if read.imported:
+        output.display(f"# {path.name}, as a scenario\n{read.imported}")
+    for line in (*(f"{path.name}: left out: {part}" for part in read.unmapped), *read.warnings):
+        output.warning(line)
+    state.client_settings = used_settings(read.data, cluster)
+    output.display((overview if runs_dir else timeline)(plan, state.client_settings))
+    if runs_dir is None:
+        return None
+    state.scenario, state.seed, state.warnings = plan.scenario.name, plan.seed, list(read.warnings)
+    state.agent_sha256 = sha256(agent_archive()).hexdigest()
+    state.command = command_to_repeat({"scenario": scenario, **how.overrides}, task_vars)
+    state.provider = hostvars[next(iter(cluster.nodes))]["testbed_provider"]
+    state.versions = {"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]}
+    state.begin_step("preflight")
+    written = path.with_name("scenario.yml") if path.suffix == ".json" else path
+    folder = run_folder.create(runs_dir.resolve(), written, read.text, state, plan.scenario.name)
+    if read.imported:
+        write_text(folder / "scenario.yml", read.imported)
+    write_json(folder / "role_variables.json", plan.role_variables)
+    return folder
+
+
+def command_to_repeat(variables: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:
+    """Return the command that repeats the run: the same variables, on the same inventory."""
+    sources = " ".join(
+        f"-i {os.path.relpath(source)}" for source in task_vars.get("ansible_inventory_sources") or []
+    )
+    given = " ".join(f"-e {name}={value}" for name, value in variables.items())
+    return f"ansible-playbook {sources} foundation.testbed.run {given}".replace("  ", " ")

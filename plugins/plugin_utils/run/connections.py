@@ -1,0 +1,106 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reach every host of the inventory from one task on the controller, as Ansible itself would."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ansible import constants
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.playbook.play_context import PlayContext
+from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import become_loader, connection_loader
+
+from ...module_utils.paths import AGENT
+from ..engine.contained import ContainedHost
+from ..engine.hosts import Host, Hosts, Settings
+from ..engine.session import SessionHost
+from .provider import InventoryProvider
+from .task_host import TaskHost
+
+SERVE = f"/usr/bin/python3 {AGENT} serve"
+
+
+@contextlib.contextmanager
+def connected(action: Any, task_vars: Mapping[str, Any], names: Iterable[str]) -> Iterator[Hosts]:
+    """Yield these hosts, with the options of the command line and of an action plugin's task."""
+    hosts = {name: _host(action, name, task_vars["hostvars"][name]) for name in names}
+    try:
+        yield Hosts(hosts, InventoryProvider(task_vars))
+    finally:
+        for host in hosts.values():
+            if isinstance(host, SessionHost):
+                host.close()
+
+
+def _host(action: Any, name: str, variables: Mapping[str, Any]) -> Host:
+    """Return a host with a lasting session, unless only Ansible can log in to it."""
+    settings, connection = Settings.of(variables), _connection(action, name, variables)
+    command = _serve_command(connection, connection._play_context.executable)
+    if command is None:
+        commands = _Commands(action._task, connection, connection._play_context, action._loader, None)
+        return ContainedHost(TaskHost(name, settings, commands))
+    retries = connection.get_option("reconnection_retries") if connection.transport == "ssh" else 0
+    return SessionHost(name, settings, command, int(retries))
+
+
+class _Commands(ActionBase):  # type: ignore[misc]
+    """Lends Ansible's way of running a command, with `become`, to a connection."""
+
+    def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
+        """Do nothing: no task uses this plugin."""
+        return {}
+
+
+def _serve_command(connection: Any, shell: str) -> list[str | bytes] | None:
+    """Return the command that starts a host's standing agent; None if it would ask for a password."""
+    become, context, command = connection.become, connection._play_context, SERVE
+    if become and (constants.BECOME_ALLOW_SAME_USER or context.become_user != context.remote_user):
+        command = become.build_become_command(command, connection._shell)
+        if become.prompt:
+            return None
+    if connection.transport == "local":
+        return [shell, "-c", command]
+    if connection.transport != "ssh" or connection.get_option("password") or context.password:
+        return None
+    connection.host = connection.get_option("host") or context.remote_addr
+    remote = shlex.join([shell, "-c", command])
+    ssh = connection.get_option("ssh_executable")
+    return list(connection._build_command(ssh, "ssh", "-T", connection.host, remote))
+
+
+def _connection(action: Any, name: str, variables: Mapping[str, Any]) -> Any:
+    """Return a host's connection plugin, with its shell and `become`, and all their options set."""
+    context = _play_context(action, name, variables)
+    keywords = {**action._task.dump_attrs(), "timeout": context.timeout}
+    keywords.pop("retries", None)
+    keywords |= {key: getattr(context, key) for key in ("password", "become_pass") if getattr(context, key)}
+    connection = connection_loader.get(context.connection, context, task_uuid=action._task._uuid)
+    if connection is None:
+        raise LookupError(f"{name}: the connection plugin {context.connection!r} was not found")
+    if boolean(context.become or False):
+        connection.set_become_plugin(become_loader.get(context.become_method))
+    plugins = {"connection": connection, "shell": connection._shell, "become": connection.become}
+    for kind, plugin in plugins.items():
+        if plugin is not None:
+            names = constants.config.get_plugin_vars(kind, plugin._load_name)
+            options = {key: variables[key] for key in names if key in variables}
+            plugin.set_options(task_keys=keywords, var_options=options)
+    return connection
+
+
+def _play_context(action: Any, name: str, variables: Mapping[str, Any]) -> Any:
+    """Return the settings of the command line and the task, overridden by a host's variables."""
+    given = action._play_context
+    passwords = {"conn_pass": given.password, "become_pass": given.become_pass}
+    names = (key for keys in constants.MAGIC_VARIABLE_MAPPING.values() for key in keys)
+    own = {key: variables[key] for key in names if key in variables}
+    context = PlayContext(passwords=passwords).set_task_and_variable_override(
+        action._task, own, action._templar
+    )
+    context.remote_addr = context.remote_addr or name
+    return context
