@@ -28,9 +28,9 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests ../../roles/network/tests
+    - verify ../shared/etcd ../shared/network
     - side_effect
-    - verify ../../roles/etcd/tests ../../roles/network/tests ../shared/recovered
+    - verify ../shared/etcd ../shared/network ../shared/recovered
     - destroy
 verifier:
   name: testinfra

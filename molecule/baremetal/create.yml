@@ -1,6 +1,6 @@
 ---
 - name: Create hosts that stand in for bare metal
-  ansible.builtin.import_playbook: ../../tests/support/strangers.yml
+  ansible.builtin.import_playbook: "{{ playbook_dir | realpath }}/../../tests/support/strangers.yml"
 
 - name: Record their state
   hosts: nodes:observers
@@ -8,7 +8,7 @@
   tasks:
     - name: Read the state of each host
       ansible.builtin.script:
-        cmd: ../../tests/support/host_state.py
+        cmd: "{{ playbook_dir | realpath | quote }}/../../tests/support/host_state.py"
         executable: /usr/bin/python3
       register: state
       changed_when: false

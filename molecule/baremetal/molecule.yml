@@ -10,7 +10,7 @@ ansible:
         - --extra-vars=lab_baremetal_apt_update=false
   playbooks:
     create: create.yml
-    destroy: ../../tests/support/strangers_absent.yml
+    destroy: ${MOLECULE_PROJECT_DIRECTORY}/tests/support/strangers_absent.yml
 scenario:
   test_sequence:
     - destroy
@@ -18,8 +18,8 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests
+    - verify ../shared/etcd
     - side_effect
-    - verify ../../roles/etcd/tests ../shared/recovered
+    - verify ../shared/etcd ../shared/recovered
     - side_effect release.yml
     - destroy

@@ -8,7 +8,7 @@
   tasks:
     - name: Read the state of each host
       ansible.builtin.script:
-        cmd: ../../tests/support/host_state.py
+        cmd: "{{ playbook_dir | realpath | quote }}/../../tests/support/host_state.py"
         executable: /usr/bin/python3
       register: state
       changed_when: false

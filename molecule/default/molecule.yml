@@ -6,10 +6,10 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests ../../roles/network/tests
+    - verify ../shared/etcd ../shared/network
     - side_effect cut.yml
     - verify during
-    - side_effect ../../playbooks/heal.yml
+    - side_effect ../shared/heal.yml
     - side_effect
-    - verify ../../roles/etcd/tests ../../roles/network/tests ../shared/recovered
+    - verify ../shared/etcd ../shared/network ../shared/recovered
     - destroy

@@ -13,7 +13,7 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests ../../roles/foundation/tests
+    - verify ../shared/etcd ../shared/foundation
     - side_effect
-    - verify ../../roles/etcd/tests ../../roles/foundation/tests ../shared/recovered
+    - verify ../shared/etcd ../shared/foundation ../shared/recovered
     - destroy

@@ -13,7 +13,7 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests ../../roles/foundation/tests ../../roles/mabeam/tests
+    - verify ../shared/etcd ../shared/foundation ../shared/mabeam
     - side_effect
-    - verify ../../roles/etcd/tests ../../roles/foundation/tests ../../roles/mabeam/tests ../shared/recovered
+    - verify ../shared/etcd ../shared/foundation ../shared/mabeam ../shared/recovered
     - destroy

@@ -14,7 +14,7 @@ scenario:
     - side_effect heal.yml
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests kept
+    - verify ../shared/etcd kept
     - side_effect replay.yml
-    - verify ../../roles/etcd/tests kept ../shared/recovered
+    - verify ../shared/etcd kept ../shared/recovered
     - destroy

@@ -14,7 +14,7 @@ scenario:
     - side_effect ../upgrade/heal.yml
     - converge
     - idempotence
-    - verify ../../roles/etcd/tests ../upgrade/kept
+    - verify ../shared/etcd ../upgrade/kept
     - side_effect ../upgrade/replay.yml
-    - verify ../../roles/etcd/tests ../upgrade/kept ../shared/recovered
+    - verify ../shared/etcd ../upgrade/kept ../shared/recovered
     - destroy

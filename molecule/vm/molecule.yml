@@ -8,5 +8,5 @@ scenario:
     - converge
     - idempotence
     - side_effect
-    - verify ../../roles/etcd/tests ../../roles/network/tests ../shared/recovered
+    - verify ../shared/etcd ../shared/network ../shared/recovered
     - destroy

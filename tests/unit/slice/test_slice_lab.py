@@ -7,6 +7,7 @@ from __future__ import annotations
 import gzip
 import io
 import json
+import os
 import subprocess
 import sys
 import zipfile
@@ -140,3 +141,14 @@ def test_every_molecule_scenario_has_a_side_effect_that_exists():
     name = config["ansible"]["playbooks"]["side_effect"]
     scenarios = sorted((ROOT / "molecule").glob("*/molecule.yml"))
     assert scenarios and all((path.parent / name).is_file() for path in scenarios)
+
+
+@pytest.mark.parametrize("folder", ["molecule", "extensions/molecule"])
+def test_the_paths_in_molecules_sequences_exist_through_both_folders(folder):
+    """Pytest removes `..` from a path before it follows a link."""
+    paths = []
+    for file in [*(ROOT / folder).glob("*/molecule.yml"), ROOT / folder / "config.yml"]:
+        home = file.parent if file.name == "molecule.yml" else file.parent / "default"
+        sequence = yaml.safe_load(file.read_text(encoding="utf-8"))["scenario"].get("test_sequence", [])
+        paths += [os.path.normpath(home / path) for step in sequence for path in step.split()[1:]]
+    assert len(paths) > 20 and [path for path in paths if not Path(path).exists()] == []

@@ -1,0 +1,3 @@
+---
+- name: Heal
+  ansible.builtin.import_playbook: foundation.testbed.heal
