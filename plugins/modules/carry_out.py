@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: carry_out
-short_description: Carry out a compiled run on all its hosts, and collect its records
+short_description: Carry out a run and collect its records (internal)
 description:
   - Checks every host, starts the plan on all of them at once, shows its progress, and collects the records
     for M(foundation.testbed.judge).

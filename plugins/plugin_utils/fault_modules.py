@@ -76,7 +76,11 @@ def runtime() -> str:
     modules = {path.stem: path.read_text(encoding="utf-8") for path in sorted(MODULES.glob("[a-z]*.py"))}
     actions = {
         **{kind: {"action_plugin": "foundation.testbed.fault"} for kind in fault_kinds()},
-        **{name: {"action_plugin": "foundation.testbed.heal"} for name in TASKS if not _has_action(name)},
+        **{
+            name: {"action_plugin": "foundation.testbed.heal"}
+            for name in modules
+            if name in TASKS and not _has_action(name)
+        },
     }
     content = {
         "requires_ansible": ">=2.19.0",

@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
     lab,
     link,
     load,
+    overhead,
     report,
     scale,
 )
@@ -27,6 +28,7 @@ PARTS = {
     "detection": detection.main,
     "starts": lab.starts,
     "runs": lab.runs,
+    "overhead": overhead.main,
     "cycles": lab.cycles,
     "faults": faults.main,
     "foundation": foundation.main,

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Measure the main job on five nodes of this machine: start, deployment, skew, overhead, leftovers."""
+"""Measure the main job on five nodes of this machine: start, deployment, skew, leftovers."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ from ansible_collections.foundation.testbed.tests.integration.support import (
 )
 
 HERE = Path(__file__).resolve().parent
-SCENARIO_DURATION_S = 20
 
 
 def new_lab(inventory: str = "inventory") -> Lab:
@@ -77,15 +76,13 @@ def boot_seconds(lab: Lab, *arguments: str) -> float:
 
 
 def runs(times: int = 5) -> None:
-    """Measure the skew of the cut and of the heal, and the wall time beyond the scenario's duration."""
+    """Measure the skew of the cut and of the heal."""
     lab = new_lab()
     must(lab, "provision")
     must(lab, "deploy")
-    skews, heal_skews, overheads = [], [], []
+    skews, heal_skews = [], []
     for _ in range(times):
-        began = time.monotonic()
         outcome = lab.playbook("run", "-e", f"scenario={HERE / 'scenario.yml'}")
-        overheads.append(time.monotonic() - began - SCENARIO_DURATION_S)
         results = record(lab.newest(), "results.json")
         fault = results["faults"][0]
         if outcome.status != 0 or fault["skew_ms"] is None or fault["heal_skew_ms"] is None:
@@ -96,7 +93,6 @@ def runs(times: int = 5) -> None:
     must(lab, "destroy")
     say("skew of the cut, first to last of five nodes", skews, "ms", "<= 3")
     say("skew of the heal, first to last of five nodes", heal_skews, "ms", "<= 3")
-    say("wall time of a run beyond its declared duration", overheads, "s", "<= 8")
 
 
 def cycles(times: int = 20) -> None:

@@ -28,7 +28,6 @@ FEW, MANY = 1, 20
 DURATION_S = 10.0
 PATIENCE = ("-e", "lab_container_timeout_s=300", "-e", "network_timeout_s=60")
 CHART = ROOT / "docs" / "images" / "scale.svg"
-STAGING = "Stage the node's part of the plan and arm it"
 
 Figures = dict[str, float]
 
@@ -91,12 +90,11 @@ def measured(nodes: int, folder: Path) -> Figures:
             result["provision again"] = must(lab, "provision", *PATIENCE)
             result["deploy"] = must(lab, "deploy")
             for faults in (MANY, FEW):
-                outcome = lab.playbook("run", "-e", f"scenario={scenario_of(faults, folder)}")
+                lab.playbook("run", "-e", f"scenario={scenario_of(faults, folder)}")
                 run = record(lab.newest())
                 steps = {step["name"]: step["ended_s"] - step["started_s"] for step in run["steps"]}
-                tasks = outcome.output.count(f"TASK [{STAGING}]")
                 print(
-                    f"{nodes} nodes, {faults} faults: staged by {tasks} task in {steps['stage']:.1f} s",
+                    f"{nodes} nodes, {faults} faults: staged in {steps['stage']:.1f} s",
                     flush=True,
                 )
                 result |= {name: steps[name] for name in ("preflight", "stage", "collect", "judge")}

@@ -65,12 +65,12 @@ def say(answer: Any) -> None:
 
 VERBS: dict[str, Callable[..., Any]] = {
     "install": lambda: part("install").install(Path(sys.argv[0])),
-    "serve": lambda: part("serve").serve(),
     "task": lambda: part("tasks").main(),
     "run": lambda folder: part("runner").main(folder),
     "resume": lambda folder: part("runner").main(folder, resumed=True),
     "load": load,
     "monitor": monitor,
+    "serve": lambda: part("serve").serve(),
     "revert": revert,
     "recover": lambda: part("recover").recover(),
     "heal": lambda run=None: say(part("heal").heal(run)),

@@ -17,16 +17,15 @@ from ..words import listed
 from . import heal, lock, system
 
 MINIMUM_FREE_BYTES = 64 * 2**20
-# Seconds to wait for an unhealthy system to become healthy.
-PATIENCE_S = 5.0
 
 
-def preflight(systems: list[str], faults: list[dict[str, Any]]) -> dict[str, Any]:
+def preflight(systems: list[str], faults: list[dict[str, Any]], patience_s: float) -> dict[str, Any]:
     """Return the reasons not to run on this node, and the health and versions of its systems.
 
-    `faults` are the plan's faults on this node: `{"id", "type", "node"}`.
+    `faults` are the plan's faults on this node: `{"id", "type", "node"}`. A system may take `patience_s`
+    to become healthy.
     """
-    health = {name: _healthy_soon(name) for name in systems}
+    health = {name: _healthy_soon(name, patience_s) for name in systems}
     return {
         "blockers": [*_lock(), *_leftovers(), *_disk()],
         "incapable": [
@@ -58,8 +57,8 @@ def objections(kind: str, program: dict[str, Any]) -> list[str]:
     return [*cuts_management(fault.cuts_off(program), ssh_connection()), *fault.capable(program)]
 
 
-def _healthy_soon(name: str) -> dict[str, Any]:
-    deadline = time.monotonic() + PATIENCE_S
+def _healthy_soon(name: str, patience_s: float) -> dict[str, Any]:
+    deadline = time.monotonic() + patience_s
     while not (answer := system.status(name))["healthy"] and time.monotonic() < deadline:
         time.sleep(0.25)
     return answer

@@ -46,9 +46,10 @@ def preflight(
     role_variables: dict[str, Any],
     locustfile: Optional[dict[str, Any]] = None,
     load_packages: Optional[list[str]] = None,
+    patience_s: float = 0.0,
 ) -> Answer:
     """Check whether this node is ready for a run."""
-    answer = checks.preflight(systems, faults)
+    answer = checks.preflight(systems, faults, patience_s)
     answer["blockers"] += checks.missing_for_load(load_packages or [])
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}

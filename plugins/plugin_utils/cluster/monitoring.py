@@ -11,7 +11,6 @@ from typing import Any
 from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
 from ..inputs.fields import short_name
-from ..records.plan import Plan
 from .systems import System
 
 Entry = dict[str, Any]
@@ -120,15 +119,6 @@ def monitor_program(
         "prometheus": PROMETHEUS,
         "series": at_interval([*declared, *asked], "query", scrape_interval_s),
     }
-
-
-def queries_of(plan: Plan) -> dict[str, str]:
-    """Return the scenario's own PromQL expressions, by their key in the scenario."""
-    criteria = {f"success_criteria.{one.name}.promql": one.query for one in plan.criteria if one.query}
-    states = {
-        f"steady_state[{i}].promql": one.promql for i, one in enumerate(plan.steady_state) if one.promql
-    }
-    return criteria | states
 
 
 def monitoring_vars(systems: Mapping[str, System]) -> Entry:

@@ -35,10 +35,10 @@ class Settings:
         """Return the settings in a host's inventory variables."""
         return cls(
             variables["testbed_id"],
-            variables["testbed_provider"],
-            list(variables["testbed_applications"]),
-            list(variables["testbed_units"]),
-            list(variables["testbed_log_paths"]),
+            variables.get("testbed_provider", "baremetal"),
+            list(variables.get("testbed_applications") or ()),
+            list(variables.get("testbed_units") or ()),
+            list(variables.get("testbed_log_paths") or ()),
             list(variables.get("testbed_load_packages") or ()),
             dict(variables.get("testbed_recovery_steps") or {}),
         )

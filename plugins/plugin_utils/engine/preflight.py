@@ -7,16 +7,18 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..cluster.monitoring import queries_of
 from ..inputs.exit_status import ExitStatus
 from ..judge import steady_state
-from ..plan.programs import as_written, faults_to_check
+from ..plan.programs import as_written, faults_to_check, queries_of
 from ..records.run_state import Refused
 from . import admission
 from .answers import Answer, problem_of
 from .hosts import Host, Provider
 from .run import Run
 from .user import User
+
+# A system may take this long to become healthy, or this many timeouts of an operation on a slow cluster.
+PATIENCE_S, TIMEOUTS, LONGEST_PATIENCE_S = 5.0, 6, 60.0
 
 
 def preflight(run: Run, host: Host) -> Answer:
@@ -37,9 +39,11 @@ def _questions(run: Run, host: Host) -> dict[str, Any]:
     plan, settings = run.plan, host.settings
     locustfiles = (part.locustfile for part in plan.load if part.host == host.name and part.locustfile)
     generates = any(part.host == host.name and not part.locustfile for part in plan.active_load)
+    timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
     return {
         "agent_sha256": run.state.agent_sha256,
         "systems": settings.systems,
+        "patience_s": min(max(PATIENCE_S, TIMEOUTS * timeout_s), LONGEST_PATIENCE_S),
         "faults": faults_to_check(plan, host.name),
         "prometheus": plan.monitor.prometheus,
         "queries": queries_of(plan) if host.name == plan.observers[0].name else {},

@@ -48,6 +48,15 @@ def provider_faults(plan: Plan) -> list[Program]:
     ]
 
 
+def queries_of(plan: Plan) -> dict[str, str]:
+    """Return the scenario's own PromQL expressions, by their key in the scenario."""
+    criteria = {f"success_criteria.{one.name}.promql": one.query for one in plan.criteria if one.query}
+    states = {
+        f"steady_state[{i}].promql": one.promql for i, one in enumerate(plan.steady_state) if one.promql
+    }
+    return criteria | states
+
+
 def faults_to_check(plan: Plan, host: str) -> list[Program]:
     """Return the id, type and own part of a host's faults, to ask before a run whether it supports them."""
     return [

@@ -8,11 +8,13 @@ import json
 import os
 import pty
 import signal
+import subprocess
 import termios
 import threading
 import time
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.claim import CLAIM
 from support import HERE, ROOT, Lab, record, wait_until
 
 pytestmark = pytest.mark.lab
@@ -89,9 +91,15 @@ def test_ctrl_c_in_mid_cut_heals_at_once_judges_and_is_unknown(whole):
 
 
 def test_ctrl_c_before_the_start_begins_nothing(whole):
-    terminal = Terminal(whole, "to_interrupt")
-    terminal.wait_for("PLAY [Stage every node]")
-    terminal.press(CTRL_C)
+    hold = whole.ssh_command("n1", f"mkdir -p {CLAIM.parent}; flock {CLAIM} sh -c 'echo; cat'")
+    with subprocess.Popen(hold, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as claim:
+        claim.stdout.readline()  # n1 cannot be staged until this process ends
+        terminal = Terminal(whole, "to_interrupt")
+        wait_until(
+            lambda: "foundation-testbed-run" in whole.on("n2", "systemctl list-units"), "n2 staged", 120
+        )
+        terminal.press(CTRL_C)
+        terminal.wait_for("the run will not start")
     status = terminal.finish()
     results = record(terminal.folder, "results.json")
     assert (status, results["verdict"]) == (11, "unknown"), terminal.output[-3000:]

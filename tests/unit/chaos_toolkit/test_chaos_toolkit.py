@@ -79,7 +79,7 @@ def test_stopped_instances_and_toxics_have_their_begin_and_end():
 
 def test_commands_become_faults_of_the_nodes_they_are_run_on():
     read = compiled(HERE / "commands.yaml", CLUSTER, Importing(nodes=["n4"]))
-    faults = {fault["id"]: fault for fault in read.plan["faults"]}
+    faults = {fault["id"]: fault for fault in read.data["faults"]}
     spans = {name: (fault["start_s"], fault["end_s"]) for name, fault in faults.items()}
     assert spans == {"a-1-slow-link": (5, 26), "cut": (11, 26), "stress": (11, 23), "pause": (23, 28),
                      "pods": (26, 31)}  # fmt: skip
@@ -148,7 +148,7 @@ def test_an_import_is_refused_until_told_to_leave_things_out(tmp_path):
         compiled(path, CLUSTER, Importing())
     assert "allow_unmapped" in caught.value.problems[-1]
     read = compiled(path, CLUSTER, Importing(allow_unmapped=True))
-    assert len(read.unmapped) == 1 and len(read.plan["faults"]) == 1
+    assert len(read.unmapped) == 1 and len(read.data["faults"]) == 1
 
 
 def test_names_from_an_inventory_are_texts_of_another_kind(tmp_path):

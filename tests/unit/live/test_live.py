@@ -12,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.callback import live
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import live_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.watching import (
     Progress,
     Watch,
@@ -20,7 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.watching
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import abort_reason, combined
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedAbort
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import live_view, main_process
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import main_process
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st
@@ -272,7 +273,7 @@ def _own_hook(monkeypatch):
 
 @pytest.mark.parametrize(
     ("left_s", "took_s", "expected_s"),
-    [(30, 0.04, 1), (1, 0.04, 0.2), (30, 0.5, 2), (1, 0.5, 2), (30, 20, 5)],
+    [(30, 0.04, 1), (1, 0.01, 0.1), (30, 0.5, 2), (1, 0.5, 2), (30, 20, 5)],
 )
 def test_a_host_that_answers_slowly_is_asked_less_often(left_s, took_s, expected_s):
     assert pause_s(left_s, took_s) == pytest.approx(expected_s)

@@ -18,7 +18,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitor
     at_interval,
     monitor_program,
     monitoring_vars,
-    queries_of,
     system_series,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
@@ -27,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import admit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import queries_of
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st

@@ -273,7 +273,7 @@ def test_a_declared_option_that_the_client_cannot_use_gets_a_warning_and_changes
 def test_the_terminal_shows_the_settings_of_each_client_group_without_secrets(project):
     write_system(client=SQL | {"password": "hunter2"})
     result = compile_with({"isolation": "read committed", "operations": {"read": SELECT}}, {})
-    text = overview(Plan.model_validate_json(result.text), used_settings(result.plan, view_of()))
+    text = overview(Plan.model_validate_json(result.text), used_settings(result.data, view_of()))
     login = "server=postgresql, user=u, password=(hidden), database=d"
     assert f"clients   n1: operations=read, {login}, isolation=read committed\n" in text
     assert f"clients   n2: {login}, isolation=serializable\n" in text
@@ -286,7 +286,7 @@ def test_the_report_shows_the_settings_and_the_scenario_without_secrets(project)
     folder = project / "run"
     write_run(folder, Shape(rate_per_s=5.0))
     run = json.loads((folder / "run.json").read_text())
-    run["client_settings"] = used_settings(result.plan, view_of())
+    run["client_settings"] = used_settings(result.data, view_of())
     (folder / "run.json").write_text(json.dumps(run))
     Path("scenario.yml").replace(folder / "scenario.yml")
     judge(folder)

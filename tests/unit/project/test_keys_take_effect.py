@@ -14,13 +14,15 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.action import steady_state as steady_action
 from ansible_collections.foundation.testbed.plugins.module_utils.contracts.check import Check
 from ansible_collections.foundation.testbed.plugins.module_utils.contracts.exchange import Answer
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import Outcome
 from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule import Operations
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import load_contract
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.ending import judge_steady_state
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.user import User
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge import steady_state
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import abort_reason
@@ -31,6 +33,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.file import load_pipeline
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_state import RunState
 from ansible_collections.foundation.testbed.tests.support.own_files import (
     compile_scenario,
     read_inventory,
@@ -243,10 +246,10 @@ def test_a_steady_state_is_judged_by_its_bound_and_its_nodes(project, condition,
 
 @pytest.mark.parametrize(("wait", "again"), [("0s", False), ("1h", True)])
 def test_recovery_wait_decides_whether_the_steady_state_is_checked_again(project, wait, again):
-    (project / "run.json").write_text('{"steady_state": {}}')
-    plan = plan_of(steady_state=[{"state": "leader", "is": True}], recovery_wait=wait)
-    ended = SimpleNamespace(folder=project, plan=plan, start_wall_ns=time.time_ns() - 60e9, take_answers=dict)
-    assert steady_action.ActionModule.take(ended)["again"] is again
+    RunState(start_wall_ns=time.time_ns() - 60 * 10**9).write(project)
+    run = Run(project)
+    run.plan = plan_of(steady_state=[{"state": "leader", "is": True}], recovery_wait=wait)
+    assert judge_steady_state(run, {}, User(None))["again"] is again
 
 
 def test_a_node_gets_its_overrides_and_its_expanded_commands_and_paths(project):
@@ -268,7 +271,7 @@ def test_a_fault_acts_on_the_units_and_the_data_of_the_system(project):
         workload={"rate": 1, "mix": {"read": 1}},
         conditions=[{"at": "1s", "for": "1s", "nodes": ["n1"], **fault} for fault in faults],
         success_criteria={"error_rate": 0},
-    ).plan["faults"]
+    ).data["faults"]
     assert (pause["nodes"]["n1"]["units"], fill["nodes"]["n1"]["path"]) == (["a.service"], "/srv/a")
 
 

@@ -13,6 +13,7 @@ from datetime import datetime, timedelta, timezone
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import run_folder
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import FIELDS, read_history
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_state import RunState, editing
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st
@@ -89,9 +90,9 @@ def test_a_run_is_named_by_its_utc_time():
 def test_a_new_run_is_the_latest_and_an_older_one_can_still_be_found(tmp_path):
     scenario = tmp_path / "split.yml"
     scenario.write_text("name: x\n")
-    first = run_folder.create(tmp_path / "runs", scenario, "{}\n", {"seed": 1})
+    first = run_folder.create(tmp_path / "runs", scenario, "{}\n", RunState(seed=1))
     older = shutil.move(first, first.with_name("20200101T000000Z-split"))
-    second = run_folder.create(tmp_path / "runs", scenario, "{}\n", {"seed": 2})
+    second = run_folder.create(tmp_path / "runs", scenario, "{}\n", RunState(seed=2))
     assert run_folder.find_run(tmp_path / "runs", "latest") == second
     assert run_folder.find_run(tmp_path / "runs", older.name) == older
     assert run_folder.find_run(tmp_path / "elsewhere", str(older)) == older
@@ -112,7 +113,8 @@ def test_runs_that_begin_in_the_same_second_have_folders_of_their_own(tmp_path, 
     with ThreadPoolExecutor(8) as pool:
         folders = list(
             pool.map(
-                lambda seed: run_folder.create(tmp_path / "runs", scenario, "{}\n", {"seed": seed}), range(24)
+                lambda seed: run_folder.create(tmp_path / "runs", scenario, "{}\n", RunState(seed=seed)),
+                range(24),
             )
         )
     endings = ["", *(f"-{number}" for number in range(2, 25))]
@@ -127,16 +129,20 @@ def test_runs_that_begin_in_the_same_second_have_folders_of_their_own(tmp_path, 
 def test_a_step_ends_where_the_next_begins(tmp_path):
     (tmp_path / "run.json").write_text(json.dumps({"began_wall_ns": 10**18, "steps": []}))
     for name in ("stage", "run", None):
-        run_folder.mark_step(tmp_path, name)
+        with editing(tmp_path) as state:
+            state.begin_step(name)
     stage, run = json.loads((tmp_path / "run.json").read_text())["steps"]
     assert (stage["name"], run["name"]) == ("stage", "run")
     assert stage["started_s"] <= stage["ended_s"] == run["started_s"] <= run["ended_s"]
 
 
-def test_an_update_keeps_what_it_is_not_told(tmp_path):
-    (tmp_path / "run.json").write_text('{"a": 1, "b": 2}')
-    assert run_folder.update(tmp_path, b=3) == {"a": 1, "b": 3}
-    assert json.loads((tmp_path / "run.json").read_text()) == {"a": 1, "b": 3}
+def test_an_edit_keeps_unknown_fields_adds_no_others_and_refuses_a_wrong_type(tmp_path):
+    (tmp_path / "run.json").write_text('{"a": 1, "seed": 2}')
+    with editing(tmp_path) as state:
+        state.seed = 3
+    with pytest.raises(ValueError, match="start_wall_ns"), editing(tmp_path) as state:
+        state.start_wall_ns = "noon"
+    assert json.loads((tmp_path / "run.json").read_text()) == {"a": 1, "seed": 3}
 
 
 def test_parts_stay_until_every_host_is_collected(tmp_path):

@@ -102,7 +102,7 @@ def test_the_requirement_of_a_contract_is_accepted(tmp_path):
 
 
 def connections(result):
-    return sum(client["connections"] for part in result.plan["load"] for client in part["clients"])
+    return sum(client["connections"] for part in result.data["load"] for client in part["clients"])
 
 
 def test_max_in_flight_limits_each_generator_as_the_users_that_it_names(compile_file):
@@ -124,7 +124,7 @@ def test_max_in_flight_is_refused_together_with_users(compile_file):
 
 def test_undeclared_client_options_reach_the_client_with_a_warning_in_the_report(compile_file, project):
     result = compile_file("old", clients=[{"to": "any", "options": {"<b>quorum": 2}}])
-    assert result.plan["load"][0]["clients"][0]["options"] == {"<b>quorum": 2}
+    assert result.data["load"][0]["clients"][0]["options"] == {"<b>quorum": 2}
     page = render(
         Results(run="r", scenario="s", verdict="pass"), RunRecords(run={"warnings": result.warnings}), None
     )
@@ -159,7 +159,7 @@ def test_the_errors_of_a_destructive_fault_say_what_to_write(compile_file):
         compile_file(conditions=[kill])
     with pytest.raises(InputError, match="write `max_down: 3`"):
         compile_file(conditions=[kill | {"nodes": "all"}])
-    assert compile_file(conditions=[kill | {"nodes": "all", "max_down": 3}]).plan["faults"]
+    assert compile_file(conditions=[kill | {"nodes": "all", "max_down": 3}]).data["faults"]
 
 
 def test_a_step_with_its_old_arguments_says_what_to_write():

@@ -10,6 +10,7 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._grudges import complete_grudge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import admission
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
@@ -18,7 +19,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import (
     compile_plan,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import admission
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     SCENARIOS_DIR,
     Scenario,

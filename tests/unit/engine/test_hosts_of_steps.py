@@ -33,7 +33,7 @@ def folder(tmp_path):
         ({"aborted": []}, "heal", []),
         ({"aborted": ["n1 was not armed"]}, "watch", []),
         ({"aborted": ["n1 was not armed"]}, "heal", ALL),
-        ({"stopped": {"by": "user"}}, "heal", ALL),
+        ({"stopped": {"by": "user", "at_s": None, "reason": ""}}, "heal", ALL),
         ({}, "collect", []),
         ({"start_wall_ns": 1, "declined": ["n1"]}, "collect", ["n2", "o1"]),
     ],

@@ -11,7 +11,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -60,27 +59,28 @@ def answers(home):
     }
 
 
-@pytest.fixture
-def output(tmp_path):
-    """Return what Ansible prints for a playbook on such nodes."""
+def play(playbook, tmp_path, reads="cat"):
+    """Return what Ansible prints for a playbook on such nodes; a node answers when `reads` has ended."""
     hosts = {}
     for name, answer in answers(tmp_path).items():
         text = answer if isinstance(answer, str) else json.dumps(answer)
         (tmp_path / f"{name}.answer").write_text(text)
         shell = tmp_path / name
         answered = "yes" if name == "endless" else f"cat {shell}.answer"
-        shell.write_text(f"#!/bin/sh\ncat > /dev/null\n{answered}\n")
+        shell.write_text(f"#!/bin/sh\n{reads} > /dev/null\n{answered}\n")
         shell.chmod(0o755)
         hosts[name] = {
             "ansible_connection": "local", "ansible_shell_executable": str(shell),
             "testbed_address": "10.0.0.1", "home": str(tmp_path), "testbed_id": "t", "testbed_provider": "vm",
             "testbed_applications": [], "testbed_units": [], "testbed_log_paths": [],
         }  # fmt: skip
+    *nodes, observer = ({"name": name} for name in hosts)
+    planned = plan(nodes=nodes, observers=[observer])
     (tmp_path / "r").mkdir()
-    (tmp_path / "r/plan.json").write_text(plan().model_dump_json(by_alias=True))
-    (tmp_path / "r/run.json").write_text(json.dumps({"start_wall_ns": 0, "agent_sha256": "0"}))
+    (tmp_path / "r/plan.json").write_text(planned.model_dump_json(by_alias=True))
+    (tmp_path / "r/run.json").write_text(json.dumps({"start_wall_ns": 0, "began_wall_ns": 0}))
     (tmp_path / "hosts.yml").write_text(json.dumps({"nodes": {"hosts": hosts}}))
-    (tmp_path / "playbook.yml").write_text(json.dumps(PLAYBOOK))
+    (tmp_path / "playbook.yml").write_text(json.dumps(playbook))
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", tmp_path / "hosts.yml"]
     done = subprocess.run(
         [*command, tmp_path / "playbook.yml"],
@@ -95,11 +95,21 @@ def output(tmp_path):
     return done.stdout + done.stderr
 
 
-def test_hostile_nodes_leave_the_controller_as_it_is(output, tmp_path):
-    names = list(answers(tmp_path))
+def test_hostile_nodes_leave_the_controller_as_it_is(tmp_path):
+    output, names = play(PLAYBOOK, tmp_path), list(answers(tmp_path))
     for name in names:
         assert f"{name} has 10.0.0.1, one of {len(names)}" in output, output
     assert "lookup(" in (tmp_path / "r/answers/template").read_text()
+    assert not (tmp_path / "owned").exists()
+    assert not [character for character in output if character < " " and character not in "\n\t"]
+    assert "\x9b" not in output
+
+
+def test_the_engine_refuses_each_hostile_node_and_stays_as_it_is(tmp_path):
+    task = {"foundation.testbed.carry_out": {"folder": str(tmp_path / "r")}}
+    output = play([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}], tmp_path, "head -1")
+    reasons = json.loads((tmp_path / "r/results.json").read_text())["reasons"]
+    assert [reason.partition(" cannot run: ")[0] for reason in reasons] == list(answers(tmp_path)), output
     assert not (tmp_path / "owned").exists()
     assert not [character for character in output if character < " " and character not in "\n\t"]
     assert "\x9b" not in output

@@ -5,13 +5,18 @@
 from __future__ import annotations
 
 import io
+import json
 import tarfile
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.action.collect import ActionModule, file_size_limit
+from ansible_collections.foundation.testbed.plugins.action.collect import ActionModule
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.records import archive_names
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import collecting
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_task
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run.task_host import file_size_limit
 
 RUN = "20260101T000000Z-etcd"
 ARCHIVE = f"/var/lib/foundation-testbed/{RUN}.tar.gz"
@@ -52,12 +57,16 @@ def collect(node, folder, monkeypatch, /, **answer):
     """Run the action with this answer from the node's agent."""
     task = SimpleNamespace(args={"folder": str(folder)}, check_mode=False, async_val=0)
     action = ActionModule(task, node, None, None, None, None)
-    action.start_wall_ns, action.variables = 0, {"testbed_units": [], "testbed_log_paths": []}
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
-    monkeypatch.setattr(action, "_comeback", dict)
-    monkeypatch.setattr(action, "ask", lambda *_module, **_arguments: {"changed": True, **answer})
-    monkeypatch.setattr(action, "_low_level_execute_command", node.commands.append)
-    return action.run(task_vars={"inventory_hostname": "n1"})
+    monkeypatch.setattr(Run, "start_wall_ns", 0)
+    monkeypatch.setattr(collecting, "_comeback", lambda *_: {})
+
+    def execute(command, in_data=None):
+        node.commands += [] if command == node_task.TASK else [command]
+        return {"stdout": json.dumps({"changed": True, **answer})}
+
+    monkeypatch.setattr(action, "_low_level_execute_command", execute)
+    return action.run(task_vars={"inventory_hostname": "n1", "hostvars": {"n1": {"testbed_id": "t"}}})
 
 
 @pytest.mark.parametrize("path", ["/etc/shadow", "/x\n!touch /tmp/owned\n", "$(reboot)", None, ["x"]])
