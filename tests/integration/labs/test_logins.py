@@ -10,12 +10,13 @@ from support import HERE, Lab, deployed, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CLUSTER = {
-    "plugin": "foundation.testbed.cluster", "testbed_id": "ilogin", "node_count": 5, "subnet": "10.77.82.0/24",
-    "applications": ["etcd"], "image": {"packages": ["sudo"]},
+    "plugin": "foundation.testbed.cluster", "testbed_id": "ilogin", "node_count": 5,
+    "subnet": "10.77.82.0/24", "applications": ["etcd"], "image": {"packages": ["sudo"]},
 }  # fmt: skip
 USER = "useradd -m ada && cp -r /root/.ssh /home/ada && chown -R ada /home/ada && echo ada:secret | chpasswd"
 SUDO = USER + " && echo 'ada ALL=(ALL) {} ALL' > /etc/sudoers.d/ada"
 SSHD = "sed -i '1i {}' /etc/ssh/sshd_config && systemctl restart ssh"
+ONLY_PASSWORDS = r"PermitRootLogin yes\nPasswordAuthentication yes\nPubkeyAuthentication no"
 BECOME = {"ansible_user": "ada", "ansible_become": True}
 
 
@@ -34,10 +35,7 @@ def logins(lab):
             f"{SUDO.format('')} && {SSHD.format('AllowUsers ada')}",
             BECOME | {"ansible_become_password": "secret"},
         ),
-        "observer1": (
-            f"{SUDO.format('NOPASSWD:')} && {SSHD.format('AllowUsers ada')} && {SSHD.format('PasswordAuthentication yes')}",
-            BECOME | password,
-        ),
+        "observer1": (f"echo root:secret | chpasswd && {SSHD.format(ONLY_PASSWORDS)}", password),
     }
 
 

@@ -78,12 +78,11 @@ def test_an_enrolment_that_cannot_be_read_is_none(tmp_path, text):
 
 def test_a_node_with_leftovers_or_an_ill_system_is_not_fit(journal, kind, monkeypatch, tmp_path):
     monkeypatch.setattr(preflight, "STATE", tmp_path)
-    monkeypatch.setattr(preflight, "PATIENCE_S", 0.0)
     ill = {"healthy": False, "leader": False, "revision": None, "error": "no leader"}
     monkeypatch.setattr(preflight.system, "status", lambda name: ill)
     monkeypatch.setattr(preflight.system, "version", lambda name: "1.2")
     journal.add("r", "a", "pretended", {"trace": "a"})
-    answer = preflight.preflight(["etcd"], [{"id": "p", "type": "pretended", "node": {}}])
+    answer = preflight.preflight(["etcd"], [{"id": "p", "type": "pretended", "node": {}}], 0.0)
     assert answer["blockers"] == [
         "the fault a was not reverted; run heal first",
         "trace is left over from an earlier fault; run heal first",
@@ -91,7 +90,7 @@ def test_a_node_with_leftovers_or_an_ill_system_is_not_fit(journal, kind, monkey
     assert answer["incapable"] == ["p (pretended): no nft"]
     assert answer["unhealthy"] == ["etcd: no leader"]
     monkeypatch.setattr(preflight, "MINIMUM_FREE_BYTES", 2**62)
-    assert any("MiB are free" in reason for reason in preflight.preflight([], [])["blockers"])
+    assert any("MiB are free" in reason for reason in preflight.preflight([], [], 0.0)["blockers"])
 
 
 @given(st.integers(0, 600), st.integers(1, 600), st.floats(1, 60))
