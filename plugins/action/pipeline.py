@@ -94,7 +94,7 @@ class ActionModule(ActionBase):
 def _existing(job):
     return (
         f"{job.name}: given the existing cluster {job.testbed_id}, which the stage would remove; allowed: "
-        f"one of its own. To remove it now: ansible-playbook -i {job.cluster} playbooks/destroy.yml"
+        f"one of its own. To remove it now: testbed down -i {job.cluster}"
     )
 
 

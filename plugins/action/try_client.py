@@ -9,7 +9,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.project.trial import Trial
+from ..plugin_utils.project.trial import try_client
 
 
 class ActionModule(ActionBase):
@@ -27,12 +27,6 @@ class ActionModule(ActionBase):
             }
         )
         try:
-            findings = dict(Trial(options["system"], options["server"], options["timeout_s"]).findings())
+            return {**result, **try_client(**options, show=Display().display)}
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
-        for title, problem in findings.items():
-            Display().display(f"WRONG  {title}: {problem}" if problem else f"ok     {title}")
-        if wrong := sum(map(bool, findings.values())):
-            msg = f"{wrong} of {len(findings)} attempts went wrong"
-            result.update(failed=True, msg=msg, testbed_exit=int(ExitStatus.VERDICT_FAIL))
-        return {**result, "changed": True}

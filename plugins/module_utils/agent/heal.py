@@ -35,7 +35,7 @@ def active_units(run: str = "*") -> list[str]:
 
 def busy_with(run: str) -> str:
     """Return the error message for a node on which a run is active."""
-    return f"the run {run} is active on this node; wait until it ends, or run heal.yml"
+    return f"the run {run} is active on this node; wait until it ends, or run `testbed heal`"
 
 
 def to_heal(run: Optional[str] = None) -> dict[str, Any]:

@@ -31,4 +31,4 @@ def require_unlocked(path: Path = LOCK) -> None:
     lock = read_lock(path)
     if lock is not None:
         since, by, reason = (lock.get(key) or "unknown" for key in ("since", "by", "reason"))
-        raise Locked(f"this host is locked since {since} by {by} ({reason}); playbooks/unlock.yml unlocks it")
+        raise Locked(f"this host is locked since {since} by {by} ({reason}); `testbed unlock` unlocks it")

@@ -76,8 +76,8 @@ def _leftovers() -> list[str]:
     left = heal.to_heal()
     if left["stopped"]:
         return [heal.busy_with(run_of_unit(unit)) for unit in left["stopped"]]
-    return [f"the fault {fault} was not reverted; run heal first" for fault in left["reverted"]] + [
-        f"{trace} is left over from an earlier fault; run heal first" for trace in left["swept"]
+    return [f"the fault {fault} was not reverted; run `testbed heal` first" for fault in left["reverted"]] + [
+        f"{trace} is left over from an earlier fault; run `testbed heal` first" for trace in left["swept"]
     ]
 
 

@@ -57,12 +57,10 @@ def preflight(
     # It may be missing or empty after a power cut.
     deployed = DEPLOYED.read_text(encoding="utf-8") if systems and DEPLOYED.exists() else ""
     if CHECKSUM.read_text(encoding="utf-8") != agent_sha256 or deployed not in ("", agent_sha256):
-        answer["blockers"].append(
-            "its agent or a role has changed: run `testbed up`, or provision.yml and deploy.yml"
-        )
+        answer["blockers"].append("its agent or a role has changed: run `testbed up`")
     present = role_variables_here()
     if present != role_variables:
-        answer["blockers"].append(f"its system has different options ({present}): run playbooks/deploy.yml")
+        answer["blockers"].append(f"its system has different options ({present}): run `testbed up`")
     return answer
 
 
@@ -92,7 +90,7 @@ def arm(check: bool, run: str, start_wall_ns: int) -> Answer:
     """Give a staged run its start instant."""
     lock.require_unlocked()
     if (run_dir(run) / "done.json").exists():
-        raise TaskFailed("the run was ended by heal.yml before it started")
+        raise TaskFailed("the run was healed before it started")
     staging.set_start(run_dir(run), start_wall_ns)
     return _armed(run_dir(run))
 

@@ -111,7 +111,7 @@ def foreign(testbed_id: str, record: Record) -> list[str]:
             "be released; foundation.testbed.enrolment with state=absent removes the marker"
         ]
     if record.data.get("state") == "releasing":
-        return ["its release was interrupted; complete it with playbooks/release.yml"]
+        return ["its release was interrupted; complete it with `testbed down`"]
     return []
 
 

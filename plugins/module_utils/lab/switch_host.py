@@ -100,7 +100,7 @@ class HostSwitch(Switch):
         if self._asked_boot_id() is None:
             return [f"the boot id of {self.name} cannot be read"]
         if self.shell.run(f"test -e {LOCK} && echo locked || true").strip():
-            return [f"{self.name} is locked; playbooks/unlock.yml unlocks it"]
+            return [f"{self.name} is locked; `testbed unlock` unlocks it"]
         if action == "panic" and self.shell.run(NO_SYSRQ).strip() != "able":
             return [f"{self.name}: /proc/sysrq-trigger is not writable"]
         return []

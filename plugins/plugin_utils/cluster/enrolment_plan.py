@@ -40,8 +40,8 @@ def enrolment_plan(plans: Mapping[str, Mapping[str, Any]], testbed_id: str) -> s
         [
             *lines,
             "",
-            "  None of the services in these packages is started or enabled; deploy.yml starts the systems.",
-            "  playbooks/release.yml restores every host to its current state.",
+            "  No service in these packages is started or enabled; `testbed up` starts the systems.",
+            "  `testbed down` restores every host to its current state.",
         ]
     )
 

@@ -14,7 +14,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..records.results import JudgedSteadyState
 
-NO_NODES = "no node answers; create the cluster with `testbed up` or playbooks/provision.yml"
+NO_NODES = "no node answers; create the cluster with `testbed up`"
 BEFORE_THE_START = "The run was interrupted by the user before it started."
 CLOCK_TOO_SLOW = "it answers too slowly to tell; reduce the load on both machines and on the network"
 SYNCHRONIZE_HOST = (
@@ -86,7 +86,7 @@ def refuse_living(admission: Admission, runs: Sequence[str]) -> None:
     """Refuse to start while power programs of other runs are active."""
     for run in runs:
         admission.refuse(
-            f"run {run} is still controlling the power of nodes; wait for it to end, or run heal.yml",
+            f"run {run} is still controlling the power of nodes; wait for it to end, or run `testbed heal`",
             ExitStatus.TESTBED_FAILED,
         )
 

@@ -36,8 +36,8 @@ def agent_failed(output: str) -> Answer:
     reason = printable(output.strip()[-300:]) or "no answer"
     return {
         "failed": True,
-        "msg": f"the agent on this node failed: {reason}; if it is missing or old, apply the role "
-        "foundation.testbed.node (`testbed up`, or playbooks/provision.yml), which keeps the node's data",
+        "msg": f"the agent on this node failed: {reason}; if it is missing or old, run `testbed up` or apply "
+        "the role foundation.testbed.node, which keeps the node's data",
     }
 
 

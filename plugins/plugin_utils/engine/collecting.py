@@ -76,7 +76,7 @@ def _fetch(run: Run, host: Host, user: User) -> Answer:
             unpack_whole(Path(fetched.name), folder)
     except (BadArchive, OSError) as error:
         reason = f"{folder}: its records were not unpacked ({error}); they are still on the node"
-        message = f"{reason}: fix this, then run playbooks/report.yml with -e run={run.name}"
+        message = f"{reason}: fix this, then run `testbed report {run.name}`"
         user.output.warning(message)
         return {"failed": True, "msg": message}
     host.forget(run.name)

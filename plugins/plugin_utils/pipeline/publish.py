@@ -82,7 +82,7 @@ def _missed(result: PipelineResult) -> Iterator[tuple[str, ...]]:
 def _reasons(result: PipelineResult) -> list[str]:
     """Return why stages did not pass, and how to remove clusters that are left over."""
     reasons = [f"{stage.name}: {stage.reason}" for stage in result.stages if stage.reason]
-    remove = "A cluster is left over; remove it with: ansible-playbook -i {} playbooks/destroy.yml"
+    remove = "A cluster is left over; remove it with: testbed down -i {}"
     return [*reasons, *map(remove.format, result.left_over)]
 
 

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The `testbed` command. Each subcommand replaces itself with a playbook, whose exit status it thus has."""
+"""The `testbed` command. A subcommand that needs the nodes replaces itself with a playbook."""
 
 from __future__ import annotations
 
@@ -89,6 +89,25 @@ def play(
     os.execvpe(command[0], command, environment() | quiet)
 
 
+def needs_ansible(given: dict[str, Any]) -> bool:
+    """Whether options were given that only a playbook has."""
+    return bool(given["extra"] or given["verbose"])
+
+
+def finish(task: Callable[[], dict[str, Any]]) -> NoReturn:
+    """Do the work of a playbook's only task in this process, and exit as the playbook would."""
+    from ..inputs.validation import InputError  # slow import
+
+    Terminal.install()
+    try:
+        result = task()
+    except InputError as error:
+        result = {"msg": str(error), "testbed_exit": ExitStatus.BAD_INPUT}
+    if status := result.get("testbed_exit", 0):
+        print(result["msg"], file=sys.stderr)
+    sys.exit(int(status))
+
+
 def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
     """Return the variables of each host."""
     listing = ["ansible-inventory", "-i", str(inventory), "--list"]
@@ -165,7 +184,11 @@ def new(**given: Any) -> None:
 @as_playbook
 def try_client(**given: Any) -> None:
     """Try a system's client against one server, without a lab."""
-    play("try_client", **given)
+    if needs_ansible(given):
+        play("try_client", **given)
+    from .trial import try_client as send_operations  # slow import, only needed here
+
+    finish(lambda: send_operations(given["system"], given["server"] or "127.0.0.1", 1.0, print))
 
 
 @testbed.command()
@@ -196,7 +219,12 @@ def run(**given: Any) -> None:
 @as_playbook
 def check(**given: Any) -> None:
     """Check a recorded history, without a lab."""
-    play("check", **given)
+    if needs_ansible(given):
+        play("check", **given)
+    from ..run.check_history import check_history  # slow import, only needed here
+
+    history, model, runs = given["history"], given["model"] or "", str(RUNS.resolve())
+    finish(lambda: check_history(history, model, runs, given["export"], given["promise"]))
 
 
 @testbed.command(context_settings={"ignore_unknown_options": True})
@@ -245,6 +273,40 @@ def open_report(name: str) -> None:
 def heal(**given: Any) -> None:
     """End all runs and revert all faults now."""
     play("heal", **given)
+
+
+@testbed.command()
+@click.argument("run", default="latest", shell_complete=names_in("runs"))
+@with_inventory
+@as_playbook
+def report(**given: Any) -> None:
+    """Collect what is missing of the latest run, or of another one, and judge it again."""
+    play("report", **given)
+
+
+@testbed.command()
+@with_inventory
+@as_playbook
+def reset(**given: Any) -> None:
+    """Erase the data of every system, and start it again."""
+    play("reset", **given)
+
+
+@testbed.command()
+@click.option("--reason", help="Shown to whoever is refused.")
+@with_inventory
+@as_playbook
+def lock(**given: Any) -> None:
+    """End all runs, and refuse new runs and faults."""
+    play("lock", **given)
+
+
+@testbed.command()
+@with_inventory
+@as_playbook
+def unlock(**given: Any) -> None:
+    """Allow runs and faults again."""
+    play("unlock", **given)
 
 
 @testbed.command()

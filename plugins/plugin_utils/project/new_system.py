@@ -43,4 +43,5 @@ def new_files(name: str, project: Path) -> dict[str, str]:
         if (project / path).exists():
             raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])
     settings = ansible_cfg().replace("[defaults]", f"[defaults]\ninventory = inventories/{name}")
-    return files if (project / "ansible.cfg").exists() else {**files, "ansible.cfg": settings}
+    shared = {"ansible.cfg": settings, ".gitignore": "/runs/\n__pycache__/\n"}
+    return files | {path: text for path, text in shared.items() if not (project / path).exists()}

@@ -10,7 +10,7 @@ import socket
 import tempfile
 import time
 from collections import Counter
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
@@ -23,6 +23,7 @@ from ...module_utils.load.main import run_load
 from ...module_utils.workload import workload_class
 from ..cluster.clients import Sql
 from ..cluster.systems import client_source, read_system
+from ..inputs.exit_status import ExitStatus
 from ..inputs.fields import short_name
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
@@ -196,3 +197,14 @@ class Trial:
 def _words(done: Outcome) -> str:
     error = f" ({done.error})" if done.error else ""
     return printable(done.error if done.type == "broken" else f"it returns {done.type}{error}")
+
+
+def try_client(system: str, server: str, timeout_s: float, show: Callable[[str], None]) -> dict[str, Any]:
+    """Try a client, show one line for each attempt, and return the task's result; raises InputError."""
+    findings = dict(Trial(system, server, timeout_s).findings())
+    for title, problem in findings.items():
+        show(f"WRONG  {title}: {problem}" if problem else f"ok     {title}")
+    if wrong := sum(map(bool, findings.values())):
+        message = f"{wrong} of {len(findings)} attempts went wrong"
+        return {"changed": True, "failed": True, "msg": message, "testbed_exit": int(ExitStatus.VERDICT_FAIL)}
+    return {"changed": True}

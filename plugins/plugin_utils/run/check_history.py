@@ -63,7 +63,7 @@ def _records(path: str, history: History, derived: bool) -> RunRecords:
     if not history.timed:
         about["Times"] = "none; each second is a line of the file"
     records = RunRecords(
-        run={"command": f"ansible-playbook playbooks/check.yml {given}", "history": about},
+        run={"command": f"ansible-playbook foundation.testbed.check {given}", "history": about},
         operations=history.operations,
         history_faults=list(history.faults),
     )

@@ -84,8 +84,8 @@ def test_a_node_with_leftovers_or_an_ill_system_is_not_fit(journal, kind, monkey
     journal.add("r", "a", "pretended", {"trace": "a"})
     answer = preflight.preflight(["etcd"], [{"id": "p", "type": "pretended", "node": {}}], 0.0)
     assert answer["blockers"] == [
-        "the fault a was not reverted; run heal first",
-        "trace is left over from an earlier fault; run heal first",
+        "the fault a was not reverted; run `testbed heal` first",
+        "trace is left over from an earlier fault; run `testbed heal` first",
     ]
     assert answer["incapable"] == ["p (pretended): no nft"]
     assert answer["unhealthy"] == ["etcd: no leader"]

@@ -96,7 +96,7 @@ def test_records_that_are_not_whole_do_not_count_as_collected(folder, monkeypatc
     (folder / "nodes/n1/watched.json").write_text("{}")
     node = Node(archive)
     result = collect(node, folder, monkeypatch)
-    assert result["failed"] and f"run playbooks/report.yml with -e run={RUN}" in result["msg"]
+    assert result["failed"] and f"run `testbed report {RUN}`" in result["msg"]
     assert not node.commands, "the archive stays on the node"
     assert [path.name for path in (folder / "nodes").rglob("*")] == ["n1", "watched.json"]
 

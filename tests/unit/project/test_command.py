@@ -33,6 +33,7 @@ def test_the_wheel_alone_goes_from_an_empty_folder_to_a_plan(project, tmp_path_f
         return subprocess.run(line, env=environment, capture_output=True, text=True, check=False, timeout=600)
 
     assert testbed("new", "shop").returncode == 0
+    assert "/runs/" in (project / ".gitignore").read_text().split()
     planned = testbed("run", "shop_killed", "--check", "--seed", "7", "--repeat", "2")
     assert (planned.returncode, planned.stderr) == (0, "")
     assert "seed 8, 15 s on 2 nodes" in planned.stdout and "PLAY" not in planned.stdout
@@ -63,12 +64,42 @@ def testbed(project, monkeypatch):
             "heal -i lab -e run=r",
             "-i inventories/lab --extra-vars={} --extra-vars=run=r foundation.testbed.heal",
         ),
-        ("check 'my file.edn'", json.dumps({"history": "my file.edn"})),
+        ("reset -i lab", "foundation.testbed.reset"),
+        ("report r -i lab", '{"run": "r"} foundation.testbed.report'),
+        ("lock --reason repairs -i lab", '{"reason": "repairs"} foundation.testbed.lock'),
+        ("unlock -i lab", "foundation.testbed.unlock"),
+        ("check -v 'my file.edn'", json.dumps({"history": "my file.edn"})),
         ("open", "RUN: given 'latest'"),
     ],
 )
 def test_a_command_starts_a_playbook_or_says_why_not(testbed, line, words):
     assert words in testbed(line)
+
+
+HISTORY = """{:process 0, :type :invoke, :f :write, :value 1}
+{:process 0, :type :ok, :f :write, :value 1}
+{:process 1, :type :invoke, :f :read, :value nil}
+{:process 1, :type :ok, :f :read, :value %d}
+"""
+
+
+@pytest.mark.parametrize(
+    ("line", "status", "words"),
+    [
+        ("check 1.edn", 0, "verdict PASS"),
+        ("check 2.edn --model register", 10, "verdict FAIL"),
+        ("check missing.edn", 12, "missing.edn"),
+        ("try ectd", 12, "did you mean 'etcd'"),
+    ],
+)
+def test_check_and_try_start_no_playbook(project, line, status, words):
+    for read in (1, 2):
+        (project / f"{read}.edn").write_text(HISTORY % read)
+    program = f"import os; os.execvpe = None; import {command.__name__} as command; command.main()"
+    done = subprocess.run(
+        [sys.executable, "-c", program, *line.split()], capture_output=True, text=True, check=False
+    )
+    assert done.returncode == status and words in done.stdout + done.stderr, done.stdout + done.stderr
 
 
 def test_the_shell_completes_the_names_of_nodes(project):

@@ -72,6 +72,6 @@ def test_a_run_is_refused_while_another_ones_program_lives(tmp_path):
         verdict = Admission()
         refuse_living(verdict, living_runs(lab))
     assert verdict.reasons == [
-        "run r1 is still controlling the power of nodes; wait for it to end, or run heal.yml"
+        "run r1 is still controlling the power of nodes; wait for it to end, or run `testbed heal`"
     ]
     assert verdict.status == ExitStatus.TESTBED_FAILED
