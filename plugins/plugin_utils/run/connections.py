@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import resource
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
@@ -23,11 +24,13 @@ from .provider import InventoryProvider
 from .task_host import TaskHost
 
 SERVE = f"/usr/bin/python3 {AGENT} serve"
+OPEN_FILES = 8192
 
 
 @contextlib.contextmanager
 def connected(action: Any, task_vars: Mapping[str, Any], names: Iterable[str]) -> Iterator[Hosts]:
     """Yield these hosts, with the options of the command line and of an action plugin's task."""
+    _allow_open_files()
     hosts = {name: _host(action, name, task_vars["hostvars"][name]) for name in names}
     try:
         yield Hosts(hosts, InventoryProvider(task_vars))
@@ -35,6 +38,12 @@ def connected(action: Any, task_vars: Mapping[str, Any], names: Iterable[str]) -
         for host in hosts.values():
             if isinstance(host, SessionHost):
                 host.close()
+
+
+def _allow_open_files() -> None:
+    """Raise the limit on open files: each session needs four, and 1024 is usual."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, min(hard, OPEN_FILES)), hard))
 
 
 def _host(action: Any, name: str, variables: Mapping[str, Any]) -> Host:
