@@ -106,7 +106,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Context:
-    """One fault on this node; `scheduled` is False if it starts at once or on a state of the system.
+    """One fault on this node; `scheduled` is False if its start depends on a state of the system.
 
     `observe_every_s`: seconds between two calls of `observe`.
     """

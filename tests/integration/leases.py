@@ -86,15 +86,13 @@ def with_peers(cluster: ClusterView, node: str, peers: tuple[str, ...]) -> Clust
 
 
 def fault(given: Example, node: str, cluster: ClusterView, start_s: float, for_s: float) -> Example:
-    """Return a fault as staged on a node. With whole seconds, the kernel itself can start and end it."""
+    """Return a fault as staged on a node."""
     args = {**examples.arguments(given, node, cluster), "for": "10s"}
     _, program = own_program(given["kind"], args, node, examples.chosen(given, node, cluster), cluster)
     assert program is not None
     assert program.get("blocked", True), f"{node} would be cut from nobody"
-    whole = start_s == int(start_s) and for_s == int(for_s)
     return {
         "type": given["kind"], "start_s": start_s, "end_s": start_s + for_s, "for_s": for_s, "node": program,
-        **({} if whole else {"at_once": True}),
         **({"where": given["where"]} if "where" in given else {}),
     }  # fmt: skip
 

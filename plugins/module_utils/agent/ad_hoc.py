@@ -48,10 +48,7 @@ def fault(
         return {"changed": run is not None}
     if for_s is None or program is None:
         raise ValueError("for_s, program: required with state=present")
-    own = {
-        "id": id, "type": type, "node": program,
-        "start_s": 0.0, "end_s": for_s, "for_s": for_s, "at_once": True,
-    }  # fmt: skip
+    own = {"id": id, "type": type, "node": program, "start_s": 0.0, "end_s": for_s, "for_s": for_s}
     if run is not None:
         return _same(run, own)
     with claimed(AD_HOC_PREFIX):

@@ -126,7 +126,7 @@ class FaultRun:
                 self.program["node"],
                 self.clock.wall_ns(self.start_s),
                 self.clock.wall_ns(self.end_s),
-                scheduled=not {"when", "where", "at_once"} & set(self.program),
+                scheduled=not {"when", "where"} & set(self.program),
                 observe_every_s=self.observe_every_s,
             )
         )

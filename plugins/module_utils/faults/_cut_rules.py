@@ -1,12 +1,17 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The nftables table of one partition, which counts and drops packets from and to the peers."""
+"""The nftables table of one partition, which counts and drops packets from and to the peers.
+
+The chain of each hook has one rule: during the partition, jump to the chain that drops the packets. These
+rules are added last, so a table that is only half loaded drops nothing.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from typing import Any, Optional
 
+from ..packets import nft, time_window
 from ..topology import part
 
 FAMILY = "inet"
@@ -20,24 +25,43 @@ def matches(protocol: Optional[str], ports: Sequence[int]) -> list[str]:
     return [f"meta l4proto {protocol} "] if protocol else [""]
 
 
+def load(
+    table: str,
+    peers: Sequence[str],
+    window: Optional[time_window.Window],
+    timeout_ms: int,
+    direction: str = "both",
+    match: Sequence[str] = ("",),
+    links: Optional[Sequence[str]] = None,
+) -> None:
+    """Cut off `peers` within the window, or at once without one, but not beyond the timeout.
+
+    Raises RuntimeError or OSError if the kernel refuses the rules.
+    """
+    nft.load(ruleset(table, peers, timeout_ms, direction, match, links))
+    time_window.add_jumps(table, {hook: _cut_chain(hook) for hook in drops(direction, links)}, window)
+
+
+def refusals(match: Sequence[str], links: Optional[Sequence[str]]) -> list[str]:
+    """Return why the kernel rejects such rules, or an empty list; changes nothing."""
+    script = ruleset(nft.SAMPLE, ["192.0.2.1"], 1000, match=match, links=links)
+    return nft.refusals(f"{script}add rule {FAMILY} {nft.SAMPLE} input meta time < 1\n")
+
+
 def ruleset(
     table: str,
     peers: Sequence[str],
-    window_s: Optional[tuple[int, int]],
     timeout_ms: int,
     direction: str = "both",
     match: Sequence[str] = ("",),
     links: Optional[Sequence[str]] = None,
 ) -> str:
-    """Return the nft script that cuts off `peers` (IPv4).
+    """Return the nft script of a table that cuts off `peers` (IPv4), without its jumps.
 
-    - `window_s`: start and end in whole epoch seconds. Without it, the rules apply at once, until the
-      elements time out.
     - `direction`: in, out or both, as seen from this node.
     - `links`: MAC addresses of the peers that share a link with this node. None in a full mesh, where no node
       forwards packets.
     """
-    window = f"meta time >= {window_s[0]} meta time < {window_s[1]} " if window_s else ""
     parts = [
         "  counter dropped_in { }",
         "  counter dropped_out { }",
@@ -47,14 +71,15 @@ def ruleset(
         parts.append(_set("links", "ether_addr", links, timeout_ms))
     for hook, rules_here in drops(direction, links).items():
         rules = "".join(
-            f"    {window}{one}{what} counter name dropped_{way} drop\n"
-            for way, what in rules_here
-            for one in match
+            f"    {one}{what} counter name dropped_{way} drop\n" for way, what in rules_here for one in match
         )
-        parts.append(
-            f"  chain {hook} {{\n    type filter hook {hook} priority -300; policy accept;\n{rules}  }}"
-        )
+        parts.append(f"  chain {_cut_chain(hook)} {{\n{rules}  }}")
+        parts.append(f"  chain {hook} {{\n    type filter hook {hook} priority -300; policy accept;\n  }}")
     return f"table {FAMILY} {table} {{\n" + "\n".join(parts) + "\n}\n"
+
+
+def _cut_chain(hook: str) -> str:
+    return f"cut_{hook}"
 
 
 def _set(name: str, kind: str, members: Sequence[str], timeout_ms: int) -> str:
@@ -84,6 +109,12 @@ def links_to(topology: Optional[part.Part], peers: Sequence[str]) -> Optional[li
     if topology is None or topology.complete:
         return None
     return [topology.macs[name] for name in topology.neighbours if topology.addresses[name] in peers]
+
+
+def chains_of_rules(direction: str, match: Sequence[str], links: Optional[Sequence[str]]) -> list[str]:
+    """Return the chain of every rule of a complete table, sorted."""
+    by_hook = drops(direction, links)
+    return sorted([*by_hook, *(_cut_chain(hook) for hook in by_hook for _ in by_hook[hook] for _ in match)])
 
 
 def evidence_of(items: Sequence[Mapping[str, Any]], wanted: Sequence[str]) -> dict[str, Any]:

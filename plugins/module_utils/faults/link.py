@@ -4,7 +4,7 @@
 
 There are two backends (docs/faults/link.md). tc netem is used if the kernel has it and the device has no
 other root qdisc. Otherwise packets go through a netfilter queue that a program of the testbed reads. With the
-queue, the kernel itself starts and ends the fault at whole seconds, as with a partition.
+queue, the kernel itself starts and ends the fault at whole seconds.
 """
 
 from __future__ import annotations

@@ -64,7 +64,6 @@ class Partition(Fault):
             many(whole(1, 65535)), "drop only packets from and to these ports (tcp by default)"
         ),
     }
-    whole_seconds: ClassVar[bool] = True
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
     catalogue: ClassVar[Sequence[Row]] = (
@@ -101,11 +100,10 @@ class Partition(Fault):
         self.blocked: list[str] = list(self.program["blocked"].values())
         self.open: list[str] = list(self.program["open"].values())
         self.direction: str = self.program["direction"]
-        self.protocol: Optional[str] = self.program.get("protocol")
-        self.ports: list[int] = self.program.get("ports", [])
-        self.start_s, self.end_s = context.start_wall_ns / 1e9, context.end_wall_ns / 1e9
+        protocol, ports = self.program.get("protocol"), self.program.get("ports", [])
+        self.match = _cut_rules.matches(protocol, ports)
         self.links = _cut_rules.links_to(part.read(), self.blocked)
-        self.probe = Probe(self.protocol or "udp", (self.ports or [DISCARD])[0])
+        self.probe = Probe(protocol or "udp", (ports or [DISCARD])[0])
         self.probes = {"sent": 0, "blocked": 0, "passed": 0, "open_sent": 0, "open_passed": 0}
 
     @staticmethod
@@ -169,10 +167,7 @@ class Partition(Fault):
     def capable(program: dict[str, Any]) -> list[str]:
         """Check that the kernel accepts such rules."""
         match = _cut_rules.matches(program.get("protocol"), program.get("ports", []))
-        links = _cut_rules.links_to(part.read(), [])
-        return _nft.refusals(
-            _cut_rules.ruleset(_nft.SAMPLE, ["192.0.2.1"], (1, 2), 1000, match=match, links=links)
-        )
+        return _cut_rules.refusals(match, _cut_rules.links_to(part.read(), []))
 
     @property
     def lead_s(self) -> float:
@@ -198,16 +193,12 @@ class Partition(Fault):
         return {"trace": self.table}
 
     def apply(self) -> None:
-        """Load the rules in one transaction; raises RuntimeError if the kernel refuses them."""
-        margin_s = TIMEOUT_MARGIN_S if self.context.scheduled else 0.0
-        left_ms = int((self.end_s - time.time() + margin_s) * 1000)
-        window_s = (int(self.start_s), int(self.end_s)) if self.context.scheduled else None
-        match = _cut_rules.matches(self.protocol, self.ports)
-        _nft.load(
-            _cut_rules.ruleset(
-                self.table, self.blocked, window_s, max(left_ms, 1), self.direction, match, self.links
-            )
-        )
+        """Load the rules; raises RuntimeError or OSError if the kernel refuses them."""
+        context = self.context
+        window = (context.start_wall_ns, context.end_wall_ns) if context.scheduled else None
+        left_s = context.end_wall_ns / 1e9 - time.time() + (TIMEOUT_MARGIN_S if window else 0.0)
+        timeout_ms = max(int(left_s * 1000), 1)
+        _cut_rules.load(self.table, self.blocked, window, timeout_ms, self.direction, self.match, self.links)
 
     def observe(self) -> None:
         """Probe every blocked and every open peer once."""
@@ -224,9 +215,7 @@ class Partition(Fault):
 
     def evidence(self) -> dict[str, Any]:
         """Return whether the rules are in place, the packets dropped per direction, and the probe results."""
-        drops = _cut_rules.drops(self.direction, self.links).items()
-        chains = [hook for hook, rules in drops for _ in rules]
-        wanted = sorted(chains * len(_cut_rules.matches(self.protocol, self.ports)))
+        wanted = _cut_rules.chains_of_rules(self.direction, self.match, self.links)
         evidence = _cut_rules.evidence_of(_nft.listing(_cut_rules.FAMILY, self.table), wanted)
         dropped = sum(evidence["packets"].values()) + self.probes["blocked"]
         return {**evidence, "effective": dropped > 0 or not self.blocked, "probes": dict(self.probes)}

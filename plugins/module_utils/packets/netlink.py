@@ -1,13 +1,13 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Netlink messages for netfilter queues: binding to a queue, verdicts, and the rule that feeds it."""
+"""Netlink messages for netfilter: binding to a queue, verdicts, and rules that nft cannot express."""
 
 from __future__ import annotations
 
 import os
 import socket
 import struct
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 NETLINK_NETFILTER = 12
 _REQUEST, _ACK, _CREATE, _APPEND = 0x1, 0x4, 0x400, 0x800
@@ -33,6 +33,11 @@ def attribute(kind: int, value: bytes) -> bytes:
 def nested(kind: int, parts: Iterable[bytes]) -> bytes:
     """Return an attribute that contains other attributes."""
     return attribute(kind | _NESTED, b"".join(parts))
+
+
+def text(kind: int, value: str) -> bytes:
+    """Return an attribute that contains a string."""
+    return attribute(kind, value.encode() + b"\0")
 
 
 def message(kind: int, flags: int, body: bytes, family: int = 0, resource: int = 0) -> bytes:
@@ -68,9 +73,9 @@ def open_socket() -> socket.socket:
     return opened
 
 
-def ask(connection: socket.socket, text: bytes) -> None:
+def ask(connection: socket.socket, messages: bytes) -> None:
     """Send messages and wait for the kernel's answer; raises OSError if it refuses."""
-    connection.send(text)
+    connection.send(messages)
     answer = connection.recv(65536)
     at = 0
     while at + 20 <= len(answer):
@@ -91,6 +96,23 @@ def bind_queue(connection: socket.socket, queue: int, copy_bytes: int, limit: in
     ask(connection, message(_CONFIG, _REQUEST | _ACK, params + length, resource=queue))
 
 
+def expression(name: str, parts: Iterable[bytes]) -> bytes:
+    """Return one expression of an nftables rule."""
+    return nested(1, [text(1, name), nested(2, parts)])
+
+
+def rules(family: int, table: str, expressions: Mapping[str, Iterable[bytes]]) -> bytes:
+    """Return the batch that appends one rule to each chain, given the rule's expressions by chain.
+
+    Only the last rule is acknowledged, so the kernel's first answer is an error if there was any.
+    """
+    batch = message(_BATCH_BEGIN, _REQUEST, b"", resource=_NFTABLES >> 8)
+    for number, (chain, parts) in enumerate(expressions.items(), 1):
+        flags = _REQUEST | _CREATE | _APPEND | (_ACK if number == len(expressions) else 0)
+        batch += message(_NEW_RULE, flags, text(1, table) + text(2, chain) + nested(4, parts), family)
+    return batch + message(_BATCH_END, _REQUEST, b"", resource=_NFTABLES >> 8)
+
+
 def queue_rule(table: str, chain: str, queue: int) -> bytes:
     """Return the batch that adds `-j NFQUEUE --queue-num QUEUE --queue-bypass` to a chain of an ip table.
 
@@ -101,15 +123,7 @@ def queue_rule(table: str, chain: str, queue: int) -> bytes:
         attribute(2, struct.pack("!I", 3)),
         attribute(3, struct.pack("=HHHH", queue, 1, _BYPASS, 0)),
     ]
-    expression = nested(1, [attribute(1, b"target\0"), nested(2, target)])
-    body = (
-        attribute(1, table.encode() + b"\0") + attribute(2, chain.encode() + b"\0") + nested(4, [expression])
-    )
-    return (
-        message(_BATCH_BEGIN, _REQUEST, b"", resource=_NFTABLES >> 8)
-        + message(_NEW_RULE, _REQUEST | _ACK | _CREATE | _APPEND, body, family=_AF_INET)
-        + message(_BATCH_END, _REQUEST, b"", resource=_NFTABLES >> 8)
-    )
+    return rules(_AF_INET, table, {chain: [expression("target", target)]})
 
 
 def add_queue_rule(table: str, chain: str, queue: int) -> None:

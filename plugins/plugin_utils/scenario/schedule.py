@@ -35,7 +35,8 @@ def spans(conditions: Sequence[Condition], seed: int) -> list[list[Span]]:
 def _drawn(name: str, condition: Condition, seed: int) -> list[float]:
     jitter = condition.every.jitter if condition.every else 0.0
     draw = random.Random(sub_seed(seed, f"jitter/{name}"))
-    if _whole_seconds(condition):
+    # Partitions at whole seconds stay there, so that a seed gives the plan that it gave in release 0.3.0.
+    if _whole_seconds(condition) or (_is_timed_partition(condition) and not _fractions(condition)):
         return [float(draw.randint(-int(jitter), int(jitter))) for _ in range(condition.count or 1)]
     return [round(draw.uniform(-jitter, jitter), 3) for _ in range(condition.count or 1)]
 
@@ -46,6 +47,10 @@ def _latest(_name: str, condition: Condition) -> list[float]:
 
 def _whole_seconds(condition: Condition) -> bool:
     return condition.kind.whole_seconds and condition.when is None
+
+
+def _is_timed_partition(condition: Condition) -> bool:
+    return condition.type == "partition" and condition.when is None
 
 
 def _resolved(conditions: Sequence[Condition], shifts: Shifts) -> list[list[Span]]:
@@ -87,7 +92,11 @@ def schedule_problems(conditions: Sequence[Condition], duration_s: float) -> lis
     """Return what is wrong with the times of conditions in a scenario of this duration."""
     problems = list(_sequence_problems(conditions))
     for i, condition in enumerate(conditions):
-        problems += [f"conditions[{i}].{problem}" for problem in _fractions(condition)]
+        if _whole_seconds(condition):
+            problems += [
+                f"conditions[{i}].{key}: given {as_duration(value)}; allowed: whole seconds"
+                for key, value in _fractions(condition).items()
+            ]
     if problems:
         return problems
     for i, spans in enumerate(_resolved(conditions, _latest)):
@@ -112,18 +121,14 @@ def _sequence_problems(conditions: Sequence[Condition]) -> Iterator[str]:
             yield f"conditions[{i}].after: given {condition.after!r}, {circle}; allowed: no cycle"
 
 
-def _fractions(condition: Condition) -> Iterator[str]:
-    """Yield the times that are not whole seconds, if the fault type requires that."""
-    if not _whole_seconds(condition):
-        return
+def _fractions(condition: Condition) -> dict[str, float]:
+    """Return the times that are not whole seconds, by key."""
     every = condition.every
     times = {
         "at": condition.at, "for": condition.for_, "end": condition.end,
         "every": every.interval if every else None, "every.jitter": every.jitter if every else None,
     }  # fmt: skip
-    for key, value in times.items():
-        if value is not None and value != int(value):
-            yield f"{key}: given {as_duration(value)}; allowed: whole seconds (as the kernel compares)"
+    return {key: value for key, value in times.items() if value is not None and value != int(value)}
 
 
 def _beyond(condition: Condition, spans: Sequence[Span], duration_s: float) -> Iterator[str]:

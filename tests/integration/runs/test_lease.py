@@ -9,7 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import permutations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.faults._cut_rules import ruleset
+from ansible_collections.foundation.testbed.plugins.module_utils.faults import _cut_rules
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from support import NODES, Timeline, measure_pace, record, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.safety]
@@ -32,6 +33,13 @@ def reached(lab, where, *pairs):
 
 def addresses(lab):
     return {node: lab.on(node, "hostname -I").strip() for node in NODES}
+
+
+def load_by_hand(lab, address, window_s, timeout_ms):
+    """Load the rules of a partition on n1, with a process that ends at once."""
+    window = tuple(int(at_s * 1e9) for at_s in window_s)
+    call = f"load('foundation_testbed_by_hand', [{address!r}], {window}, {timeout_ms})"
+    lab.on("n1", f"PYTHONPATH={AGENT} python3 -B -", stdin=f"from {_cut_rules.__name__} import load; {call}")
 
 
 def assert_cut(lab, where):
@@ -94,9 +102,7 @@ def test_the_kernel_alone_holds_the_lease(whole):
     where = addresses(whole)
     pace = measure_pace()
     timeline = Timeline(int(time.time()) + 5 * pace, pace)
-    window = (int(timeline.at(0)), int(timeline.at(8)))
-    text = ruleset("foundation_testbed_by_hand", [where["n3"]], window, 60000)
-    whole.on("n1", f"nft -f - <<'E'\n{text}\nE")
+    load_by_hand(whole, where["n3"], (timeline.at(0), timeline.at(8)), 60000)
     assert reaches(whole, "n1", where["n3"])
     timeline.wait_for(0.5)
     assert not reaches(whole, "n1", where["n3"])
@@ -109,8 +115,7 @@ def test_a_moved_clock_cannot_prolong_it(whole):
     """The rule's window lasts an hour, but the set's own timeout ends the cut after ten seconds."""
     where = addresses(whole)
     now = int(time.time())
-    text = ruleset("foundation_testbed_by_hand", [where["n3"]], (now - 5, now + 3600), 10000)
-    whole.on("n1", f"nft -f - <<'E'\n{text}\nE")
+    load_by_hand(whole, where["n3"], (now - 5, now + 3600), 10000)
     assert not reaches(whole, "n1", where["n3"])
     wait_until(lambda: reaches(whole, "n1", where["n3"]), "the end of the cut")
     whole.playbook("heal")

@@ -27,4 +27,4 @@ def test_the_examples_of_a_fault_type_compile(kind):
 
 
 def test_the_node_in_the_middle_of_a_bridge_has_no_empty_list_of_elements():
-    assert "elements" not in ruleset("table", [], (1, 2), 1000)
+    assert "elements" not in ruleset("table", [], 1000)

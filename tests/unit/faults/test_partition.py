@@ -105,8 +105,8 @@ def test_one_way_is_cut_in_one_direction_only():
     programs = plan(3, shape="one_way", groups={"from": ["n1"], "to": ["n2", "n3"]})
     assert programs["n1"]["direction"] == "out" and sorted(programs["n1"]["blocked"]) == ["n2", "n3"]
     assert all(programs[name]["direction"] == "in" for name in ("n2", "n3"))
-    text = _cut_rules.ruleset("t", ["10.0.0.2"], None, 1000, "out")
-    assert "chain output" in text and "chain input" not in text and "meta time" not in text
+    text = _cut_rules.ruleset("t", ["10.0.0.2"], 1000, "out")
+    assert "chain output" in text and "chain input" not in text
 
 
 def test_ports_and_protocols_limit_what_is_dropped():

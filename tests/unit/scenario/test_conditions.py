@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan import faults as fault_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import faults_to_check
@@ -97,7 +98,7 @@ def test_nodes_are_those_of_a_group_or_a_role_or_drawn_from_them(seed):
 
 @given(st.integers(0, 2**40))
 def test_repetitions_begin_a_little_earlier_or_later_by_the_seed(seed):
-    """Starts stay in order and never precede the run; they are whole seconds if the kernel needs them."""
+    """Starts stay in order and never precede the run; a partition at whole seconds stays there."""
     every = {"interval": "10s", "jitter": "4s"}
     repeated = {"at": "2s", "for": "3s", "every": every, "count": 4}
     cut = {"type": "partition", "groups": {"a": ["n1"], "b": ["n2"]}}
@@ -120,8 +121,26 @@ def test_one_condition_may_follow_another_wherever_it_stands():
     )
     begins = {fault["id"]: (fault["start_s"], fault["end_s"]) for fault in result}
     assert begins["a-2"] == (17, 18.5)
-    assert begins["b"] == (19, 24), "the kernel begins at the next whole second"
-    assert begins["c"] == (24.5, 34.5)
+    assert begins["b"] == (18.5, 23.5)
+    assert begins["c"] == (24, 34)
+
+
+@given(st.integers(1, 20_000), st.integers(1, 20_000))
+def test_a_partition_starts_and_ends_at_any_millisecond(at_ms, for_ms):
+    (fault,) = faults({"type": "partition", "shape": "halves", "at": f"{at_ms}ms", "for": f"{for_ms}ms"})
+    assert (fault["start_s"], fault["end_s"]) == (at_ms / 1000, (at_ms + for_ms) / 1000)
+
+
+def test_the_jitter_of_a_partition_is_in_milliseconds_if_one_of_its_times_is():
+    every = {"interval": "10s", "jitter": "2s"}
+    cut = {"type": "partition", "shape": "halves", "at": "5s", "for": "200ms", "every": every, "count": 4}
+    assert any(fault["start_s"] % 1 for fault in faults(cut))
+
+
+def test_a_fault_type_may_demand_whole_seconds(monkeypatch):
+    monkeypatch.setattr(fault_class("link"), "whole_seconds", True)
+    with pytest.raises(InputError, match=r"at: given 1\.5s; allowed: whole seconds"):
+        faults(slow(at="1500ms"))
 
 
 def test_what_follows_a_state_follows_its_latest_end():

@@ -65,7 +65,6 @@ MISTAKES = [
     ({"conditions": ["split"]}, "conditions[0]", "given 'split'; allowed: a mapping"),
     (condition(type="partitoin"), "conditions[0].type", "(did you mean 'partition'?)"),
     (condition(at="45s"), "conditions[0]", "given an end at 65s; allowed: at most the duration, 50s"),
-    (condition(at="1500ms"), "conditions[0].at", "given 1.5s; allowed: whole seconds"),
     (condition(at="9" * 400 + "s"), "conditions[0].at", "at most a year"),
     (condition(id="Split"), "conditions[0].id", "given 'Split'"),
     (condition(groups={"all": ["n1"]}), "conditions[0].groups", "given {'all': ['n1']}"),

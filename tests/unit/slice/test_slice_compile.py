@@ -65,7 +65,6 @@ def problems(data):
             ["n4", "n1"],
             ["groups", "'n1' 2 times", "each node once"],
         ),
-        (("conditions", 0, "at"), "1500ms", ["at", "whole seconds"]),
         (("conditions", 0, "for"), "60s", ["conditions[0]", "at most the duration"]),
         (("conditions", 0, "for"), "0s", ["for", "given '0s'", "allowed"]),
         (("success_criteria",), {"recovery": 3}, ["success_criteria", "given 'recovery'", "recovery_time"]),

@@ -95,9 +95,10 @@ def test_a_partition_cuts_the_links_to_the_other_side_in_its_own_directions(
     """In a full mesh (None), only addresses count; without links to the peers, next hops count too."""
     result = _cut_rules.drops(direction, links)
     assert [len(result.get(hook, [])) for hook in ("input", "output", "forward")] == [input_, output, forward]
-    text = _cut_rules.ruleset("t", ["10.0.0.1"], (1, 2), 1000, direction, ["tcp dport { 1 } "], links)
+    text = _cut_rules.ruleset("t", ["10.0.0.1"], 1000, direction, ["tcp dport { 1 } "], links)
     assert text.count(" drop\n") == input_ + output + forward
-    assert text.count("meta time >= 1 meta time < 2 tcp dport { 1 } ") == input_ + output + forward
+    assert text.count("tcp dport { 1 } ") == input_ + output + forward
+    assert len(_cut_rules.chains_of_rules(direction, [""], links)) == text.count(" drop\n") + len(result)
 
 
 def test_a_partition_knows_the_links_of_this_node_to_the_peers():
