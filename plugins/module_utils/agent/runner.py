@@ -27,7 +27,7 @@ from .lifecycle import FaultRun
 from .lock import read_lock
 from .undo import UndoJournal
 
-# Most faults start and end at whole seconds. Samples are taken halfway between, so that they do not interfere.
+# Most faults start and end at whole seconds. Samples are taken halfway between, out of their way.
 SAMPLE_OFFSET_S = 0.5
 # Seconds between syncs of the records to disk: a power cut loses at most this much of them.
 SYNC_EVERY_S = 1.0

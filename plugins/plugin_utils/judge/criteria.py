@@ -18,7 +18,7 @@ from ..records.plan import PlannedCriterion
 from ..records.results import JudgedCriterion, Verdict
 from . import limit, measures
 from .measured import series_of_criterion
-from .measures import COMPARISONS, SETTLED_S, Evidence, Measurement
+from .measures import COMPARISONS, Evidence, Measurement
 
 BOUNDS = {">=": "at least ", "<=": "", ">": "above ", "<": "below ", "==": "exactly "}
 
@@ -60,7 +60,7 @@ GENERAL: dict[str, Criterion] = {
         Criterion(
             "recovery_time",
             "Time from the end of a fault until the requests of all clients succeed and keep succeeding for "
-            f"{SETTLED_S:g} s. The longest one counts; faults that overlap count as one.",
+            "`recovery_window`. The longest one counts; faults that overlap count as one.",
             "s", "<=", measures.recovery_time,
         ),
         Criterion(

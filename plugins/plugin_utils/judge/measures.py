@@ -21,7 +21,6 @@ from ..records.run_records import RunRecords
 from .cut_members import noticed_s
 from .measured import Windows, first_gap, series_named, worst_value
 
-SETTLED_S = 5.0
 COMPARISONS: dict[str, Callable[[float, float], bool]] = {
     ">=": operator.ge,
     "<=": operator.le,
@@ -117,23 +116,22 @@ def recovery_time(evidence: Evidence) -> Measurement:
 def fault_recovery(evidence: Evidence, fault: JudgedFault) -> Measurement:
     """Seconds from the end of ``fault`` until the requests of all client groups succeed again.
 
-    They must keep succeeding for SETTLED_S. If faults overlap, the time counts from the end of the last one.
+    They must keep succeeding for the plan's recovery window. If faults overlap, the time counts from the end
+    of the last one.
     """
     if fault.reverted_s is None:
         return Measurement(None, f"The end of fault {fault.id} was not proved.")
     end_s = _joint_end_s(evidence.faults, fault.reverted_s)
-    columns = evidence.columns
-    start_s = _settled_from(columns, end_s, evidence.plan.duration_s)
+    columns, window_s = evidence.columns, evidence.plan.recovery_window_s
+    start_s = _settled_from(columns, end_s, window_s, evidence.plan.duration_s)
     if start_s is None:
         return Measurement(
-            None, f"The load ended before requests had succeeded for {SETTLED_S:g} s after fault {fault.id}."
+            None, f"The load ended before requests had succeeded for {window_s:g} s after fault {fault.id}."
         )
-    window = (columns.intended_s >= start_s) & (columns.intended_s < start_s + SETTLED_S)
+    window = (columns.intended_s >= start_s) & (columns.intended_s < start_s + window_s)
     firsts = [columns.complete_s[window & (columns.client == group)] for group in range(len(columns.clients))]
     if not all(len(times) for times in firsts):
-        return Measurement(
-            None, f"A client group sent nothing in the {SETTLED_S:g} s after fault {fault.id}."
-        )
+        return Measurement(None, f"A client group sent nothing in the {window_s:g} s after fault {fault.id}.")
     return Measurement(max(float(np.min(times)) for times in firsts) - end_s)
 
 
@@ -291,16 +289,16 @@ def _judged_clients(evidence: Evidence) -> Bools:
     return np.isin(columns.client, numbers)
 
 
-def _settled_from(columns: Columns, end_s: float, duration_s: float) -> float | None:
-    """Return the first due time after ``end_s`` from which all operations are answered for SETTLED_S."""
+def _settled_from(columns: Columns, end_s: float, window_s: float, duration_s: float) -> float | None:
+    """Return the first due time after ``end_s`` from which all operations are answered for ``window_s``."""
     after = columns.intended_s >= end_s
     times_s, answered = columns.intended_s[after], columns.answered[after]
     gaps = np.flatnonzero(~answered)
     starts = np.concatenate(([0], gaps + 1))
     ends_s = np.append(times_s[gaps], np.inf)
     for start, next_gap_s in zip(starts, ends_s, strict=True):
-        if start >= len(times_s) or times_s[start] + SETTLED_S > duration_s:
+        if start >= len(times_s) or times_s[start] + window_s > duration_s:
             return None
-        if times_s[start] + SETTLED_S <= next_gap_s:
+        if times_s[start] + window_s <= next_gap_s:
             return float(times_s[start])
     return None

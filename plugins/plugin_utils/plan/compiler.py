@@ -14,6 +14,7 @@ from ...module_utils.values import not_allowed
 from ..cluster.monitoring import at_interval, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
+from ..records.plan import RECOVERY_WINDOW_S
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from .client_options import operations_of, planned_options, wrong_client_options
@@ -41,6 +42,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         }
     if logs["errors"] and logs["nodes"]:
         criteria.setdefault("log_errors", 0)
+    window_s = scenario.recovery_window
     plan = {
         "format": FORMAT,
         "scenario": {
@@ -72,6 +74,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         ),
         "logs": logs,
         "recovery_wait_s": scenario.recovery_wait,
+        **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         "abort_conditions": [condition.planned() for condition in scenario.abort_conditions],
         "minimum_load": {

@@ -66,6 +66,8 @@ def _of_options(options: Mapping[str, Any], scenario: Scenario, cluster: Cluster
 
 
 def _of_conditions(scenario: Scenario) -> Iterator[str]:
+    if "recovery_window" in scenario.model_fields_set and not scenario.conditions:
+        yield no_effect("recovery_window", "there is no fault to recover from")
     for i, condition in enumerate(scenario.conditions):
         if condition.max_down is not None and not condition.kind.takes_down(condition.params):
             yield no_effect(f"conditions[{i}].max_down", "this fault takes no node down")

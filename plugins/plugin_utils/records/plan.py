@@ -27,6 +27,8 @@ planned_id = text(
     r"[a-z][a-z0-9_-]{0,39}",
     "a lower-case letter, then at most 39 lower-case letters, digits, hyphens, underscores",
 )
+RECOVERY_WINDOW_S = 5.0
+"""Seconds for which requests must keep succeeding after a fault, unless the scenario sets another time."""
 FaultClass = type[Fault]
 Program = dict[str, Any]
 """A host's part of a fault; its keys are those of the fault type."""
@@ -267,6 +269,7 @@ class Plan(Strict):
     criteria: Annotated[list[PlannedCriterion], Field(min_length=1)]
     steady_state: list[PlannedSteadyState]
     recovery_wait_s: Seconds
+    recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S
     excuse_starvation: bool = True
     abort_conditions: list[PlannedAbort]
     minimum_load: MinimumLoad

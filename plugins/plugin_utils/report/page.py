@@ -117,9 +117,13 @@ def script(text: str) -> Markup:
 def _planned(timeline: charts.Timeline) -> dict[str, Any]:
     """Return the parts of the page that need the plan."""
     plan, metrics = timeline.plan, timeline.records.metrics
+    window = f"{plan.recovery_window_s:g} s"
     return {
         "definitions": {
-            **{name: criterion.definition.replace("`", "") for name, criterion in all_criteria().items()},
+            **{
+                name: criterion.definition.replace("`recovery_window`", window).replace("`", "")
+                for name, criterion in all_criteria().items()
+            },
             **{criterion.name: criterion.query for criterion in plan.criteria if criterion.query},
         },
         "planned": {fault.id: fault_text(fault) for fault in plan.faults},

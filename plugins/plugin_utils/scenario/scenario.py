@@ -15,6 +15,7 @@ from ...module_utils.values import not_allowed, parse_duration
 from ..inputs.fields import Duration, Instant, Scalar, Strict, short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
+from ..records.plan import RECOVERY_WINDOW_S
 from .conditions import Broken, Condition
 from .locustfile import read_locustfile
 from .promises import AbortCondition, Criteria, SteadyState
@@ -55,6 +56,9 @@ class Scenario(Strict):
     recovery_wait: Annotated[
         Instant, Field(description="How long to wait after the end for the servers and the steady state.")
     ] = 30.0
+    recovery_window: Annotated[
+        Duration, Field(description="How long requests must keep succeeding to count as a recovery.")
+    ] = RECOVERY_WINDOW_S
     abort_conditions: Annotated[
         list[AbortCondition], Field(description="Limits that end the run early; all faults are reverted.")
     ] = Field(default=[])
@@ -97,7 +101,7 @@ class Scenario(Strict):
         return self
 
     def _scale_times(self) -> None:
-        """Multiply all times by `time_scale`; those of faults are whole seconds, as some types need that."""
+        """Multiply all times by `time_scale`; those of faults are rounded to whole seconds."""
         self.duration *= self.time_scale
         for stage in self.workload.stages:
             stage.for_ *= self.time_scale

@@ -135,6 +135,14 @@ def test_recovery_without_an_end_is_unknown(faults, words):
     assert words in record.reason
 
 
+@pytest.mark.parametrize(("window_s", "recovery_s"), [(2.0, 1.01), (5.0, 5.01), (14.0, None)])
+def test_a_relapse_within_the_recovery_window_prolongs_the_recovery(window_s, recovery_s):
+    operations = [op(float(at), outcome="info" if at in (2, 6) else "ok") for at in range(20)]
+    planned = plan(duration_s=20.0, recovery_window_s=window_s)
+    record = evidence(operations, planned, [judged_fault(reverted_s=2.0)])
+    assert measure("recovery_time", record) == pytest.approx(recovery_s)
+
+
 def test_recovery_is_unknown_while_answers_stay_away():
     operations = [op(float(at), outcome="ok" if at % 3 else "info") for at in range(20)]
     assert measure("recovery_time", evidence(operations, faults=[judged_fault(reverted_s=2.0)])) is None

@@ -161,9 +161,8 @@ def verdict_of(recorded, planned_rate=20.0, **keys):
     (records, checks), own = recorded, plan_of(**{"success_criteria": {"data_consistency": 1}, **keys})
     load = [records.plan.load[0].model_copy(update={"levels": [[0, planned_rate], [60, planned_rate]]})]
     criteria = [each for each in own.criteria if each.name != "log_errors"]  # the run has no logs
-    plan = records.plan.model_copy(
-        update={"criteria": criteria, "minimum_load": own.minimum_load, "load": load}
-    )
+    settings = {"minimum_load": own.minimum_load, "recovery_window_s": own.recovery_window_s}
+    plan = records.plan.model_copy(update={"criteria": criteria, "load": load, **settings})
     return decide(replace(records, plan=plan), checks).verdict
 
 
@@ -181,6 +180,16 @@ def verdict_of(recorded, planned_rate=20.0, **keys):
 def test_a_threshold_decides_the_verdict(project, recorded, name, met, missed):
     verdicts = [verdict_of(recorded, success_criteria={name: bound}) for bound in (met, missed)]
     assert verdicts == ["pass", "fail"]
+
+
+def test_a_recovery_window_that_outlasts_the_load_leaves_the_recovery_unknown(project, recorded):
+    criteria = {"recovery_time": "10s"}
+    verdicts = [verdict_of(recorded, success_criteria=criteria, recovery_window=w) for w in ("1s", "1m")]
+    assert verdicts == ["pass", "unknown"]
+
+
+def test_a_plan_names_the_recovery_window_only_if_it_is_not_the_default(project):
+    assert "recovery_window_s" not in compile_scenario(system="etcd", recovery_window="5s").plan
 
 
 @pytest.mark.parametrize(

@@ -136,6 +136,7 @@ def abort(measure, **bound):
             },
             "conditions[0].max_down",
         ),
+        ({"recovery_window": "1s"}, "recovery_window"),
     ],
 )
 def test_a_scenario(project, keys, warned):

@@ -5,13 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan import faults as fault_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import faults_to_check
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.tests.support.clusters import node_programs
-from condition_support import CLUSTER, NODES, faults, plan, slow
+from condition_support import CLUSTER, NODES, Slow, faults, plan, slow
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -138,7 +137,7 @@ def test_the_jitter_of_a_partition_is_in_milliseconds_if_one_of_its_times_is():
 
 
 def test_a_fault_type_may_demand_whole_seconds(monkeypatch):
-    monkeypatch.setattr(fault_class("link"), "whole_seconds", True)
+    monkeypatch.setattr(Slow, "whole_seconds", True)
     with pytest.raises(InputError, match=r"at: given 1\.5s; allowed: whole seconds"):
         faults(slow(at="1500ms"))
 
