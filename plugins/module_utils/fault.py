@@ -242,6 +242,8 @@ class Fault:
         - `sum`: whether everything measured so far is as requested; the last entry counts, as it covers the
           longest time.
         - `level`: whether the effect is there right now; most entries must be positive.
+        - `count`: as `seen`, for an effect that is complete at once and counted by the kernel. It is observed
+          right after the start, and its counters prove it if it is too short for any other evidence.
         """
         return "seen"
 

@@ -23,6 +23,10 @@ from .undo import UndoJournal
 EDGE_BEFORE_S, EDGE_AFTER_S = 0.1, 1.0
 # Seconds before the start at which a node checks whether it can apply the fault, to save time at the start.
 CHECK_AHEAD_S = 1.0
+# Seconds after the start at which a fault whose effect is counted is first observed.
+FIRST_LOOK_S = 0.01
+# A fault of fewer seconds is short: the usual tolerances for its start and end could leave nothing of it.
+SHORT_S = 1.0
 # Each evidence entry in the ledger sums up some observations. An entry is due at least every 2 s, even if the
 # plan samples its nodes less often: a fault without evidence for 4 s counts as not held.
 OBSERVATIONS_PER_ENTRY, LONGEST_ENTRY_S = 4, 2.0
@@ -98,6 +102,7 @@ class FaultRun:
             "feels": fault.feels,
             "lapses": fault.lapses,
             "evidence_kind": fault.evidence_kind,
+            "short": self.program["for_s"] < SHORT_S,
         }
         self.write("check", able=not reasons, reasons=reasons, **kinds)
         if "when" in self.program:  # checked first, so that the fault starts as soon as the state is reached
@@ -202,6 +207,9 @@ class FaultRun:
         times = observation_times(self.start_s, self.end_s, self.observe_every_s)
         entry_s = self.observe_every_s * OBSERVATIONS_PER_ENTRY
         try:
+            if fault.evidence_kind == "count":
+                await self.clock.until(self.start_s + FIRST_LOOK_S)
+                await in_thread(fault.observe)
             written_s = seen_s = self.start_s
             for at_s in times:
                 # A slow node skips late observations: catching up would starve its system of CPU time.

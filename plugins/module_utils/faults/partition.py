@@ -184,6 +184,11 @@ class Partition(Fault):
         """Whether this node can no longer send to some peer, which a probe detects."""
         return bool(self.blocked) and self.direction != "in"
 
+    @property
+    def evidence_kind(self) -> str:
+        """The kernel counts the dropped packets, and the counters outlast the partition."""
+        return "count"
+
     def felt(self) -> bool:
         """Whether a probe to the first blocked peer is dropped right now."""
         return not self.probe.passes(self.blocked[0])

@@ -17,6 +17,8 @@ RAMP_S = 5.0
 """Seconds that a level (memory, tasks, a disk) may take to be reached."""
 HELD_SHARE = 0.5
 """The minimum share of the checks that must observe a level once it was reached."""
+SEEN_SHARE = 0.5
+"""The minimum share of a short fault's planned length for which it must be known to be active."""
 
 
 def lacks_of(node: NodeActs) -> list[str]:
@@ -28,7 +30,7 @@ def lacks_of(node: NodeActs) -> list[str]:
         return [f"it could not apply the fault: {joined(check.get('reasons'))}"]
     error = node.first("error")
     lacks = [f"it failed with an error: {error.get('message')}"] if error else []
-    return lacks + _lacks_begin(node) + _lacks_hold(node) + _lacks_end(node)
+    return lacks + _lacks_begin(node) + _lacks_hold(node) + _lacks_end(node) or _lacks_length(node)
 
 
 def _lacks_begin(node: NodeActs) -> list[str]:
@@ -43,6 +45,17 @@ def _lacks_begin(node: NodeActs) -> list[str]:
     unsure_s = number(apply.get("resolution_ms"), 0.0) / 1000.0
     late_s = felt_s - unsure_s - node.start_s
     return [f"it started {late_s:.2f} s late"] if late_s > (EDGE_S if node.by_itself else ACT_S) else []
+
+
+def _lacks_length(node: NodeActs) -> list[str]:
+    """Check that the tolerances for the start and the end have left enough of a short fault."""
+    is_short = (node.first("check") or {}).get("short") is True
+    if not is_short or not node.feels or node.cut_as_planned or node.first("until"):
+        return []
+    seen_s = node.seen_for_s()
+    if seen_s >= SEEN_SHARE * node.for_s:
+        return []
+    return [f"it was observed for only {seen_s:.3f} s of the planned {node.for_s:g} s"]
 
 
 def _lacks_end(node: NodeActs) -> list[str]:

@@ -74,6 +74,7 @@ def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | Non
             end_s=end_s,
             blocked=blocked,
             only_receives=program.get("direction") == "in",
+            for_s=fault.for_s,
             entries=entries,
             start_wall_ns=start_wall_ns,
             asked=frozenset((name, *blocked, *program.get("affected", ()))),

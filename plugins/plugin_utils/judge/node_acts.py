@@ -7,6 +7,7 @@ Times are seconds since the start instant unless a name says otherwise.
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from typing import Any
 
@@ -37,6 +38,8 @@ class NodeActs:
     cut_as_planned: bool = False
     only_receives: bool = False
     """Whether it is the receiving side of a one-way cut: the sender drops the packets before they arrive."""
+    for_s: float = 0.0
+    """The planned length."""
 
     def excused(self, at_s: float) -> bool:
         """Whether another fault explains why no probe passed between the end of this one and ``at_s``."""
@@ -86,11 +89,27 @@ class NodeActs:
         return next((entry for entry in self.entries if entry.get("event") == event), None)
 
     def held(self) -> list[Entry]:
-        """Return the evidence from within the planned window, without its edges."""
+        """Return the evidence from within the planned window, without its edges, or else the final counts."""
         low_s = self.start_s + EDGE_S
         high_s = self.end_s - EDGE_S if self.by_itself else self.end_s + ACT_S
         entries = (entry for entry in self.entries if entry.get("event") == "evidence")
-        return [entry for entry in entries if low_s <= number(entry.get("t_s"), -1.0) <= high_s]
+        within = [entry for entry in entries if low_s <= number(entry.get("t_s"), -1.0) <= high_s]
+        return within or self._final_counts()
+
+    def _final_counts(self) -> list[Entry]:
+        """Return what the kernel had counted by the end, if it was in place from the start."""
+        check, load, record = (self.first(event) or {} for event in ("check", "load", "record"))
+        in_time = number(load.get("t_s"), math.inf) <= self.start_s + EDGE_S
+        counted = check.get("evidence_kind") == "count" and self.by_itself
+        return [{**record, "t_s": self.end_s}] if record and counted and in_time else []
+
+    def seen_for_s(self) -> float:
+        """Return for how much of the planned window the node knows that the fault was active."""
+        from_s, to_s = self.felt_s("apply"), self.felt_s("revert")
+        unsure_ms = number((self.first("revert") or {}).get("resolution_ms"), math.inf)
+        if from_s is None or to_s is None:
+            return 0.0
+        return max(0.0, min(to_s - unsure_ms / 1000.0, self.end_s) - max(from_s, self.start_s))
 
     def tally(self) -> dict[str, Any]:
         """Return the node's packet and probe counts: the agent's totals, or else its last evidence."""

@@ -20,7 +20,7 @@ EVIDENCE_KINDS = {
     ("clock", "step"): "seen",
     ("disk_fill", ""): "level",
     ("process", ""): "seen",
-    ("partition", ""): "seen",
+    ("partition", ""): "count",
 }
 
 
@@ -53,8 +53,8 @@ def lived(tmp_path, monkeypatch):
         clock = JumpingClock()
         monkeypatch.setattr(Idle, "clock", clock, raising=False)
         ledger = Ledger(tmp_path / "ledger.jsonl", "n1", clock)
-        whole = {"id": "f", "type": "idle", "node": {}, "start_s": 0.2, "end_s": 0.9, **program}
-        asyncio.run(lifecycle.FaultRun("r", whole, clock, ledger, Mock()).live())
+        whole = {"id": "f", "type": "idle", "node": {}, "start_s": 0.2, "end_s": 0.9, "for_s": 0.7}
+        asyncio.run(lifecycle.FaultRun("r", whole | program, clock, ledger, Mock()).live())
         return [json.loads(line) for line in (tmp_path / "ledger.jsonl").read_text().splitlines()]
 
     return live
@@ -84,6 +84,25 @@ def test_a_slow_node_looks_less_often_and_still_tells_what_it_saw(lived):
     assert lines[-1]["event"] == "record"
 
 
+@pytest.mark.parametrize(("for_s", "short"), [(0.2, True), (0.999, True), (1, False)])
+def test_the_check_says_whether_a_fault_is_short(lived, for_s, short):
+    assert lived(end_s=0.2 + for_s, for_s=for_s)[0]["short"] is short
+
+
+@pytest.mark.parametrize(("kind", "expected"), [("count", [0.21]), ("seen", [])])
+def test_only_a_counted_effect_is_observed_right_after_its_start(lived, kind, expected):
+    looks = []
+
+    class Watched(Idle):
+        evidence_kind = kind
+
+        def observe(self):
+            looks.append(self.clock.at_s)
+
+    lived(Watched, end_s=0.4, for_s=0.2)
+    assert looks == pytest.approx(expected)
+
+
 @pytest.mark.parametrize(("kind", "action"), EVIDENCE_KINDS)
 def test_kinds_say_what_their_evidence_is(kind, action):
     fault = fault_class(kind).__new__(fault_class(kind))
@@ -96,7 +115,7 @@ def test_every_kind_has_one_that_the_judge_knows(kind):
     if kind != "pressure":  # pressure defines it for each resource
         fault = fault_class(kind).__new__(fault_class(kind))
         fault.program = {"action": "step"}
-        assert fault.evidence_kind in ("seen", "sum", "level")
+        assert fault.evidence_kind in ("seen", "sum", "level", "count")
 
 
 WHEN = {"when": {"state": "leader", "is": True, "system": "etcd", "within_s": 0.5}, "for_s": 0.6}
