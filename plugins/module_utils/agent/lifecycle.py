@@ -15,7 +15,7 @@ from typing import Any, Callable, Optional, TypeVar
 from ..fault import Context, Fault, fault_class
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
-from . import states
+from . import states, system
 from .ledger import Ledger
 from .undo import UndoJournal
 
@@ -23,6 +23,9 @@ from .undo import UndoJournal
 EDGE_BEFORE_S, EDGE_AFTER_S = 0.1, 1.0
 # Seconds before the start at which a node checks whether it can apply the fault, to save time at the start.
 CHECK_AHEAD_S = 1.0
+# Seconds before the start at which a node asks its system whether it is the leader, and the most by which a
+# late answer postpones the end.
+ASK_AHEAD_S, LONGEST_DELAY_S = 0.1, 1.0
 # Seconds after the start at which a fault whose effect is counted is first observed.
 FIRST_LOOK_S = 0.01
 # A fault of fewer seconds is short: the usual tolerances for its start and end could leave nothing of it.
@@ -96,6 +99,8 @@ class FaultRun:
 
     async def _live(self) -> None:
         fault = self._fault()
+        if "where" in self.program:
+            await in_thread(system.prepare, self.program["where"]["system"])
         await self.clock.until(self.start_s - max(fault.lead_s, CHECK_AHEAD_S))
         reasons = await in_thread(fault.capable, self.program["node"])
         kinds: dict[str, Any] = {
@@ -105,12 +110,13 @@ class FaultRun:
             "short": self.program["for_s"] < SHORT_S,
         }
         self.write("check", able=not reasons, reasons=reasons, **kinds)
-        if "when" in self.program:  # checked first, so that the fault starts as soon as the state is reached
-            if not await self._begin_on_state():
-                return
-            fault = self._fault()  # its times are known only now
+        # The node is checked first, so that the fault starts as soon as the state is reached.
+        if "when" in self.program and not await self._begin_on_state():
+            return
         if reasons or ("where" in self.program and not await self._concerned()):
             return
+        if not fault.context.scheduled:
+            fault = self._fault()  # its times are known only now
         await in_thread(self._journal, fault)
         if fault.lead_s > 0:
             await in_thread(fault.apply)
@@ -153,15 +159,18 @@ class FaultRun:
         return True
 
     async def _concerned(self) -> bool:
-        """Check at the start instant whether the fault applies to this node."""
-        await self.clock.until(self.start_s)
+        """Check just before the start whether the fault applies to this node; a late answer postpones it."""
+        await self.clock.until(self.start_s - ASK_AHEAD_S)
         condition = self.program["where"]
-        answer = await states.ask(condition["system"])
-        if states.holds(condition, answer, {}):
-            self.write("where", condition=condition, answer=answer)
-            return True
-        self.write("idle", reason=f"its {condition['state']} was {answer.get(condition['state'])!r}")
-        return False
+        query = system.leader_status if condition["state"] == "leader" else system.status
+        answer = await in_thread(query, condition["system"])
+        if not states.holds(condition, answer, {}):
+            self.write("idle", reason=f"its {condition['state']} was {answer.get(condition['state'])!r}")
+            return False
+        self.write("where", condition=condition, answer=answer)
+        delay_s = min(max(self.clock.now_s() - self.start_s, 0.0), LONGEST_DELAY_S)
+        self.start_s, self.end_s = self.start_s + delay_s, self.end_s + delay_s
+        return True
 
     def _journal(self, fault: Fault) -> None:
         since_ns, until_ns = self.clock.wall_ns(self.start_s), self.clock.wall_ns(self.end_s)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib
 from typing import Any
 
@@ -24,6 +25,20 @@ def status(system: str) -> dict[str, Any]:
             "revision": None,
             "error": f"{type(error).__name__}: {error}",
         }
+
+
+def prepare(system: str) -> None:
+    """Import a system's adapter, so that the first query is as fast as the others; never raises."""
+    with contextlib.suppress(Exception):
+        client_module(system)
+
+
+def leader_status(system: str) -> dict[str, Any]:
+    """Return a status with at least `leader`, by the adapter's quick query if it has one; never raises."""
+    try:
+        return dict(client_module(system).leader_status())
+    except Exception:  # the full status says what is wrong
+        return status(system)
 
 
 def version(system: str) -> str:

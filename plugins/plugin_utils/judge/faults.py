@@ -124,6 +124,7 @@ def _window(fault: PlannedFault, entries: Sequence[Entry], start_wall_ns: int | 
     by_event = {entry.get("event"): entry for entry in entries}
     if fault.when and "load" in by_event:
         start_s = since(by_event["load"].get("start_wall_ns"), start_wall_ns) or start_s
+    if (fault.when or fault.where) and "load" in by_event:  # a late answer to `where` postpones the end
         end_s = since(by_event["load"].get("end_wall_ns"), start_wall_ns) or end_s
     if "until" in by_event:
         end_s = number(by_event["until"].get("t_s"), end_s)

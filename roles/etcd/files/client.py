@@ -138,6 +138,7 @@ class Client(StickyClient):
         return Completion("fail" if path == RANGE or word in CERTAIN else "info", value, word, node)
 
 
+STATUS = "/v3/maintenance/status"
 ERRORS = (OSError, ValueError, KeyError, TypeError, AttributeError, http.client.HTTPException)
 """Exceptions of a status query if the member does not answer, or its answer is malformed."""
 
@@ -172,10 +173,10 @@ def status(address: str = "127.0.0.1", timeout_s: float = 1.0) -> dict[str, Any]
         health = pool.submit(_health_problem, address, timeout_s)
         try:
             others = _revisions(_PEERS.of(address, timeout_s), min(PEER_TIMEOUT_S, timeout_s))
-            state = _ask(address, end - time.monotonic(), "/v3/maintenance/status", "{}")
+            state = _ask(address, end - time.monotonic(), STATUS, "{}")
             header = state["header"]
             answer["revision"] = int(header.get("revision", 0))
-            answer["leader"] = state.get("leader") == header["member_id"]
+            answer["leader"] = _leads(state)
             answer["term"] = int(header.get("raft_term", 0))
             answer["lag"] = max(0, max(others) - answer["revision"]) if others else None
             answer["error"] = health.result()
@@ -183,6 +184,18 @@ def status(address: str = "127.0.0.1", timeout_s: float = 1.0) -> dict[str, Any]
         except ERRORS as error:
             answer["error"] = _word(error)
     return answer
+
+
+def leader_status(address: str = "127.0.0.1", timeout_s: float = 1.0) -> dict[str, Any]:
+    """Return `leader` and `error` of a member's status, which need no other member."""
+    try:
+        return {"leader": _leads(_ask(address, timeout_s, STATUS, "{}")), "error": None}
+    except ERRORS as error:
+        return {"leader": False, "error": _word(error)}
+
+
+def _leads(state: dict[str, Any]) -> bool:
+    return bool(state.get("leader") == state["header"]["member_id"])
 
 
 def _health_problem(address: str, timeout_s: float) -> str | None:
@@ -243,7 +256,7 @@ def _revisions(addresses: list[str], timeout_s: float) -> list[int]:
 
 def _revision(address: str, timeout_s: float) -> int | None:
     try:
-        return int(_ask(address, timeout_s, "/v3/maintenance/status", "{}")["header"].get("revision", 0))
+        return int(_ask(address, timeout_s, STATUS, "{}")["header"].get("revision", 0))
     except ERRORS:
         return None
 

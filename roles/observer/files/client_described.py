@@ -140,6 +140,12 @@ class Described:
         return {**dict.fromkeys(states), **values, "healthy": health.type == "ok", "error": health.error}
 
     @classmethod
+    def leader_status(cls) -> Data:
+        """Return only the state `leader` of the server on this node."""
+        (answer,) = asyncio.run(cls.ask_own_server("leader"))
+        return {"leader": answer.value, "error": answer.error}
+
+    @classmethod
     def version(cls) -> str:
         """Return the answer to the operation `version`."""
         return str(asyncio.run(cls.ask_own_server("version"))[0].value or "unknown")
@@ -151,6 +157,7 @@ class Described:
         return {
             "Client": client,
             "status": client.status,
+            "leader_status": client.leader_status,
             "version": client.version,
             "event_loop_policy": event_loop_policy,
             "PROBES": ["read", "write"] if "write" in description["operations"] else ["read"],

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
@@ -166,3 +167,26 @@ def test_a_node_that_cannot_does_nothing_and_is_missed_only_where_its_state_came
     lines = lived(Slow, **WHEN)
     assert [line["event"] for line in lines] == ["check", last]
     assert lines[0]["reasons"] == ["it cannot"]
+
+
+@pytest.mark.parametrize(
+    ("answers_in_s", "from_s", "to_s"), [(0.05, 2.0, 2.2), (0.4, 2.3, 2.5), (3.0, 4.9, 4.9)]
+)
+def test_the_leader_acts_on_time_and_a_late_answer_postpones_the_end_by_at_most_a_second(
+    lived, monkeypatch, answers_in_s, from_s, to_s
+):
+    def leader_status():
+        Idle.clock.at_s += answers_in_s
+        return {"leader": True}
+
+    adapter = SimpleNamespace(leader_status=leader_status)
+    monkeypatch.setattr(lifecycle.system, "client_module", lambda name: adapter)
+    lines = lived(where={"state": "leader", "is": True, "system": "etcd"}, start_s=2, end_s=2.2, for_s=0.2)
+    times_s = {line["event"]: line["t_s"] for line in lines}
+    assert (times_s["apply"], times_s["revert"]) == pytest.approx((from_s, to_s))
+
+
+def test_an_adapter_without_a_query_for_the_leader_gives_its_whole_status(monkeypatch):
+    adapter = SimpleNamespace(status=lambda: {"leader": True, "healthy": True})
+    monkeypatch.setattr(lifecycle.system, "client_module", lambda name: adapter)
+    assert lifecycle.system.leader_status("own") == adapter.status()

@@ -90,6 +90,13 @@ def test_a_pause_that_started_when_it_should_have_ended_is_not_proved():
     assert "it was observed for only 0.000 s of the planned 0.2 s" in pause(5.3, 5.31).reason
 
 
+@pytest.mark.parametrize(("delay_s", "reason"), [(0.3, ""), (1.2, "it started 1.20 s late")])
+def test_a_fault_on_a_leader_that_answered_late_counts_from_its_real_start(delay_s, reason):
+    load = {"start_wall_ns": wall_ns(5 + delay_s), "end_wall_ns": wall_ns(5.2 + delay_s)}
+    fault = pause(5.005 + delay_s, 5.21 + delay_s, {"state": "leader", "is": True}, load=load)
+    assert fault.evidence.nodes["n1"].lacks == ([reason] if reason else [])
+
+
 def test_the_ledger_of_an_earlier_release_is_judged_as_before():
     assert pause(5.3, 5.31, check={"short": None}).proved
     assert not partition(check={"short": None, "evidence_kind": "seen"}).proved

@@ -205,6 +205,13 @@ def test_lag_is_behind_the_highest_that_answers(cluster, revisions, lag, monkeyp
     assert time.monotonic() - began < 60, "members that do not answer have a shorter time-out"
 
 
+def test_one_request_to_the_member_itself_says_whether_it_leads(cluster):
+    first, second = cluster(7, 7)
+    assert [etcd.leader_status(each.address, 60.0)["leader"] for each in (first, second)] == [True, False]
+    assert first.asked == second.asked == ["/v3/maintenance/status"]
+    assert etcd.leader_status("127.0.0.1:1") == {"leader": False, "error": "refused"}
+
+
 def test_others_are_those_with_a_client_address():
     header = {"member_id": "9"}
     members = [

@@ -307,3 +307,11 @@ def test_a_secret_is_hidden_however_the_scenario_writes_it(clients):
     text = scenario_without_secrets(f"name: \N{SNOWMAN}\nworkload:\n  keys: 3\n  clients: {clients}\n")
     workload = yaml.safe_load(text)["workload"]
     assert "hunter" not in text and (workload["keys"], workload["clients"][0]["options"]["user"]) == (3, "u")
+
+
+def test_the_query_for_the_leader_sends_no_other_operation(http):
+    operations = {"read": READ, "leader": {"path": "/leads", "value": ".value"}}
+    write_system(client={**HTTP, "operations": operations}, ports=http.ports, states=["leader"])
+    http.answer = '{"value": true}'
+    assert client_module().leader_status() == {"leader": True, "error": None}
+    assert [request.line for request in http.received] == ["GET /leads"]

@@ -158,7 +158,7 @@ def test_a_fault_ends_early_on_a_state_of_the_system(live, monkeypatch):
 @pytest.mark.parametrize(("leads", "first"), [(True, "where"), (False, "idle")])
 def test_only_the_nodes_it_is_about_take_part(live, monkeypatch, leads, first):
     status(monkeypatch, {"leader": leads})
-    events, left = live({"where": {"state": "leader", "is": True, "system": "etcd"}}, **HELD)
+    events, left = live({"where": {"state": "leader", "is": True, "system": "plain"}}, **HELD)
     assert events[:2] == ["check", first] and ("apply" in events) is leads and left == []
 
 
