@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
     load,
     report,
     scale,
+    short,
 )
 
 PARTS = {
@@ -34,6 +35,7 @@ PARTS = {
     "load": load.main,
     "report": report.main,
     "scale": scale.main,
+    "short": short.main,
 }
 
 
