@@ -197,13 +197,11 @@ class FaultRun:
         await self.clock.until(at_s - EDGE_BEFORE_S if fault.feels else at_s)
         if not fault.feels:
             return
-        edge = await in_thread(
-            watch_edge,
-            fault.felt,
-            wanted,
-            self.clock.wall_ns(at_s),
-            self.clock.wall_ns(at_s + EDGE_AFTER_S),
-        )
+        times_ns = self.clock.wall_ns(at_s), self.clock.wall_ns(at_s + EDGE_AFTER_S)
+        edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
+        if wanted and edge and edge.resolution_ms is None and self.clock.now_s() < at_s:
+            await self.clock.until(at_s)  # that was still the effect of an earlier fault
+            edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
         if edge is not None:
             self.write(event, felt_ns=edge.felt_ns, resolution_ms=edge.resolution_ms)
 

@@ -104,6 +104,16 @@ def test_only_a_counted_effect_is_observed_right_after_its_start(lived, kind, ex
     assert looks == pytest.approx(expected)
 
 
+def test_the_effect_of_a_fault_that_ends_just_before_is_not_taken_for_the_start(lived):
+    class Second(Idle):
+        lead_s, lapses, feels = 1.0, True, True
+
+        def felt(self):
+            return self.clock.at_s < 0.15 or 0.2 <= self.clock.at_s < 0.8
+
+    assert next(line["t_s"] for line in lived(Second) if line["event"] == "apply") == 0.2
+
+
 @pytest.mark.parametrize(("kind", "action"), EVIDENCE_KINDS)
 def test_kinds_say_what_their_evidence_is(kind, action):
     fault = fault_class(kind).__new__(fault_class(kind))
