@@ -140,6 +140,8 @@ class Fault:
     disables: ClassVar[Collection[str]] = ()
     # Whether it can start and end only at whole seconds.
     whole_seconds: ClassVar[bool] = False
+    # Whether its jitter is drawn in whole seconds if all of its times are whole seconds.
+    whole_jitter: ClassVar[bool] = False
 
     # Whether the node applies the fault itself; otherwise its provider does.
     on_node: ClassVar[bool] = True

@@ -64,6 +64,7 @@ class Partition(Fault):
             many(whole(1, 65535)), "drop only packets from and to these ports (tcp by default)"
         ),
     }
+    whole_jitter: ClassVar[bool] = True  # so that a seed keeps giving the same plan
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
     catalogue: ClassVar[Sequence[Row]] = (

@@ -35,8 +35,7 @@ def spans(conditions: Sequence[Condition], seed: int) -> list[list[Span]]:
 def _drawn(name: str, condition: Condition, seed: int) -> list[float]:
     jitter = condition.every.jitter if condition.every else 0.0
     draw = random.Random(sub_seed(seed, f"jitter/{name}"))
-    # Partitions at whole seconds stay there, so that a seed gives the plan that it gave in release 0.3.0.
-    if _whole_seconds(condition) or (_is_timed_partition(condition) and not _fractions(condition)):
+    if _whole_seconds(condition) or _whole_jitter(condition):
         return [float(draw.randint(-int(jitter), int(jitter))) for _ in range(condition.count or 1)]
     return [round(draw.uniform(-jitter, jitter), 3) for _ in range(condition.count or 1)]
 
@@ -49,8 +48,8 @@ def _whole_seconds(condition: Condition) -> bool:
     return condition.kind.whole_seconds and condition.when is None
 
 
-def _is_timed_partition(condition: Condition) -> bool:
-    return condition.type == "partition" and condition.when is None
+def _whole_jitter(condition: Condition) -> bool:
+    return condition.kind.whole_jitter and condition.when is None and not _fractions(condition)
 
 
 def _resolved(conditions: Sequence[Condition], shifts: Shifts) -> list[list[Span]]:
