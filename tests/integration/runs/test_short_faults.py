@@ -14,7 +14,7 @@ pytestmark = pytest.mark.lab
 
 
 def test_partitions_pauses_and_kills_of_a_fifth_of_a_second_are_proved(whole):
-    """A busy machine may miss a fault, so one of three must be proved."""
+    """A busy machine may miss a fault, so each kind is repeated and must be proved once."""
     outcome = whole.playbook("run", "-e", f"scenario={HERE / 'scenarios/short_faults.yml'}")
     assert outcome.status in (0, 11), outcome.output[-3000:]
     faults = record(whole.newest(), "results.json")["faults"]
