@@ -18,7 +18,7 @@ KINDS: dict[str, tuple[dict[str, Any], float]] = {
     "pause": ({"type": "process", "action": "pause", "nodes": ["n5"]}, 1),
     "kill": ({"type": "process", "action": "kill", "nodes": ["n5"]}, 2),
     "kill with hold": ({"type": "process", "action": "kill", "hold": True, "nodes": ["n5"]}, 2),
-    "partition of the leader": ({"type": "partition", "shape": "alone", **LEADER}, 1),
+    "partition of the leader": ({"type": "partition", "shape": "alone", "nodes": "leader"}, 1),
     "pause of the leader": ({"type": "process", "action": "pause", **LEADER}, 1),
     "kill of the leader": ({"type": "process", "action": "kill", **LEADER}, 4),
 }

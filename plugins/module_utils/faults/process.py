@@ -10,6 +10,7 @@ down has a drop-in in /run that prevents its start while the marker exists. A re
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import signal
 import threading
 import time
@@ -20,7 +21,7 @@ from ..fault import UNIT, Context, Fault, Row, Targets
 from ..linux import processes, service_units
 from ..linux.processes import Process
 from ..values import Parameter, choice, flag, many, not_allowed
-from . import _paused, _start_ban
+from . import _paused, _process_units, _start_ban
 from ._process_hits import Hits
 from ._process_markers import ACTIVE, Keeper, held, marker_name
 from ._process_words import interval, pattern, unit
@@ -37,6 +38,8 @@ ONLY_FOR = {"hold": ("kill", "terminate"), "interval": ("crash_loop",)}
 DEFAULT_INTERVAL_S = 1.0
 # Seconds between two searches for new processes to stop.
 PAUSE_LOOK_S = 0.05
+# A shorter hold only stops its units: systemd could take all of that time to load a drop-in.
+SHORTEST_BAN_S = 1.0
 # How many processes the ledger lists; it counts all.
 NAMED = 10
 # Seconds after the end within which every unit that ran before must run again.
@@ -116,6 +119,7 @@ class ProcessFault(Fault):
         self.action: str = self.program["action"]
         self.pattern: Optional[str] = self.program.get("pattern")
         self.hold = bool(self.program.get("hold", False))
+        self.bans = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3) >= SHORTEST_BAN_S
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
         self.before: dict[str, service_units.UnitState] = {}
@@ -204,10 +208,9 @@ class ProcessFault(Fault):
         names = self.program.get("units") or sorted(
             {process.unit for process in targets if own_unit(process)}
         )
-        states = service_units.show(names)
+        with ACTIVE.alone():
+            states, others = service_units.show(names), ACTIVE.records(but=self.name)
         self.before = {state.name: state for state in states}
-        others = ACTIVE.records(but=self.name)
-        brought_back = {name for other in others for name, ran in other["units"].items() if ran}
         what = self.pattern or ", ".join(names)
         return {
             "trace": f"{self.action} of {what} ({self.name})",
@@ -215,7 +218,7 @@ class ProcessFault(Fault):
             "action": self.action,
             "hold": self.hold,
             "pattern": self.pattern,
-            "units": {state.name: state.wanted or state.name in brought_back for state in states},
+            "units": _process_units.ran_before(states, others),
             "stopped_before": sorted(_paused.stopped(targets) - _paused.stopped_by(others)),
         }
 
@@ -265,7 +268,8 @@ class ProcessFault(Fault):
         with held(self.marker) as there:
             if not there:
                 return
-            _start_ban.ban(self.name, self.before, self.marker)
+            if self.bans:
+                _start_ban.ban(self.name, self.before, self.marker)
             # Kill what systemd restarted before it was told to stop the units.
             if self.action == "kill" and self.hits.signal_all(signal.SIGKILL):
                 service_units.systemctl("stop", "--no-block", "--", *self.before)
@@ -305,7 +309,8 @@ class ProcessFault(Fault):
     def _held_down(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         guarded = _start_ban.is_banned(self.name, now)
         down = not any(state.wanted for state in now.values())
-        return {"present": guarded and down, "effective": not self._targets(), "guarded": guarded}
+        present = down and (guarded or not self.bans)
+        return {"present": present, "effective": not self._targets(), "guarded": guarded}
 
     def _paused(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         """Check that all processes are stopped, except new ones that the keeper has not had time to stop."""
@@ -335,18 +340,15 @@ class ProcessFault(Fault):
     def revert(undo: dict[str, Any]) -> None:
         """Resume stopped processes, allow the units to start, and start those that ran before."""
         marker = ACTIVE.path(undo["name"])
-        with held(marker):
-            marker.unlink(missing_ok=True)
-        rest = ACTIVE.records(undo["name"])
-        if undo["action"] == "pause":
-            _paused.let_go_on(undo, rest)
-        kept = {name for other in rest if other["hold"] for name in other["units"]}
-        ran = [name for name, ran_before in undo["units"].items() if ran_before and name not in kept]
-        down = [state for state in service_units.show(ran) if not state.up]
-        failed = [state.name for state in down if state.active == "failed"]
-        if failed:
-            service_units.systemctl("reset-failed", "--", *failed)
-        service_units.start([state.name for state in down])
+        is_pause = undo["action"] == "pause"
+        # Until a unit is started again, another fault must not conclude that it never ran.
+        with contextlib.nullcontext() if is_pause else ACTIVE.alone():
+            with held(marker):
+                marker.unlink(missing_ok=True)
+            rest = ACTIVE.records(undo["name"])
+            if is_pause:
+                _paused.let_go_on(undo, rest)
+            _process_units.start_again(undo, rest)
         _start_ban.lift(undo["name"])
 
     @staticmethod
@@ -373,9 +375,7 @@ class ProcessFault(Fault):
         """Whether, within 15 s, every unit that ran before runs again or is kept down by another fault."""
         deadline_s = time.monotonic() + RECOVERY_S
         while True:
-            others = ACTIVE.records(but=self.name)
-            kept = {name for other in others if other["hold"] for name in other["units"]}
-            ran = [name for name, before in self.undo()["units"].items() if before and name not in kept]
+            ran = _process_units.must_run(self.undo(), ACTIVE.records(but=self.name))
             states = await asyncio.get_running_loop().run_in_executor(None, service_units.show, ran)
             if all(state.up for state in states):
                 return True

@@ -10,6 +10,7 @@ import signal
 import subprocess
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
@@ -279,3 +280,56 @@ def test_a_drop_in_without_a_marker_is_left_over_and_taken_away(tmp_path, monkey
     process.FAULT.revert(undo)
     assert [path.name for path in folder.iterdir()] == ["own.conf"]
     assert process.FAULT.leftovers() == []
+
+
+class Systemd:
+    """One running unit. A start waits until the test allows it, and then stays a pending job."""
+
+    def __init__(self):
+        self.active, self.job, self.verbs = "active", "", []
+        self.starting, self.may_start = threading.Event(), threading.Event()
+
+    def __call__(self, verb, *_):
+        self.verbs.append(verb)
+        if verb == "stop":
+            self.active = "inactive"
+        if verb == "start":
+            self.starting.set()
+            self.may_start.wait(10)
+            self.job = "7"
+        shown = f"Id={UNIT}\nActiveState={self.active}\nJob={self.job}\n"
+        return subprocess.CompletedProcess([], 0, shown, "")
+
+
+UNIT = "tb-unit-test.service"
+
+
+def held_down(tmp_path, monkeypatch):
+    """Return an active fault that keeps a unit down for 0.2 s, and its systemd."""
+    fault(tmp_path, monkeypatch, action="kill")
+    monkeypatch.setattr(service_units, "systemctl", systemd := Systemd())
+    program = {"action": "kill", "hold": True, "units": [UNIT]}
+    first = process.ProcessFault(Context("run", "first", program, 0, 2 * 10**8, True))
+    first.apply()
+    return first, systemd
+
+
+def test_a_fault_that_is_prepared_while_another_ends_starts_the_unit_again(tmp_path, monkeypatch):
+    first, systemd = held_down(tmp_path, monkeypatch)
+    second = process.ProcessFault(Context("run", "second", first.program, 0, 10**9, True))
+    with ThreadPoolExecutor() as pool:
+        pool.submit(first.revert, first.undo())
+        assert systemd.starting.wait(10)
+        undo = pool.submit(second.undo)
+        wait([undo], timeout=0.2)
+        systemd.may_start.set()
+    assert undo.result()["units"] == {UNIT: True}
+
+
+def test_a_short_hold_does_not_wait_for_systemd_to_reload(tmp_path, monkeypatch):
+    first, systemd = held_down(tmp_path, monkeypatch)
+    evidence = first.evidence()
+    systemd.may_start.set()
+    first.revert(first.undo())
+    assert (evidence["present"], evidence["effective"], evidence["guarded"]) == (True, True, False)
+    assert "daemon-reload" not in systemd.verbs
