@@ -138,6 +138,8 @@ class Fault:
     # relies on, `disables` what this fault takes away from the probes of other faults: NODE, NETWORK or UNIT.
     probe_needs: ClassVar[str] = NODE
     disables: ClassVar[Collection[str]] = ()
+    # Whether only `revert` ends it: nothing of it expires at the planned end.
+    lasts_until_reverted: ClassVar[bool] = False
     # Whether it can start and end only at whole seconds.
     whole_seconds: ClassVar[bool] = False
     # Whether its jitter is drawn in whole seconds if all of its times are whole seconds.

@@ -11,7 +11,7 @@ from ansible_collections.foundation.testbed.tests.bench.lab import must, new_lab
 from ansible_collections.foundation.testbed.tests.integration.support import Lab, record
 
 COUNT = 20
-LEADER = {"nodes": "leader", "max_down": 5}
+LEADER = {"nodes": "leader", "max_down": COUNT}
 # Each kind of fault, with the seconds that etcd gets between two of them.
 KINDS: dict[str, tuple[dict[str, Any], float]] = {
     "partition": ({"type": "partition", "shape": "majority"}, 1),

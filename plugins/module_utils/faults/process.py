@@ -77,6 +77,7 @@ class ProcessFault(Fault):
         "hold": Parameter(flag, "keep a killed or terminated service down until the end", False),
         "interval": Parameter(interval, "time between two kills in a crash loop; 1s by default"),
     }
+    lasts_until_reverted: ClassVar[bool] = True
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
     catalogue: ClassVar[Sequence[Row]] = (

@@ -75,6 +75,7 @@ def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | Non
             blocked=blocked,
             only_receives=program.get("direction") == "in",
             for_s=fault.for_s,
+            lasts_until_reverted=fault.kind.lasts_until_reverted,
             entries=entries,
             start_wall_ns=start_wall_ns,
             asked=frozenset((name, *blocked, *program.get("affected", ()))),

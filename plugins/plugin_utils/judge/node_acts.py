@@ -40,6 +40,7 @@ class NodeActs:
     """Whether it is the receiving side of a one-way cut: the sender drops the packets before they arrive."""
     for_s: float = 0.0
     """The planned length."""
+    lasts_until_reverted: bool = False
 
     def excused(self, at_s: float) -> bool:
         """Whether another fault explains why no probe passed between the end of this one and ``at_s``."""
@@ -104,12 +105,13 @@ class NodeActs:
         return [{**record, "t_s": self.end_s}] if record and counted and in_time else []
 
     def seen_for_s(self) -> float:
-        """Return for how much of the planned window the node knows that the fault was active."""
+        """Return for how long the node knows that the fault was active."""
         from_s, to_s = self.felt_s("apply"), self.felt_s("revert")
         unsure_ms = number((self.first("revert") or {}).get("resolution_ms"), math.inf)
         if from_s is None or to_s is None:
             return 0.0
-        return max(0.0, min(to_s - unsure_ms / 1000.0, self.end_s) - max(from_s, self.start_s))
+        expiry_s = math.inf if self.lasts_until_reverted else self.end_s
+        return max(0.0, min(to_s - unsure_ms / 1000.0, expiry_s) - max(from_s, self.start_s))
 
     def tally(self) -> dict[str, Any]:
         """Return the node's packet and probe counts: the agent's totals, or else its last evidence."""

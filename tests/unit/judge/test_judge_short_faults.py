@@ -45,7 +45,7 @@ def partition(for_s=0.2, direction="both", **changes):
     return judged({"for_s": for_s, "nodes": {"n1": program}}, events, changes)
 
 
-def pause(from_s=5.005, to_s=5.21, where=None, **changes):
+def pause(from_s=5.005, to_s=5.21, where=None, kind="process", **changes):
     events = {
         "check": {"t_s": 4.0, "able": True, "short": True},
         "apply": felt(from_s),
@@ -54,7 +54,7 @@ def pause(from_s=5.005, to_s=5.21, where=None, **changes):
         "revert": felt(to_s + 0.02, 20.0),
         "gone": {"t_s": to_s + 0.1, "traces": [], "probe_passed": True},
     }
-    return judged({"type": "process", "for_s": 0.2, "nodes": {"n1": {}}, "where": where}, events, changes)
+    return judged({"type": kind, "for_s": 0.2, "nodes": {"n1": {}}, "where": where}, events, changes)
 
 
 @given(st.integers(200, 3900), st.sampled_from(["both", "in"]))
@@ -86,8 +86,13 @@ def test_a_short_pause_is_proved_by_the_evidence_at_its_end():
     assert pause().reason == ""
 
 
-def test_a_pause_that_started_when_it_should_have_ended_is_not_proved():
-    assert "it was observed for only 0.000 s of the planned 0.2 s" in pause(5.3, 5.31).reason
+def test_a_late_pause_is_proved_only_if_it_lasted():
+    assert pause(5.15, 5.3).proved
+    assert "it was observed for only 0.010 s of the planned 0.2 s" in pause(5.3, 5.31).reason
+
+
+def test_a_late_removal_adds_nothing_to_a_fault_that_expires():
+    assert "observed for only 0.050 s" in pause(5.15, 5.3, kind="link").reason
 
 
 @pytest.mark.parametrize(("delay_s", "reason"), [(0.3, ""), (1.2, "it started 1.20 s late")])
