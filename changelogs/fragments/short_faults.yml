@@ -7,6 +7,7 @@ minor_changes:
     a late answer, ``for`` counts from the answer. A ``client.py`` can offer ``leader_status()`` for this.
   - "``recovery_window`` in a scenario sets how long requests must keep succeeding for ``recovery_time``; 5 s by default."
 bugfixes:
-  - A service stayed down after the run if a ``process`` fault with ``hold`` started about a second after the end of another.
+  - A service could stay down or paused after the run if a ``process`` fault started about a second after the end of
+    another.
   - A fault of less than 1 s is proved only if it was observed for half of its length. It could start after its planned
     end and still be proved.

@@ -10,7 +10,6 @@ down has a drop-in in /run that prevents its start while the marker exists. A re
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import signal
 import threading
 import time
@@ -201,7 +200,8 @@ class ProcessFault(Fault):
     def undo(self) -> dict[str, Any]:
         """Return the undo record with the state before the fault, which only the first call reads."""
         if self._undo is None:
-            self._undo = self._look_before()
+            with ACTIVE.alone():
+                self._undo = self._look_before()
         return self._undo
 
     def _look_before(self) -> dict[str, Any]:
@@ -209,9 +209,9 @@ class ProcessFault(Fault):
         names = self.program.get("units") or sorted(
             {process.unit for process in targets if own_unit(process)}
         )
-        with ACTIVE.alone():
-            states, others = service_units.show(names), ACTIVE.records(but=self.name)
+        states = service_units.show(names)
         self.before = {state.name: state for state in states}
+        others = ACTIVE.records(but=self.name)
         what = self.pattern or ", ".join(names)
         return {
             "trace": f"{self.action} of {what} ({self.name})",
@@ -341,13 +341,11 @@ class ProcessFault(Fault):
     def revert(undo: dict[str, Any]) -> None:
         """Resume stopped processes, allow the units to start, and start those that ran before."""
         marker = ACTIVE.path(undo["name"])
-        is_pause = undo["action"] == "pause"
-        # Until a unit is started again, another fault must not conclude that it never ran.
-        with contextlib.nullcontext() if is_pause else ACTIVE.alone():
+        with ACTIVE.alone():  # or another fault could take what is still down for the state before it
             with held(marker):
                 marker.unlink(missing_ok=True)
             rest = ACTIVE.records(undo["name"])
-            if is_pause:
+            if undo["action"] == "pause":
                 _paused.let_go_on(undo, rest)
             _process_units.start_again(undo, rest)
         _start_ban.lift(undo["name"])

@@ -333,3 +333,19 @@ def test_a_short_hold_does_not_wait_for_systemd_to_reload(tmp_path, monkeypatch)
     first.revert(first.undo())
     assert (evidence["present"], evidence["effective"], evidence["guarded"]) == (True, True, False)
     assert "daemon-reload" not in systemd.verbs
+
+
+def test_a_pause_that_is_prepared_while_another_ends_resumes_the_process(sleeper, tmp_path, monkeypatch):
+    first = fault(tmp_path, monkeypatch, "f1", action="pause", pattern=SLEEPER)
+    second = fault(tmp_path, monkeypatch, "f2", action="pause", pattern=SLEEPER)
+    first.apply()
+    assert wait_for_state(sleeper, "T")
+    with ThreadPoolExecutor() as pool:
+
+        def targets():
+            found = processes.matching(SLEEPER)
+            wait([pool.submit(first.revert, first.undo())], timeout=0.5)
+            return found
+
+        monkeypatch.setattr(second, "_targets", targets)
+        assert second.undo()["stopped_before"] == []
