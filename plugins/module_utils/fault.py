@@ -106,7 +106,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Context:
-    """One fault on this node; `scheduled` is False if it starts at once or on a state of the system.
+    """One fault on this node; `scheduled` is False if its start depends on a state of the system.
 
     `observe_every_s`: seconds between two calls of `observe`.
     """
@@ -138,8 +138,12 @@ class Fault:
     # relies on, `disables` what this fault takes away from the probes of other faults: NODE, NETWORK or UNIT.
     probe_needs: ClassVar[str] = NODE
     disables: ClassVar[Collection[str]] = ()
+    # Whether only `revert` ends it: nothing of it expires at the planned end.
+    lasts_until_reverted: ClassVar[bool] = False
     # Whether it can start and end only at whole seconds.
     whole_seconds: ClassVar[bool] = False
+    # Whether its jitter is drawn in whole seconds if all of its times are whole seconds.
+    whole_jitter: ClassVar[bool] = False
 
     # Whether the node applies the fault itself; otherwise its provider does.
     on_node: ClassVar[bool] = True
@@ -242,6 +246,8 @@ class Fault:
         - `sum`: whether everything measured so far is as requested; the last entry counts, as it covers the
           longest time.
         - `level`: whether the effect is there right now; most entries must be positive.
+        - `count`: as `seen`, for an effect that is complete at once and counted by the kernel. It is observed
+          right after the start, and its counters prove it if it is too short for any other evidence.
         """
         return "seen"
 

@@ -19,6 +19,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
     overhead,
     report,
     scale,
+    short,
 )
 
 PARTS = {
@@ -36,6 +37,7 @@ PARTS = {
     "load": load.main,
     "report": report.main,
     "scale": scale.main,
+    "short": short.main,
 }
 
 

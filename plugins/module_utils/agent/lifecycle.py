@@ -15,7 +15,7 @@ from typing import Any, Callable, Optional, TypeVar
 from ..fault import Context, Fault, fault_class
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
-from . import states
+from . import states, system
 from .ledger import Ledger
 from .undo import UndoJournal
 
@@ -23,6 +23,13 @@ from .undo import UndoJournal
 EDGE_BEFORE_S, EDGE_AFTER_S = 0.1, 1.0
 # Seconds before the start at which a node checks whether it can apply the fault, to save time at the start.
 CHECK_AHEAD_S = 1.0
+# Seconds before the start at which a node asks its system whether it is the leader, and the most by which a
+# late answer postpones the end.
+ASK_AHEAD_S, LONGEST_DELAY_S = 0.1, 1.0
+# Seconds after the start at which a fault whose effect is counted is first observed.
+FIRST_LOOK_S = 0.01
+# A fault of fewer seconds is short: the usual tolerances for its start and end could leave nothing of it.
+SHORT_S = 1.0
 # Each evidence entry in the ledger sums up some observations. An entry is due at least every 2 s, even if the
 # plan samples its nodes less often: a fault without evidence for 4 s counts as not held.
 OBSERVATIONS_PER_ENTRY, LONGEST_ENTRY_S = 4, 2.0
@@ -92,20 +99,24 @@ class FaultRun:
 
     async def _live(self) -> None:
         fault = self._fault()
+        if "where" in self.program:
+            await in_thread(system.prepare, self.program["where"]["system"])
         await self.clock.until(self.start_s - max(fault.lead_s, CHECK_AHEAD_S))
         reasons = await in_thread(fault.capable, self.program["node"])
         kinds: dict[str, Any] = {
             "feels": fault.feels,
             "lapses": fault.lapses,
             "evidence_kind": fault.evidence_kind,
+            "short": self.program["for_s"] < SHORT_S,
         }
         self.write("check", able=not reasons, reasons=reasons, **kinds)
-        if "when" in self.program:  # checked first, so that the fault starts as soon as the state is reached
-            if not await self._begin_on_state():
-                return
-            fault = self._fault()  # its times are known only now
+        # The node is checked first, so that the fault starts as soon as the state is reached.
+        if "when" in self.program and not await self._begin_on_state():
+            return
         if reasons or ("where" in self.program and not await self._concerned()):
             return
+        if not fault.context.scheduled:
+            fault = self._fault()  # its times are known only now
         await in_thread(self._journal, fault)
         if fault.lead_s > 0:
             await in_thread(fault.apply)
@@ -126,7 +137,7 @@ class FaultRun:
                 self.program["node"],
                 self.clock.wall_ns(self.start_s),
                 self.clock.wall_ns(self.end_s),
-                scheduled=not {"when", "where", "at_once"} & set(self.program),
+                scheduled=not {"when", "where"} & set(self.program),
                 observe_every_s=self.observe_every_s,
             )
         )
@@ -148,15 +159,18 @@ class FaultRun:
         return True
 
     async def _concerned(self) -> bool:
-        """Check at the start instant whether the fault applies to this node."""
-        await self.clock.until(self.start_s)
+        """Check just before the start whether the fault applies to this node; a late answer postpones it."""
+        await self.clock.until(self.start_s - ASK_AHEAD_S)
         condition = self.program["where"]
-        answer = await states.ask(condition["system"])
-        if states.holds(condition, answer, {}):
-            self.write("where", condition=condition, answer=answer)
-            return True
-        self.write("idle", reason=f"its {condition['state']} was {answer.get(condition['state'])!r}")
-        return False
+        query = system.leader_status if condition["state"] == "leader" else system.status
+        answer = await in_thread(query, condition["system"])
+        if not states.holds(condition, answer, {}):
+            self.write("idle", reason=f"its {condition['state']} was {answer.get(condition['state'])!r}")
+            return False
+        self.write("where", condition=condition, answer=answer)
+        delay_s = min(max(self.clock.now_s() - self.start_s, 0.0), LONGEST_DELAY_S)
+        self.start_s, self.end_s = self.start_s + delay_s, self.end_s + delay_s
+        return True
 
     def _journal(self, fault: Fault) -> None:
         since_ns, until_ns = self.clock.wall_ns(self.start_s), self.clock.wall_ns(self.end_s)
@@ -183,13 +197,11 @@ class FaultRun:
         await self.clock.until(at_s - EDGE_BEFORE_S if fault.feels else at_s)
         if not fault.feels:
             return
-        edge = await in_thread(
-            watch_edge,
-            fault.felt,
-            wanted,
-            self.clock.wall_ns(at_s),
-            self.clock.wall_ns(at_s + EDGE_AFTER_S),
-        )
+        times_ns = self.clock.wall_ns(at_s), self.clock.wall_ns(at_s + EDGE_AFTER_S)
+        edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
+        if wanted and edge and edge.resolution_ms is None and self.clock.now_s() < at_s:
+            await self.clock.until(at_s)  # that was still the effect of an earlier fault
+            edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
         if edge is not None:
             self.write(event, felt_ns=edge.felt_ns, resolution_ms=edge.resolution_ms)
 
@@ -202,6 +214,9 @@ class FaultRun:
         times = observation_times(self.start_s, self.end_s, self.observe_every_s)
         entry_s = self.observe_every_s * OBSERVATIONS_PER_ENTRY
         try:
+            if fault.evidence_kind == "count":
+                await self.clock.until(self.start_s + FIRST_LOOK_S)
+                await in_thread(fault.observe)
             written_s = seen_s = self.start_s
             for at_s in times:
                 # A slow node skips late observations: catching up would starve its system of CPU time.

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
@@ -20,7 +21,7 @@ EVIDENCE_KINDS = {
     ("clock", "step"): "seen",
     ("disk_fill", ""): "level",
     ("process", ""): "seen",
-    ("partition", ""): "seen",
+    ("partition", ""): "count",
 }
 
 
@@ -53,8 +54,8 @@ def lived(tmp_path, monkeypatch):
         clock = JumpingClock()
         monkeypatch.setattr(Idle, "clock", clock, raising=False)
         ledger = Ledger(tmp_path / "ledger.jsonl", "n1", clock)
-        whole = {"id": "f", "type": "idle", "node": {}, "start_s": 0.2, "end_s": 0.9, **program}
-        asyncio.run(lifecycle.FaultRun("r", whole, clock, ledger, Mock()).live())
+        whole = {"id": "f", "type": "idle", "node": {}, "start_s": 0.2, "end_s": 0.9, "for_s": 0.7}
+        asyncio.run(lifecycle.FaultRun("r", whole | program, clock, ledger, Mock()).live())
         return [json.loads(line) for line in (tmp_path / "ledger.jsonl").read_text().splitlines()]
 
     return live
@@ -84,6 +85,35 @@ def test_a_slow_node_looks_less_often_and_still_tells_what_it_saw(lived):
     assert lines[-1]["event"] == "record"
 
 
+@pytest.mark.parametrize(("for_s", "short"), [(0.2, True), (0.999, True), (1, False)])
+def test_the_check_says_whether_a_fault_is_short(lived, for_s, short):
+    assert lived(end_s=0.2 + for_s, for_s=for_s)[0]["short"] is short
+
+
+@pytest.mark.parametrize(("kind", "expected"), [("count", [0.21]), ("seen", [])])
+def test_only_a_counted_effect_is_observed_right_after_its_start(lived, kind, expected):
+    looks = []
+
+    class Watched(Idle):
+        evidence_kind = kind
+
+        def observe(self):
+            looks.append(self.clock.at_s)
+
+    lived(Watched, end_s=0.4, for_s=0.2)
+    assert looks == pytest.approx(expected)
+
+
+def test_the_effect_of_a_fault_that_ends_just_before_is_not_taken_for_the_start(lived):
+    class Second(Idle):
+        lead_s, lapses, feels = 1.0, True, True
+
+        def felt(self):
+            return self.clock.at_s < 0.15 or 0.2 <= self.clock.at_s < 0.8
+
+    assert next(line["t_s"] for line in lived(Second) if line["event"] == "apply") == 0.2
+
+
 @pytest.mark.parametrize(("kind", "action"), EVIDENCE_KINDS)
 def test_kinds_say_what_their_evidence_is(kind, action):
     fault = fault_class(kind).__new__(fault_class(kind))
@@ -96,7 +126,7 @@ def test_every_kind_has_one_that_the_judge_knows(kind):
     if kind != "pressure":  # pressure defines it for each resource
         fault = fault_class(kind).__new__(fault_class(kind))
         fault.program = {"action": "step"}
-        assert fault.evidence_kind in ("seen", "sum", "level")
+        assert fault.evidence_kind in ("seen", "sum", "level", "count")
 
 
 WHEN = {"when": {"state": "leader", "is": True, "system": "etcd", "within_s": 0.5}, "for_s": 0.6}
@@ -147,3 +177,26 @@ def test_a_node_that_cannot_does_nothing_and_is_missed_only_where_its_state_came
     lines = lived(Slow, **WHEN)
     assert [line["event"] for line in lines] == ["check", last]
     assert lines[0]["reasons"] == ["it cannot"]
+
+
+@pytest.mark.parametrize(
+    ("answers_in_s", "from_s", "to_s"), [(0.05, 2.0, 2.2), (0.4, 2.3, 2.5), (3.0, 4.9, 4.9)]
+)
+def test_the_leader_acts_on_time_and_a_late_answer_postpones_the_end_by_at_most_a_second(
+    lived, monkeypatch, answers_in_s, from_s, to_s
+):
+    def leader_status():
+        Idle.clock.at_s += answers_in_s
+        return {"leader": True}
+
+    adapter = SimpleNamespace(leader_status=leader_status)
+    monkeypatch.setattr(lifecycle.system, "client_module", lambda name: adapter)
+    lines = lived(where={"state": "leader", "is": True, "system": "etcd"}, start_s=2, end_s=2.2, for_s=0.2)
+    times_s = {line["event"]: line["t_s"] for line in lines}
+    assert (times_s["apply"], times_s["revert"]) == pytest.approx((from_s, to_s))
+
+
+def test_an_adapter_without_a_query_for_the_leader_gives_its_whole_status(monkeypatch):
+    adapter = SimpleNamespace(status=lambda: {"leader": True, "healthy": True})
+    monkeypatch.setattr(lifecycle.system, "client_module", lambda name: adapter)
+    assert lifecycle.system.leader_status("own") == adapter.status()
