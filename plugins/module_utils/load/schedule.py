@@ -45,7 +45,8 @@ def intended_times(program: dict[str, Any]) -> Iterator[int]:
         slope, until = (after - level) / (to_s - at_s), before + (level + after) / 2 * (to_s - at_s)
         while wanted < until:
             due = wanted - before
-            yield int((at_s + 2 * due / (level + math.sqrt(max(0.0, level**2 + 2 * slope * due)))) * NS)
+            mean_level = (level + math.sqrt(max(0.0, level**2 + 2 * slope * due))) / 2
+            yield int((at_s + (due / mean_level if due else 0.0)) * NS)
             wanted += program["generators"]
         before = until
 

@@ -12,7 +12,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule i
     next_active_s,
     total,
 )
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from load_support import make_program
 
@@ -36,6 +36,7 @@ def _operations(count=1000, **changes):
 
 @settings(max_examples=60, deadline=None)
 @given(levels_of_a_load)
+@example([[0, 1], [1, 0], [2, 1]])  # an operation is due just when the rate is 0
 def test_every_operation_of_the_declared_rate_is_due_once_and_in_order(levels):
     times = list(intended_times(make_program(levels=levels)))
     assert times == sorted(times)
