@@ -142,6 +142,8 @@ class Fault:
     lasts_until_reverted: ClassVar[bool] = False
     # Whether it can start and end only at whole seconds.
     whole_seconds: ClassVar[bool] = False
+    # Whether it is more exact at whole seconds of the clock, so that a run with it starts at one.
+    prefers_whole_seconds: ClassVar[bool] = False
     # Whether its jitter is drawn in whole seconds if all of its times are whole seconds.
     whole_jitter: ClassVar[bool] = False
 

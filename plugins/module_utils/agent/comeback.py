@@ -19,7 +19,7 @@ from .heal import active_units
 from .ledger import STOPPED_EARLY
 from .recover import ledger_of, read_program
 
-POLL_S = 0.5
+POLL_S = 0.2
 # The longest wait; two of them and the operator's step must fit into the time for collecting.
 LONGEST_WAIT_S = 600.0
 STEP_TIMEOUT_S = 120.0

@@ -63,6 +63,7 @@ class Link(Fault):
     """
 
     title: ClassVar[str] = "Delay, drop, duplicate, corrupt, reorder or slow down packets between nodes"
+    prefers_whole_seconds: ClassVar[bool] = True
     about: ClassVar[Sequence[str]] = (
         "Impairs the packets that each host of the play sends to its peers. O(state=present) needs at least "
         "one of O(delay), O(loss), O(duplicate), O(corrupt), O(reorder) and O(rate); they can be combined.",

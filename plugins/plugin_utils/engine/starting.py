@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import math
 import time
 from collections.abc import Mapping
 from datetime import UTC, datetime
@@ -29,25 +28,36 @@ def start(run: Run, hosts: Hosts, user: User) -> bool:
     """Return whether every host and the provider wait for the start instant."""
     began_s = time.monotonic()
     answers = hosts.each(stage, run)
-    set_start(run, time.time_ns() + round(1e9 * ahead_s(run.plan, time.monotonic() - began_s)))
+    staged_s = time.monotonic()
     unready = {host: answer for host, answer in answers.items() if not answer.get("staged")}
+    hosts.each(_ping, run, () if unready else None)
+    arming_s = max(2 * (time.monotonic() - staged_s), (staged_s - began_s) / 3)
+    set_start(run, time.time_ns() + round(1e9 * ahead_s(run.plan, arming_s)))
     if unready or user.interrupted():
         _record(run, _unarmed(unready) or [BEFORE_THE_START], _declined(unready), user)
         return False
     return confirm(run, hosts.each(arm, run), hosts.provider, user)
 
 
-def ahead_s(plan: Plan, staging_s: float) -> float:
-    """Return the seconds to leave for arming a cluster that took `staging_s` to stage."""
+def _ping(run: Run, host: Host) -> Answer:
+    return host.ask("progress", {"run": run.name})
+
+
+def ahead_s(plan: Plan, arming_s: float) -> float:
+    """Return the seconds from now to the start instant, if arming the hosts may take `arming_s`."""
     if provider_faults(plan) or any(part.locustfile for part in plan.load):
-        return SLOW_AHEAD_S + staging_s
-    return max([AHEAD_S, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + staging_s
+        return SLOW_AHEAD_S + arming_s
+    return max([AHEAD_S, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + arming_s
 
 
 def set_start(run: Run, earliest_wall_ns: int) -> None:
-    """Record the start instant."""
+    """Record the start instant: the next millisecond, or the next second if a fault needs that."""
+    on_the_second = any(
+        fault.kind.whole_seconds or fault.kind.prefers_whole_seconds for fault in run.plan.faults
+    )
+    step_ns = 10**9 if on_the_second else 10**6
     with run.editing() as state:
-        state.start_wall_ns = math.ceil(earliest_wall_ns / 1e9) * 10**9
+        state.start_wall_ns = -(-earliest_wall_ns // step_ns) * step_ns
         state.started_at = datetime.fromtimestamp(state.start_wall_ns / 1e9, UTC).isoformat()
 
 
