@@ -8,6 +8,7 @@ action_groups:
     - clock
     - container_lab
     - contracts
+    - deployment
     - disk
     - disk_fill
     - enrolment
@@ -17,6 +18,7 @@ action_groups:
     - healthy
     - install_locust
     - lab_keys
+    - last_up
     - link
     - lock
     - name_service

@@ -9,18 +9,31 @@
       foundation.testbed.install_locust: {testbed_id: "{{ testbed_id }}"}
       timeout: 1200
 
-- name: Configure the system for the scenario
-  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('configure') }}"
+- name: Carry out the plan
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('begin') }}"
   gather_facts: false
   any_errors_fatal: true
+  tasks:
+    - name: Check the hosts, run the plan and collect the records
+      foundation.testbed.carry_out: {folder: "{{ testbed_folder }}"}
+
+- name: Deploy changed roles and the scenario's options
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('deploy') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    testbed_plan: "{{ lookup('ansible.builtin.file', testbed_folder ~ '/plan.json') | from_json }}"
   vars_files:
     - ["{{ testbed_folder | default('') }}/role_variables.json", /dev/null]
   tasks:
-    - name: Deploy it with the scenario's options
-      ansible.builtin.import_tasks: tasks/configure_system.yml
+    - name: Deploy the roles that the run waits for
+      ansible.builtin.import_tasks: tasks/deploy_systems.yml
+      vars:
+        testbed_deploying: "{{ (lookup('ansible.builtin.file', testbed_folder ~ '/run.json') | from_json).to_deploy[inventory_hostname] }}"
+        testbed_options: "{{ testbed_plan.role_variables if testbed_plan.scenario.system in testbed_applications else {} }}"
 
-- name: Carry out the plan
-  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('control') }}"
+- name: Carry out the plan with the deployed roles
+  hosts: "{{ testbed_folder | foundation.testbed.hosts_to('resume') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -30,9 +43,19 @@
 - name: Restore the system's configuration
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('restore') }}"
   gather_facts: false
+  vars:
+    testbed_plan: "{{ lookup('ansible.builtin.file', testbed_folder ~ '/plan.json') | from_json }}"
   tasks:
-    - name: Deploy it without the scenario's options
-      ansible.builtin.import_tasks: tasks/restore_system.yml
+    - name: Restore the configuration, and judge the run even if that fails
+      block:
+        - name: Deploy the system without the scenario's options
+          ansible.builtin.import_tasks: tasks/deploy_systems.yml
+          vars:
+            testbed_deploying: ["{{ testbed_plan.scenario.system }}"]
+      rescue:
+        - name: Say what is left
+          ansible.builtin.debug:
+            msg: The system may still have the options of this scenario. The next run or `testbed up` removes them.
 
 - name: Judge
   hosts: "{{ testbed_folder | foundation.testbed.hosts_to('control') }}"

@@ -20,4 +20,3 @@
   ansible.builtin.import_playbook: carry_out.yml
   vars:
     testbed_folder: "{{ hostvars['localhost'].testbed_run.folder | default('') }}"
-    testbed_plan: "{{ lookup('ansible.builtin.file', testbed_folder ~ '/plan.json') | from_json }}"

@@ -18,7 +18,8 @@ class ActionModule(Step):
     def take(self):
         run = self.the_run
         with connected(self, self.task_vars, run.plan.hosts) as hosts:
-            carry_out(run, hosts, ansible_user())
+            if not carry_out(run, hosts, ansible_user()):
+                return {"as_planned": False, "to_deploy": run.state.to_deploy}
         if run.state.refused:
             from ..plugin_utils.run.conclude import conclude_run  # slow import, only needed here
 

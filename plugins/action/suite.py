@@ -27,7 +27,7 @@ from ..plugin_utils.records.run_records import write_json, write_text
 from ..plugin_utils.run import main_process, outcome, suite
 from ..plugin_utils.run.compiling import importing
 from ..plugin_utils.run.engine_process import EngineProcess
-from ..plugin_utils.run.suite_engine import engine_runner
+from ..plugin_utils.run.suite_engine import WAITS_FOR_ROLES, engine_runner
 
 RUN_SCENARIO = Path(__file__).resolve().parents[2] / "playbooks/run_scenario.yml"
 
@@ -82,11 +82,14 @@ def _run_all(child, chosen, runs_dir, playbook, resets):
         else:
             status = child.engine.run((str(path), variables), chosen.limit_s(path))
         made = run_folder.all_runs(runs_dir) - before
+        if status == WAITS_FOR_ROLES:
+            rest = _arguments(playbook.with_name("carry_out.yml"), testbed_folder=str(max(made).resolve()))
+            status = child.run(rest, chosen.limit_s(path))
         runs.append(outcome.outcome_of(made, title, status))
         if made and not (outcome.ended_by_itself(status) or child.stopped):
             Display().display(f"Healing: {outcome.how_it_ended(status)}")
             child.run(_arguments(playbook.with_name("heal.yml"), run=max(made).name), suite.OVERHEAD_S)
-            # The system may still have the scenario's options, with which the next one could not run.
+            # The system may still have the scenario's options.
             child.run(_arguments(playbook.with_name("deploy.yml")), suite.OVERHEAD_S)
         if resets and made and number < len(chosen.runs) and outcome.may_have_broken(max(made)):
             _reset_if_broken(child, playbook, title)

@@ -172,6 +172,7 @@ from ansible import context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
+from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
 from ..plugin_utils.cluster.description import parse_cluster
 from ..plugin_utils.cluster.hosts import expand, lab_vars, nested_groups, provider_lab_vars, provider_vars
@@ -211,6 +212,7 @@ class InventoryModule(BaseInventoryPlugin):
             Display().warning(source.located(warning))
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
+        add_checksums(hosts, lab, cluster, folder)
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
         for group in ("nodes", "observers", f"provider_{cluster.provider}"):

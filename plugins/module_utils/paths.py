@@ -12,13 +12,16 @@ ENROLMENT = Path("/etc/foundation-testbed/enrolment.json")
 # A folder rather than a zip file, so that the compiled code is kept.
 AGENT = Path("/usr/local/lib/foundation-testbed/agent")
 CHECKSUM = AGENT / "checksum"
+# The checksum of the agent without the clients and workloads.
+CORE_CHECKSUM = AGENT / "core"
 LOCUST = AGENT.with_name("locust")
 STATE = Path("/var/lib/foundation-testbed")
 RUNS = STATE / "runs"
 UNDO = STATE / "undo"
 # The role variables that a scenario set for the deployed system.
 ROLE_VARIABLES = STATE / "role_variables.json"
-# The checksum of the agent at the end of the last deploy.yml.
+DEPLOYMENT = STATE / "deployment.json"
+# What deploy.yml wrote instead until 0.3.0: the checksum of the agent.
 DEPLOYED = STATE / "deployed"
 VOLATILE_UNDO = Path("/run/foundation-testbed/undo")
 

@@ -12,9 +12,11 @@ description:
     for M(foundation.testbed.judge).
   - Runs on the controller, and keeps one session with each host. The inventory decides how a host is reached;
     do not set C(connection) in the play.
+  - Replaces the agent where a client or workload has changed. If roles must be deployed, it returns them in
+    RV(to_deploy) and starts nothing; deploy them, and call it again.
   - If the run ends early, all its faults are reverted before the task ends.
   - A run that cannot be admitted is judged at once, and the task fails with the reasons.
-version_added: 0.3.0
+version_added: 0.4.0
 extends_documentation_fragment: [foundation.testbed.run_module, foundation.testbed.run_module.folder]
 """
 
@@ -29,4 +31,8 @@ as_planned:
   description: Whether the run started and came to its planned end.
   returned: success
   type: bool
+to_deploy:
+  description: By host, the systems whose roles have changed, or that need the scenario's options.
+  returned: if the run waits for them
+  type: dict
 """

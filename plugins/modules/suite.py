@@ -42,7 +42,7 @@ options:
   time_scale:
     description: See M(foundation.testbed.compile).
     type: float
-    version_added: 0.3.0
+    version_added: 0.4.0
   repeat:
     description: Run each scenario this often, each time with the next seed.
     type: int

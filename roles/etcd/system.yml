@@ -14,10 +14,11 @@ config_paths:
   - /etc/etcd-keeper.json
   - /opt/etcd-keeper
   - /var/log/etcd-keeper.log
+self_contained: true
 reset:
-  - systemctl stop etcd.service
+  - kill
   - find /var/lib/etcd -mindepth 1 -delete
-  - systemctl start --no-block etcd.service
+  - in_order: systemctl start --no-block etcd.service # members that start together split the first vote
 ports: {client: 2379, peer: 2380}
 workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, ycsb]
 states: [leader, revision, term, lag]

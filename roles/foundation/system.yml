@@ -8,6 +8,7 @@ log_paths: []
 data_paths: []
 config_paths: [/opt/foundation, /etc/foundation.json, /etc/systemd/system/foundation.service]
 log_errors: [Traceback]
+self_contained: true
 reset: [systemctl restart foundation.service]
 ports: {client: 4100}
 workloads: [registry, events]

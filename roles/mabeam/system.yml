@@ -8,6 +8,7 @@ log_paths: []
 data_paths: []
 config_paths: [/opt/mabeam, /etc/mabeam.json, /etc/systemd/system/mabeam.service]
 log_errors: [Traceback]
+self_contained: true
 reset: [systemctl restart mabeam.service]
 ports: {client: 4200}
 workloads: [agents, auctions, consensus]

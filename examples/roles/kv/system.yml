@@ -6,6 +6,11 @@ units: [kv.service] # FILL IN: the systemd units that faults kill or pause, and 
 ports: {client: 7000}
 data_paths: [/var/lib/kv]
 config_paths: [/opt/kv.py, /etc/systemd/system/kv.service]
+# self_contained: true # if the role reads nothing outside its folder, `testbed up` may skip it
+reset: # FILL IN: how to start again without any data
+  - kill
+  - find /var/lib/kv -mindepth 1 -delete
+  - systemctl start kv.service
 log_errors: [panic, fatal, corrupt] # FILL IN: regular expressions for log lines that fail a run
 workloads: [register] # FILL IN: what your system promises; docs/workloads.md lists the operations of each
 client:

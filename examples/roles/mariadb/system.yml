@@ -3,6 +3,12 @@ title: MariaDB
 packages: [mariadb-server]
 units: [mariadb.service]
 ports: {client: 3306}
+self_contained: true
+reset:
+  - kill
+  - find /var/lib/mysql -mindepth 1 -delete
+  - mariadb-install-db --user=mysql --skip-test-db
+  - systemctl start mariadb.service
 workloads: [register, bank]
 client:
   type: sql

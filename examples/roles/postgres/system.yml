@@ -4,6 +4,13 @@ packages: [postgresql]
 units: [postgresql@15-main.service]
 ports: {client: 5432}
 log_paths: [/var/log/postgresql]
+self_contained: true
+reset:
+  - kill
+  - find /var/lib/postgresql/15/main -mindepth 1 -delete
+  - runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb --locale=C.UTF-8 /var/lib/postgresql/15/main
+  - systemctl start postgresql@15-main.service
+  - psql --username=postgres --set=ON_ERROR_STOP=1 --file=/etc/postgresql/testbed.sql
 workloads: [register, bank, list_append]
 states: [leader]
 client:

@@ -3,6 +3,11 @@ title: RabbitMQ
 packages: [rabbitmq-server]
 units: [rabbitmq-server.service]
 ports: {client: 5672}
+self_contained: true
+reset:
+  - kill
+  - find /var/lib/rabbitmq/mnesia -mindepth 1 -delete
+  - systemctl start rabbitmq-server.service
 workloads: [queue]
 client:
   type: amqp

@@ -3,6 +3,11 @@ title: Redis
 packages: [redis-server]
 units: [redis-server.service]
 ports: {client: 6379}
+self_contained: true
+reset:
+  - kill
+  - find /var/lib/redis -mindepth 1 -delete
+  - systemctl start redis-server.service
 workloads: [register, set, queue, counter, unique_ids]
 client:
   type: redis

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import compileall
+import contextlib
 import hashlib
 import shutil
 import zipfile
+from importlib.util import cache_from_source
 from pathlib import Path
 
 from ..paths import AGENT, CHECKSUM
@@ -25,6 +27,7 @@ def install(archive: Path, target: Path = AGENT) -> None:
         shutil.rmtree(folder, ignore_errors=True)
     with zipfile.ZipFile(archive) as content:
         content.extractall(fresh)
+    _keep_compiled(target, fresh)
     compileall.compile_dir(fresh, quiet=2)
     checksum = hashlib.sha256(archive.read_bytes()).hexdigest()
     (fresh / CHECKSUM.name).write_text(checksum, encoding="utf-8")
@@ -32,3 +35,15 @@ def install(archive: Path, target: Path = AGENT) -> None:
         target.rename(previous)
     fresh.rename(target)
     shutil.rmtree(previous, ignore_errors=True)
+
+
+def _keep_compiled(old: Path, fresh: Path) -> None:
+    """Copy the compiled code of the files that are unchanged; compiling all of them takes seconds."""
+    for source in fresh.rglob("*.py"):
+        before = old / source.relative_to(fresh)
+        with contextlib.suppress(OSError):
+            if before.read_bytes() == source.read_bytes():
+                compiled = Path(cache_from_source(str(source)))
+                compiled.parent.mkdir(exist_ok=True)
+                shutil.copyfile(cache_from_source(str(before)), compiled)
+                shutil.copystat(before, source)  # compiled code is valid for a source of the same time

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import json
 import sys
+import tempfile
 import time
 from pathlib import Path
 from typing import Any, Callable, Optional
@@ -15,9 +16,10 @@ from ..linux.files import read_json
 from ..linux.tools import add_system_tools
 from ..load import locust
 from ..monitor import prometheus as metrics
-from ..paths import CHECKSUM, DEPLOYED, ROLE_VARIABLES, packed_run, run_dir
+from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
+from . import deployment as deployed
 from . import format_1, lock, records, staging, system
 from . import heal as healing
 from . import preflight as checks
@@ -25,6 +27,8 @@ from .ad_hoc import fault
 from .claim import NodeBusy, claimed
 from .comeback import await_comeback
 from .enrolment import NotEnrolled, require
+from .fingerprint import fingerprint
+from .install import install
 from .problems import TaskFailed
 from .states import holds
 from .unit import start_unit
@@ -38,38 +42,65 @@ POLL_S = 0.2
 
 def preflight(
     check: bool,
-    agent_sha256: str,
+    wanted: deployed.Deployment,
     systems: list[str],
     faults: list[dict[str, Any]],
     prometheus: str,
     queries: dict[str, str],
-    role_variables: dict[str, Any],
     locustfile: Optional[dict[str, Any]] = None,
     load_packages: Optional[list[str]] = None,
     patience_s: float = 0.0,
 ) -> Answer:
-    """Check whether this node is ready for a run."""
-    answer = checks.preflight(systems, faults, patience_s)
+    """Check whether this node is ready for a run; old code is not asked about its health."""
+    here = deployed.present()
+    answer: Answer = {
+        "outdated": deployed.outdated(here, wanted),
+        "other_settings": deployed.settings_differ(here, wanted),
+    }
+    if answer["outdated"]:
+        return answer | checks.preflight([], [], 0.0)
+    answer |= checks.preflight(systems, faults, patience_s)
     answer["blockers"] += checks.missing_for_load(load_packages or [])
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
-    # It may be missing or empty after a power cut.
-    deployed = DEPLOYED.read_text(encoding="utf-8") if systems and DEPLOYED.exists() else ""
-    if CHECKSUM.read_text(encoding="utf-8") != agent_sha256 or deployed not in ("", agent_sha256):
-        answer["blockers"].append("its agent or a role has changed: run `testbed up`")
-    present = role_variables_here()
-    if present != role_variables:
-        answer["blockers"].append(f"its system has different options ({present}): run `testbed up`")
     return answer
 
 
-def role_variables_here(path: Path = ROLE_VARIABLES) -> dict[str, Any]:
-    """Return the role variables that a scenario set for the deployed system."""
-    try:
-        return dict(json.loads(path.read_text(encoding="utf-8")))
-    except (FileNotFoundError, ValueError):
+def update(check: bool, run: str, archive: str) -> Answer:
+    """Replace the agent for a run, unless the node is locked or busy."""
+    with claimed(run), tempfile.NamedTemporaryFile() as file:
+        file.write(base64.b64decode(archive))
+        file.flush()
+        install(Path(file.name))
+    return {"changed": True}
+
+
+def deployment(
+    check: bool, state: str, roles: dict[str, str], options: dict[str, Any], node: Optional[str]
+) -> Answer:
+    """Record a step of the deployment. The record is no change to the node."""
+    if check:
         return {}
+    if state == "provisioned":
+        deployed.record_node(node)
+    elif state == "started":
+        deployed.start(roles)
+    else:
+        deployed.finish(list(roles), options)
+    return {}
+
+
+def last_up(check: bool, record: bool, inputs: str, systems: list[str]) -> Answer:
+    """Compare this node and the controller's inputs with the end of the last `testbed up`, or record them."""
+    checksum = f"{inputs} {fingerprint()}"
+    if record and not check:
+        deployed.record_up(checksum)
+    prepared = deployed.last_up() == checksum
+    return {
+        "prepared": prepared,
+        "deployed": prepared and all(system.status(name)["healthy"] for name in systems),
+    }
 
 
 def stage(check: bool, program: dict[str, Any]) -> Answer:
@@ -220,9 +251,9 @@ def collected(check: bool, run: str) -> Answer:
     return {"changed": True}
 
 
-OF_A_RUN = (preflight, stage, arm, progress, ask_state, collect, fetch, collected)
+OF_A_RUN = (preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
 TASKS: dict[str, Callable[..., Answer]] = {
-    task.__name__: task for task in (*OF_A_RUN, fault, heal, fault_info, healthy)
+    task.__name__: task for task in (*OF_A_RUN, fault, heal, fault_info, healthy, deployment, last_up)
 }
 
 

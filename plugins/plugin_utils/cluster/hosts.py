@@ -198,7 +198,11 @@ def _host(
             "testbed_optional_packages": sorted(optional - packages),
             "testbed_image": {"release": cluster.image.release},
             "testbed_units": [unit for system in systems for unit in system.units],
-            "testbed_reset": [step for system in systems for step in system.reset],
+            "testbed_reset": [step for system in systems for step in system.reset_commands()],
+            "testbed_reset_in_order": [
+                step for system in systems for step in system.reset_commands(only_in_order=True)
+            ],
+            "testbed_self_contained": all(system.self_contained for system in systems),
             "testbed_log_paths": [path for system in systems for path in system.log_paths],
             "testbed_config_paths": [path for system in systems for path in system.config_paths],
             "testbed_data_paths": [path for system in systems for path in system.data_paths],

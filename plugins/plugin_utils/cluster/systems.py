@@ -25,6 +25,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
 from .clients import AnyClient, Client, Operation, parse_client
 from .metrics_path import checked_path
+from .reset_steps import KILL, InOrder, ResetStep, command_of
 from .system_options import Option
 from .system_warnings import system_warnings
 
@@ -95,7 +96,8 @@ class System(BaseModel):
     log_errors: list[RegularExpression] = []
     data_paths: list[str] = []
     config_paths: list[str] = []
-    reset: list[str] = []
+    self_contained: bool = False
+    reset: list[ResetStep] = []
     recovery_step: Annotated[str, AfterValidator(_command)] = ""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = {}
     workloads: list[WorkloadName]
@@ -125,6 +127,17 @@ class System(BaseModel):
         if self.client and (problems := list(self._client_problems(self.client.operations))):
             raise Mistakes(problems)
         return self
+
+    @model_validator(mode="after")
+    def _something_to_kill(self) -> System:
+        if KILL in self.reset and not self.units:
+            raise ValueError(f"reset: given {KILL}, but no units; allowed: {KILL} with at least one unit")
+        return self
+
+    def reset_commands(self, only_in_order: bool = False) -> list[str]:
+        """Return the commands of `reset`, or only those that run on one node after the other."""
+        steps = [step for step in self.reset if isinstance(step, InOrder) or not only_in_order]
+        return [command_of(step, self.units) for step in steps]
 
     @property
     def load_packages(self) -> list[str]:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
+from ...module_utils.words import listed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..records.results import JudgedSteadyState
@@ -53,7 +54,7 @@ def admit(answers: Mapping[str, Mapping[str, Any]], provider: str = "baremetal")
         elif answer.get("failed") or not _usable(answer):
             admission.refuse(f"{host} cannot run: {_first_line(answer)}", ExitStatus.TESTBED_FAILED)
         else:
-            for reason in answer["blockers"]:
+            for reason in answer["blockers"] or _outdated(answer):
                 admission.refuse(f"{host} cannot run: {reason}", ExitStatus.TESTBED_FAILED)
             for reason in answer["incapable"]:
                 admission.refuse(f"{host} cannot apply {reason}", ExitStatus.BAD_INPUT)
@@ -67,6 +68,17 @@ def admit(answers: Mapping[str, Mapping[str, Any]], provider: str = "baremetal")
                 )
             _check_clock(admission, host, answer["clock"], provider)
     return admission
+
+
+def _outdated(answer: Mapping[str, Any]) -> list[str]:
+    return ["its agent or a role has changed: run `testbed up`"] if answer.get("outdated") else []
+
+
+def other_settings(answers: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return a warning if hosts were provisioned with other settings than the inventory has now."""
+    hosts = [host for host, answer in answers.items() if answer.get("other_settings")]
+    warning = "their packages, limits or links in the inventory have changed; `testbed up` applies that"
+    return [f"{listed(hosts)}: {warning}"] if hosts else []
 
 
 def _check_clock(admission: Admission, host: str, clock: Mapping[str, float], provider: str) -> None:
@@ -114,7 +126,7 @@ def _usable(answer: Mapping[str, Any]) -> bool:
     """Whether an answer has the expected fields; a hostile node may send anything."""
     lists = [*(answer.get(key) for key in ("blockers", "incapable", "unhealthy")), answer.get("mistakes", [])]
     return all(isinstance(each, list) for each in lists) and all(
-        isinstance(answer.get(key) or {}, Mapping) for key in ("queries", "versions")
+        isinstance(answer.get(key) or {}, Mapping) for key in ("outdated", "queries", "versions")
     )
 
 

@@ -12,7 +12,11 @@ from ..inputs.printable import printable
 Answer = dict[str, Any]
 """A host's answer. If there is none, `failed` or `unreachable` is true, and `msg` says why."""
 RETURNED = {
-    "preflight": ("blockers", "incapable", "queries", "mistakes", "unhealthy", "health", "versions"),
+    "preflight": (
+        "outdated", "other_settings", "blockers", "incapable", "queries", "mistakes", "unhealthy", "health",
+        "versions",
+    ),
+    "update": (),
     "stage": ("staged", "armed", "ahead_s"),
     "arm": ("armed", "ahead_s"),
     "progress": ("done", "generators"),
@@ -22,7 +26,7 @@ RETURNED = {
     "fetch": ("piece",),
     "collected": (),
     "clock": ("wall_ns",),
-}
+}  # fmt: skip
 """What the agent's tasks may return; everything else in an answer is dropped."""
 
 

@@ -29,6 +29,7 @@ class Settings:
     log_paths: list[str] = field(default_factory=list)
     load_packages: list[str] = field(default_factory=list)
     recovery_steps: dict[str, str] = field(default_factory=dict)
+    checksums: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, variables: Mapping[str, Any]) -> Settings:
@@ -41,7 +42,12 @@ class Settings:
             list(variables.get("testbed_log_paths") or ()),
             list(variables.get("testbed_load_packages") or ()),
             dict(variables.get("testbed_recovery_steps") or {}),
+            dict(variables.get("testbed_checksums") or {}),
         )
+
+    def roles(self, checksums: Mapping[str, str]) -> dict[str, str]:
+        """Return what stands for each of the host's roles, given the checksums of the roles' files."""
+        return {name: f"{checksums.get(name)} {self.checksums.get('variables')}" for name in self.systems}
 
 
 class Host(ABC):
@@ -94,6 +100,8 @@ class Hosts:
 
     by_name: Mapping[str, Host]
     provider: Provider
+    agent: Callable[[], bytes]
+    """Returns the archive of the agent that the hosts should have."""
 
     def each(
         self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None

@@ -11,17 +11,25 @@ from .hosts import Hosts
 from .preflight import admit, preflight
 from .run import Run
 from .starting import start
+from .updating import can_update, update
 from .user import User
 
 
-def carry_out(run: Run, hosts: Hosts, user: User) -> None:
-    """Carry out a run's plan and bring its records home. Its state then says whether it was refused.
+def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
+    """Carry out a run's plan and bring its records home, or refuse it; returns whether it can be judged.
+
+    If not, its state names the roles that have changed: deploy them, and call again.
 
     Whatever happens after the first host is staged, the run's faults are ended before this returns. If this
     process is killed instead, the hosts end them on time.
     """
-    if not admit(run, hosts.each(preflight, run), hosts.provider, user):
-        return
+    answers = hosts.each(preflight, run)
+    if can_update(run, answers) and not user.interrupted():
+        answers = update(run, hosts, answers)
+        if not answers:
+            return False
+    if not admit(run, answers, hosts.provider, user):
+        return True
     as_planned = False
     try:
         as_planned = start(run, hosts, user) and follow_all(run, hosts, user)
@@ -30,3 +38,4 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> None:
     if as_planned:
         await_steady_state(run, hosts, user)
     collect_all(run, hosts, user)
+    return True

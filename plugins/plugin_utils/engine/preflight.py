@@ -41,16 +41,27 @@ def _questions(run: Run, host: Host) -> dict[str, Any]:
     generates = any(part.host == host.name and not part.locustfile for part in plan.active_load)
     timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
     return {
-        "agent_sha256": run.state.agent_sha256,
+        "wanted": _deployment(run, host),
         "systems": settings.systems,
         "patience_s": min(max(PATIENCE_S, TIMEOUTS * timeout_s), LONGEST_PATIENCE_S),
         "faults": faults_to_check(plan, host.name),
         "prometheus": plan.monitor.prometheus,
         "queries": queries_of(plan) if host.name == plan.observers[0].name else {},
-        "role_variables": plan.role_variables if host.name in plan.members else {},
         "locustfile": next(map(as_written, locustfiles), None),
         # A created node needs these only if it generates load.
         "load_packages": settings.load_packages if generates and settings.provider != "baremetal" else [],
+    }
+
+
+def _deployment(run: Run, host: Host) -> dict[str, Any]:
+    plan, state = run.plan, run.state
+    return {
+        "agent": state.agent_sha256,
+        "core": state.core_sha256,
+        "node": host.settings.checksums.get("node"),
+        "roles": host.settings.roles(state.roles_sha256),
+        "system": plan.scenario.system,
+        "options": plan.role_variables if host.name in plan.members else {},
     }
 
 
@@ -75,7 +86,11 @@ def admit(run: Run, answers: Mapping[str, Answer], provider: Provider, user: Use
     admission.refuse_unsteady(verdict, steady)
     if user.interrupted():
         verdict.refuse(admission.BEFORE_THE_START, ExitStatus.VERDICT_UNKNOWN)
+    warnings = admission.other_settings(answers)
+    for warning in warnings:
+        user.output.warning(warning)
     with run.editing() as state:
+        state.warnings = [*state.warnings, *warnings]
         state.steady_state = {"before": [each.model_dump(by_alias=True) for each in steady]} if steady else {}
         state.begin_step("stage")
         if verdict.reasons:

@@ -192,11 +192,12 @@ def try_client(**given: Any) -> None:
 
 
 @testbed.command()
+@click.option("--force", is_flag=True, help="Take every step, even if nothing has changed.")
 @with_inventory
 @as_playbook
-def up(**given: Any) -> None:
+def up(force: bool, **given: Any) -> None:
     """Create or update the nodes, and deploy the systems."""
-    play("provision", "deploy", "verify", **given)
+    play(*(("provision", "deploy", "verify") if force else ("up",)), **given)
 
 
 @testbed.command()

@@ -58,6 +58,10 @@ class RunState(_Record):
     client_settings: Any = None
     versions: dict[str, Any] = {}
     agent_sha256: str = ""
+    core_sha256: str = ""
+    roles_sha256: dict[str, str] = {}
+    to_deploy: dict[str, list[str]] = {}
+    """By host, the systems whose roles had to be deployed before the run."""
     began_wall_ns: int = 0
     steps: list[Step] = []
     steady_state: dict[str, Any] = {}

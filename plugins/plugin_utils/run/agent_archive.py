@@ -12,7 +12,9 @@ from collections.abc import Iterable
 from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
+from ...module_utils.paths import CORE_CHECKSUM
 from ...module_utils.workload import ADDED_ROLES, role_folders
+from ..cluster.checksums import role_checksum
 from ..cluster.systems import client_source
 from .python_archive import packed
 
@@ -39,8 +41,8 @@ def agent_files() -> dict[str, bytes]:
                 files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
         if (role / "system.yml").exists() and not (role / "files/client.py").exists():
             files[f"roles/{name}/files/client.py"] = client_source(name).encode()
-    files |= {f"roles/{name}/checksum": _checksum(role) for name, role in ADDED_ROLES.items()}
-    return _program(files, "agent.cli")
+    files |= {f"roles/{name}/checksum": each.encode() for name, each in role_checksums(ADDED_ROLES).items()}
+    return _program(files, "agent.cli") | {CORE_CHECKSUM.name: core_checksum().encode()}
 
 
 def _is_check(path: Path) -> bool:
@@ -48,14 +50,19 @@ def _is_check(path: Path) -> bool:
     return path.name.startswith("_") and bool(IMPORTS_CONTROLLER.search(path.read_bytes()))
 
 
-def _checksum(role: Path) -> bytes:
-    """Return a hash of what a role deploys. It is part of the agent, so that no run judges old code."""
-    digest = sha256()
-    for part in ("defaults", "files", "handlers", "tasks", "templates", "vars"):
-        for path in sorted(role.glob(f"{part}/**/[!.]*")):
-            if path.is_file() and path.suffix != ".pyc":
-                digest.update(path.name.encode() + path.read_bytes())
-    return digest.digest()
+def core_checksum() -> str:
+    """Return the checksum of the agent without clients and workloads; the nodes' services run that code."""
+    return _checksum(_sources(set(PACKAGES) - {"workloads"}))
+
+
+def _checksum(files: dict[str, bytes]) -> str:
+    return sha256(b"".join(name.encode() + files[name] for name in sorted(files))).hexdigest()
+
+
+def role_checksums(systems: Iterable[str]) -> dict[str, str]:
+    """Return the checksum of each system's role."""
+    folders = role_folders()
+    return {name: role_checksum(folders[name]) for name in systems if name in folders}
 
 
 def _sources(packages: Iterable[str]) -> dict[str, bytes]:
@@ -80,6 +87,11 @@ def _program(sources: dict[str, bytes], main: str) -> dict[str, bytes]:
 def agent_archive() -> bytes:
     """Return the archive's bytes."""
     return packed(agent_files())
+
+
+def agent_checksum() -> str:
+    """Return a checksum of the archive's files, which is quicker than packing them."""
+    return _checksum(agent_files())
 
 
 def rescue_archive() -> bytes:

@@ -26,7 +26,7 @@ from ..records.run_state import RunState
 from ..report.timeline import overview, timeline
 from ..scenario.scenario import find_scenario
 from ..version import VERSION
-from .agent_archive import agent_archive
+from .agent_archive import agent_archive, core_checksum, role_checksums
 
 OVERRIDES = ("seed", "time_scale")
 
@@ -58,6 +58,7 @@ def create_run(
         return None
     state.scenario, state.seed, state.warnings = plan.scenario.name, plan.seed, list(read.warnings)
     state.agent_sha256 = sha256(agent_archive()).hexdigest()
+    state.core_sha256, state.roles_sha256 = core_checksum(), role_checksums(cluster.workloads)
     state.command = command_to_repeat({"scenario": scenario, **how.overrides}, task_vars)
     state.provider = hostvars[next(iter(cluster.nodes))]["testbed_provider"]
     state.versions = {"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]}

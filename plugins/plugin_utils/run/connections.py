@@ -20,6 +20,7 @@ from ...module_utils.paths import AGENT
 from ..engine.contained import ContainedHost
 from ..engine.hosts import Host, Hosts, Settings
 from ..engine.session import SessionHost
+from .agent_archive import agent_archive
 from .provider import InventoryProvider
 from .task_host import TaskHost
 
@@ -33,7 +34,7 @@ def connected(action: Any, task_vars: Mapping[str, Any], names: Iterable[str]) -
     _allow_open_files()
     hosts = {name: _host(action, name, task_vars["hostvars"][name]) for name in names}
     try:
-        yield Hosts(hosts, InventoryProvider(task_vars))
+        yield Hosts(hosts, InventoryProvider(task_vars), agent_archive)
     finally:
         for host in hosts.values():
             if isinstance(host, SessionHost):

@@ -18,12 +18,16 @@ def hosts_to(folder: Path, step: str) -> list[str]:
     run = Run(folder)
     try:
         run_folder.require_known_formats(folder)
-        plan, ends_early, missing = run.plan, run.state.ends_early, uncollected(run)
+        plan, state, missing = run.plan, run.state, uncollected(run)
     except (InputError, OSError, ValueError):
         return []
+    ends_early = state.ends_early
     configured = plan.members if plan.role_variables else []
     return {
         "control": ["localhost"],
+        "begin": [] if state.to_deploy else ["localhost"],
+        "deploy": list(state.to_deploy),
+        "resume": ["localhost"] if state.to_deploy else [],
         "configure": configured,
         "equip": [part.host for part in plan.load if part.locustfile],
         "prepare": plan.hosts,

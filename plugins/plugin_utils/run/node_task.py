@@ -19,7 +19,7 @@ from ..engine.answers import RETURNED, agent_failed, allowed
 from .agent_archive import rescue_archive
 
 TASK = f"/usr/bin/python3 {AGENT} task"
-RESCUED = ("heal", "fault_info", "collect")
+RESCUED = ("heal", "fault_info", "collect", "deployment")
 # Runs the agent from standard input, on enrolled hosts only. /run is in memory: the disk may be full.
 RESCUE = (
     f"test -e {ENROLMENT} && file=$(mktemp -p /run) || exit; "
@@ -31,8 +31,12 @@ SPECIFIED = ("type", "elements", "required", "default", "choices")
 
 def run_on_node(action: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
     """Let the agent run an action plugin's task; returns the values that the module's documentation lists."""
-    module = action._task.action.rpartition(".")[2]
-    options = _documentation(module, "DOCUMENTATION").get("options", {})
+    return ask_agent(action, _module(action), checked_arguments(action, task_vars))
+
+
+def checked_arguments(action: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """Return the arguments of an action plugin's task, checked against the module's documentation."""
+    options = _documentation(_module(action), "DOCUMENTATION").get("options", {})
     specification = {
         name: {key: option[key] for key in SPECIFIED if key in option} for name, option in options.items()
     }
@@ -41,8 +45,11 @@ def run_on_node(action: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
     _validation, arguments = action.validate_argument_spec(
         {"testbed_id": {"type": "str", "required": True}, **specification}
     )
-    given = {key: value for key, value in arguments.items() if value is not None}
-    return ask_agent(action, module, given)
+    return {key: value for key, value in arguments.items() if value is not None}
+
+
+def _module(action: Any) -> str:
+    return str(action._task.action.rpartition(".")[2])
 
 
 def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, Any]:

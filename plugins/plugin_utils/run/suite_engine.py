@@ -22,6 +22,9 @@ from .conclude import conclude_run
 from .connections import connected
 from .engine_process import Runner
 
+WAITS_FOR_ROLES = 256
+"""Instead of an exit status: the run goes on in playbooks/carry_out.yml."""
+
 
 @contextlib.contextmanager
 def engine_runner(
@@ -45,7 +48,8 @@ def engine_runner(
             return ExitStatus.BAD_INPUT
         if folder is None:
             return ExitStatus.PASS
-        carry_out(Run(folder), hosts, user)
+        if not carry_out(Run(folder), hosts, user):
+            return WAITS_FOR_ROLES
         return int(conclude_run(folder, output.display)["testbed_exit"])
 
     with connected(action, task_vars, names) as hosts:

@@ -92,7 +92,7 @@ def test_the_testbed_is_that_of_the_inventory_by_default():
 @pytest.mark.parametrize("stdout", ["", "}{ \x1b[2J", "7", "[" * 100_000])
 def test_an_answer_that_is_none_is_a_failure_in_one_line(stdout):
     returned, _commands = controller("heal", stdout, testbed_id="t")
-    assert returned["failed"] and returned["msg"].isprintable() and "provision.yml" in returned["msg"]
+    assert returned["failed"] and returned["msg"].isprintable() and "`testbed up`" in returned["msg"]
 
 
 def test_an_installed_agent_is_compiled_and_replaces_the_previous_one(tmp_path):

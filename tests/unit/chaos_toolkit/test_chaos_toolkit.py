@@ -64,7 +64,7 @@ def of(*method: object, **more: object):
 def test_stopped_instances_and_toxics_have_their_begin_and_end():
     """Pauses become offsets, and an activity that ends a fault sets the end of that fault."""
     read = compiled(HERE / "node_outage.json", CLUSTER, Importing())
-    plan = read.plan
+    plan = read.plan.model_dump(by_alias=True, exclude_unset=True)
     stop, slow = plan["faults"]
     assert (stop["id"], stop["type"], stop["targets"]) == ("stop-the-instance", "power", ["n2"])
     assert (stop["start_s"], stop["end_s"]) == (8, 26)

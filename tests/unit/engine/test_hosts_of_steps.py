@@ -35,6 +35,11 @@ def folder(tmp_path):
         ({"aborted": ["n1 was not armed"]}, "heal", ALL),
         ({"stopped": {"by": "user", "at_s": None, "reason": ""}}, "heal", ALL),
         ({}, "collect", []),
+        ({}, "begin", ["localhost"]),
+        ({}, "resume", []),
+        ({"to_deploy": {"n2": ["etcd"]}}, "begin", []),
+        ({"to_deploy": {"n2": ["etcd"]}}, "deploy", ["n2"]),
+        ({"to_deploy": {"n2": ["etcd"]}}, "resume", ["localhost"]),
         ({"start_wall_ns": 1, "declined": ["n1"]}, "collect", ["n2", "o1"]),
     ],
 )

@@ -17,7 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import l
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import BEFORE_THE_START
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Host, Hosts, Settings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
-from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.starting import ahead_s
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.starting import ahead_s, set_start
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.user import User
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import run_folder
@@ -60,8 +60,8 @@ class Cluster:
         self.run = Run(run_folder.create(folder, folder / "s.yml", text, RunState(began_wall_ns=1)))
 
     def carry_out(self):
-        hosts = Hosts({name: FakeHost(name, self) for name in NAMES}, self)
-        life.carry_out(self.run, hosts, User(self, lambda: self.interrupted))
+        hosts = Hosts({name: FakeHost(name, self) for name in NAMES}, self, lambda: b"agent")
+        self.can_be_judged = life.carry_out(self.run, hosts, User(self, lambda: self.interrupted))
         return self.run.state
 
     def call(self, name, step):
@@ -89,10 +89,12 @@ class Cluster:
 
 class FakeHost(Host):
     def __init__(self, name, cluster):
-        super().__init__(name, Settings("t", "vm"))
+        super().__init__(name, Settings("t", "vm", ["etcd"]))
         self.cluster = cluster
 
     def ask(self, task, arguments, timeout_s=0):
+        if task == "progress" and not self.cluster.run.state.start_wall_ns:
+            task = "ping"
         return self.cluster.call(self.name, task)
 
     def read_clock(self):
@@ -115,7 +117,7 @@ def test_a_run_takes_its_steps_in_order_and_heals_nothing(tmp_path):
     state = cluster.carry_out()
     steps = [step for name, step in cluster.calls if name in ("o1", "provider")]
     assert " ".join(steps) == (
-        "preflight ask_state clock check stage arm start progress await ask_state collect fetch forget"
+        "preflight ask_state clock check stage ping arm start progress await ask_state collect fetch forget"
     )
     assert [step.name for step in state.steps] == ["stage", "run", "collect"]
     assert not (state.ends_early or state.refused or run_folder.missing_hosts(cluster.run.folder))
@@ -214,7 +216,51 @@ def test_a_controller_that_is_killed_leaves_a_run_that_is_judged_unknown(tmp_pat
     ("faults", "expected_s"), [([], 1.3), ([{"start_s": 9}], 1.3), ([{"start_s": 0.5}], 2.5), ([POWER], 4)]
 )
 def test_the_start_leaves_time_for_the_first_fault_and_for_the_provider(faults, expected_s):
-    assert ahead_s(plan(faults=faults), staging_s=1) == pytest.approx(expected_s)
+    assert ahead_s(plan(faults=faults), arming_s=1) == pytest.approx(expected_s)
+
+
+@pytest.mark.parametrize(("fault", "step_ns"), [("partition", 10**6), ("link", 10**9)])
+def test_a_run_waits_for_a_whole_second_only_if_a_fault_gains_by_it(tmp_path, fault, step_ns):
+    text = plan(faults=[{"type": fault}]).model_dump_json(by_alias=True)
+    run = Run(run_folder.create(tmp_path, tmp_path / "s.yml", text, RunState(began_wall_ns=1)))
+    set_start(run, 10**9 + 1)
+    assert run.start_wall_ns == 10**9 + step_ns
+
+
+def outdated_until_updated(cluster, name, **more):
+    answer = {**ANSWERS["preflight"], "outdated": {"agent": True, "roles": []}, **more}
+    cluster.instead[name, "preflight"] = lambda: None if name in cluster.who("update") else answer
+
+
+def test_an_old_agent_is_replaced_and_checked_again_before_the_run(tmp_path):
+    cluster = Cluster(tmp_path)
+    outdated_until_updated(cluster, "n2")
+    assert not cluster.carry_out().refused
+    assert (cluster.who("update"), cluster.calls.count(("n2", "preflight"))) == (["n2"], 2)
+
+
+@pytest.mark.parametrize("other", [{"blockers": ["it is locked"]}, FAILURES["is unreachable"]()])
+def test_no_host_is_updated_while_another_one_is_locked_or_down(tmp_path, other):
+    cluster = Cluster(tmp_path, {("n1", "preflight"): lambda: ANSWERS["preflight"] | other})
+    outdated_until_updated(cluster, "n2")
+    assert cluster.carry_out().refused
+    assert cluster.who("update") == cluster.who("stage") == []
+
+
+@pytest.mark.parametrize("failure", FAILURES.values(), ids=FAILURES)
+def test_a_host_that_fails_to_update_keeps_all_from_being_staged(tmp_path, failure):
+    cluster = Cluster(tmp_path, {("n2", "update"): failure})
+    outdated_until_updated(cluster, "n2")
+    assert "n2" in cluster.carry_out().refused.reasons[0]
+    assert cluster.who("stage") == []
+
+
+def test_a_run_waits_once_for_its_hosts_own_roles_and_is_refused_if_they_stay_old(tmp_path):
+    answer = {**ANSWERS["preflight"], "outdated": {"agent": False, "roles": ["etcd", "../other"]}}
+    cluster = Cluster(tmp_path, {("n2", "preflight"): lambda: answer})
+    assert (cluster.carry_out().to_deploy, cluster.can_be_judged) == ({"n2": ["etcd"]}, False)
+    assert "testbed up" in cluster.carry_out().refused.reasons[0]
+    assert cluster.who("stage") == []
 
 
 def test_the_engine_imports_no_ansible():

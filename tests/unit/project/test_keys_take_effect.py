@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import subprocess
 import time
 from collections import Counter
@@ -270,6 +271,19 @@ def test_a_node_gets_its_overrides_and_its_expanded_commands_and_paths(project):
     command = ["ansible", "n1", "-i", "cluster.yml", "-m", "debug", "-a", message]
     done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True)
     assert '"msg": "/7/7/7"' in done.stdout
+
+
+def test_a_node_gets_the_steps_of_its_reset_and_knows_whether_its_roles_are_self_contained(project):
+    client, reset = {"type": "http", "operations": {"health": {"path": "/"}}}, ["kill", {"in_order": "up"}]
+    write_system(client=client, units=["a b.service"], reset=reset, self_contained=True)
+    read_inventory(plugin="foundation.testbed.cluster", nodes=[{"name": "n1"}])
+    command = ["ansible-inventory", "-i", "cluster.yml", "--host", "n1"]
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True)
+    variables = json.loads(done.stdout)
+    kill, start = variables["testbed_reset"]
+    assert "-s KILL" in kill and shlex.split(kill)[-1] == "a b.service"
+    assert (start, variables["testbed_reset_in_order"]) == ("up", ["up"])
+    assert variables["testbed_self_contained"]
 
 
 def test_a_fault_acts_on_the_units_and_the_data_of_the_system(project):

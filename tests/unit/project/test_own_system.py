@@ -101,7 +101,7 @@ def test_the_trial_finds_a_client_that_takes_a_lost_answer_for_a_failure(trial):
 @pytest.mark.parametrize(
     ("old", "new", "words"),
     [
-        ("type: http", "type: grpc", ":12: client.type: given 'grpc'; allowed: amqp, http, redis, sql"),
+        ("type: http", "type: grpc", ":17: client.type: given 'grpc'; allowed: amqp, http, redis, sql"),
         ("mismatch", "mismach", "client.operations.cas: given 'mismach'; allowed: mismatch"),
         ("missing:", "mising:", "did you mean 'missing'"),
         ("$value}", "$val}", "client.operations.write: given '$val'"),

@@ -23,13 +23,17 @@
     state: "{{ (postgres_settings is changed) | ternary('restarted', 'started') }}"
     enabled: true
 
-- name: Create the tables
-  ansible.builtin.command:
-    cmd: psql --username=postgres --set=ON_ERROR_STOP=1
-    stdin: |
+- name: Describe the tables
+  ansible.builtin.copy:
+    dest: /etc/postgresql/testbed.sql
+    content: |
       CREATE TABLE IF NOT EXISTS registers (k varchar(200) PRIMARY KEY, v bigint);
       CREATE TABLE IF NOT EXISTS accounts (k varchar(200), name varchar(20), balance bigint, PRIMARY KEY (k, name));
       CREATE TABLE IF NOT EXISTS lists (k text, name text, items bigint[], PRIMARY KEY (k, name));
+    mode: "0644"
+
+- name: Create the tables
+  ansible.builtin.command: psql --username=postgres --set=ON_ERROR_STOP=1 --file=/etc/postgresql/testbed.sql
   register: postgres_tables
   changed_when: "'already exists' not in postgres_tables.stderr"
 

@@ -1,0 +1,14 @@
+---
+- name: Create the nodes
+  hosts: "{{ groups['testbed_hypervisors'] | default(['localhost'], true) }}"
+  connection: local # for a remote hypervisor, the inventory overrides this with ssh
+  gather_facts: false
+  vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python if inventory_hostname == 'localhost' else '/usr/bin/python3' }}"
+  tasks:
+    - name: Create the nodes with this inventory's provider
+      ansible.builtin.include_role:
+        name: "foundation.testbed.lab_{{ testbed_provider }}"
+
+- name: Enrol the bare-metal hosts
+  ansible.builtin.import_playbook: enrol.yml

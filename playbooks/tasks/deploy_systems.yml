@@ -1,0 +1,24 @@
+---
+# Deploy `testbed_deploying` with `testbed_options`. A run deploys again what is not recorded as finished.
+- name: Check that the host is enrolled, and record the start
+  foundation.testbed.deployment:
+    testbed_id: "{{ testbed_id }}"
+    state: started
+    systems: "{{ testbed_deploying }}"
+
+- name: Deploy each of the node's systems
+  ansible.builtin.include_role:
+    name: "{{ testbed_roles[system] }}"
+  loop: "{{ testbed_deploying }}"
+  loop_control:
+    loop_var: system
+
+- name: Run the roles' handlers
+  ansible.builtin.meta: flush_handlers
+
+- name: Record what is deployed, so that no run judges old code
+  foundation.testbed.deployment:
+    testbed_id: "{{ testbed_id }}"
+    state: finished
+    systems: "{{ testbed_deploying }}"
+    options: "{{ testbed_options | default({}) }}"

@@ -1,0 +1,27 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.deployment`."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ..plugin_utils.engine.hosts import Settings
+from ..plugin_utils.run.agent_archive import role_checksums
+from ..plugin_utils.run.node_task import ask_agent, checked_arguments
+
+
+class ActionModule(ActionBase):  # type: ignore[misc]
+    """Give the node's agent the checksums to record."""
+
+    def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
+        result, given = super().run(tmp, task_vars), checked_arguments(self, task_vars)
+        settings, systems = (
+            Settings.of(task_vars["hostvars"][task_vars["inventory_hostname"]]),
+            given.pop("systems"),
+        )
+        roles = settings.roles(role_checksums(systems))
+        given |= {"node": settings.checksums.get("node"), "roles": {name: roles[name] for name in systems}}
+        return {**result, **ask_agent(self, "deployment", given)}
