@@ -475,3 +475,60 @@ releases:
           name: scrape_target
           namespace: null
     release_date: '2026-12-26'
+  0.4.0:
+    changes:
+      bugfixes:
+        - A fault of less than 1 s is proved only if it was observed for half of its
+          length. It could start after its planned end and still be proved.
+        - A load generator could crash if an operation was due just when a load profile
+          touched a rate of 0.
+        - A service could stay down or paused after the run if a ``process`` fault
+          started about a second after the end of another.
+      major_changes:
+        - A run keeps one session with each host, and starts as soon as all are ready.
+          Run ``testbed up`` once on an existing lab.
+      minor_changes:
+        - A run starts at a whole second only if it has a ``link`` fault.
+        - A step of ``reset`` can be ``kill``, or a command that runs on one node
+          after the other. All example systems have a ``reset``.
+        - Before a run, a system may take six operation timeouts to become healthy,
+          and at least 5 s.
+        - New commands are ``testbed reset``, ``report``, ``lock`` and ``unlock``.
+          Messages name these commands instead of playbooks.
+        - Partitions start and end at any millisecond. A partition with ``after``
+          no longer waits for the next whole second.
+        - Partitions, pauses and kills are proved from 0.2 s.
+        - Suites and ``--repeat`` no longer start Ansible for each run, except for
+          scenarios with ``options`` or a locustfile, or after a change to a role.
+        - The checks of workloads stay on the controller, so a change to one needs
+          no deployment.
+        - The kernel starts and ends ad hoc partitions too, so a clock fault on the
+          same node can shift them.
+        - With ``nodes`` set to ``leader`` or ``followers``, each node asks only for
+          the leader, 0.1 s before the start. After a late answer, ``for`` counts
+          from the answer. A ``client.py`` can offer ``leader_status()`` for this.
+        - '``recovery_window`` in a scenario sets how long requests must keep succeeding
+          for ``recovery_time``; 5 s by default.'
+        - '``testbed check`` and ``testbed try`` do not start Ansible, unless ``-e``
+          or ``-v`` is given.'
+        - '``testbed new`` writes a ``.gitignore``.'
+        - '``testbed run`` deploys changed clients, workloads and roles by itself.
+          ``testbed up`` skips the steps for which nothing has changed, unless ``--force``
+          is given; ``self_contained`` in ``system.yml`` allows that for a role.'
+      release_summary: Runs start at once, faults can be short and exact, and a run
+        deploys what has changed by itself.
+    fragments:
+      - engine.yml
+      - short_faults.yml
+    modules:
+      - description: Carry out a run and collect its records (internal)
+        name: carry_out
+        namespace: ''
+      - description: Record on a node what is deployed there (internal)
+        name: deployment
+        namespace: ''
+      - description: Find out whether anything has changed since a node was last brought
+          up (internal)
+        name: last_up
+        namespace: ''
+    release_date: '2026-12-26'
