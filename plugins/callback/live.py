@@ -39,7 +39,8 @@ INTERRUPTED = 99
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # Ansible looks for a task's result a thousand times a second, which takes CPU time from the nodes.
-LONG_TASKS, LONG_TASK_POLL_S = ("carry_out", "suite", "pipeline"), 0.03
+LONG_TASKS = ("carry_out", "suite", "pipeline")
+LONG_TASK_POLL_S = 0.03
 # Phase of the run once a task with this module has started; the engine names the phases itself.
 PHASES = {"compile": "before", "watch": "during", "collect": "after", "pipeline": "pipeline"}
 FIRST_WORDS = {
