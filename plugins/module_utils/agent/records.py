@@ -32,7 +32,7 @@ def pack(run: str, units: Iterable[str], log_paths: Iterable[str], since_wall_ns
     folder = run_dir(run)
     logs = folder / "logs"
     logs.mkdir(exist_ok=True)
-    since = f"--since=@{since_wall_ns // 10**9}"
+    since = f"--since=@{since_wall_ns / 1e9:.3f}"
     for unit in (*units, unit_name(run)):
         command = ["journalctl", "--no-pager", "--output=short-iso-precise", since, f"--unit={unit}"]
         journal = subprocess.run(command, capture_output=True, check=False)
