@@ -97,8 +97,10 @@ def test_check_and_try_start_no_playbook(project, line, status, words):
         (project / f"{read}.edn").write_text(HISTORY % read)
     program = f"import os; os.execvpe = None; import {command.__name__} as command; command.main()"
     done = subprocess.run(
-        [sys.executable, "-c", program, *line.split()], capture_output=True, text=True, check=False
-    )
+        [sys.executable, "-c", program, *line.split()],
+        env=os.environ | {"PYTHONPATH": str(ROOT / ".collections")},
+        capture_output=True, text=True, check=False,
+    )  # fmt: skip
     assert done.returncode == status and words in done.stdout + done.stderr, done.stdout + done.stderr
 
 
