@@ -61,8 +61,8 @@ class ActionModule(ActionBase):
         """Return the pipeline's title, its jobs, and the place of the first one to run; raises InputError."""
         path, name = Path(options["pipeline"]).resolve(), options["context"]
         pipeline, source = load_pipeline(path, options["limit_scale"])
-        for warning in unused_parts(pipeline.stages):
-            Display().warning(source.located(warning))
+        for warning in (*source.warnings, *map(source.located, unused_parts(pipeline.stages))):
+            Display().warning(warning)
         stages = plan.selected(pipeline.stages, name)
         first = plan.place_of(stages, options["start"]) if options["start"] else 0
         references = References(pipeline, source, path.parent, self._read_cluster)

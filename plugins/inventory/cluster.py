@@ -208,8 +208,8 @@ class InventoryModule(BaseInventoryPlugin):
             # After an AnsibleError, Ansible tries other plugins, whose errors would bury this one.
             Display().error(str(error), wrap_text=False)
             raise SystemExit(ExitStatus.BAD_INPUT) from None
-        for warning in cluster_warnings(cluster, roles):
-            Display().warning(source.located(warning))
+        for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
+            Display().warning(warning)
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         add_checksums(hosts, lab, cluster, folder)

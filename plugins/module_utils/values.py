@@ -13,18 +13,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Callable, Optional, TypeVar
 
+from . import quantities
+from .quantities import Units, percent
 from .words import BITS_PER_S, duration, plain, size
 
-_DURATION_UNITS_S = {"ms": 0.001, "s": 1.0, "m": 60.0, "min": 60.0, "h": 3600.0}
-_SIZE_UNITS = {"K": 2**10, "M": 2**20, "G": 2**30}
-_RATE_UNITS = {"kbit": 1e3, "mbit": 1e6, "gbit": 1e9}
-_QUANTITY = re.compile(r"\s*([0-9]+(?:\.[0-9]+)?)\s*([A-Za-z]*)\s*")
-DURATION_UNITS = "|".join(_DURATION_UNITS_S)
-DURATION_PATTERN = rf"\s*[0-9]+(\.[0-9]+)?\s*({DURATION_UNITS})\s*"
 _NUMBER_TEXT = r"^\s*[+-]?[0-9._]+([eE][+-]?[0-9]+)?\s*$"
 # No run lasts a year and no machine has an exbibyte. Larger values are mistakes and would overflow later.
 MAX_DURATION_S = 365 * 24 * 3600.0
 MAX_SIZE = float(2**60)
+_A_DURATION = "a positive number with a unit, such as 15s (units: ms, s, m, h), at most a year"
+_A_SIZE = "a positive number with a unit, such as 512M (units: K, M, G), at most 2^60 bytes"
 # The longest that a fault may last.
 MAX_FAULT_S = 6 * 3600.0
 
@@ -47,11 +45,6 @@ def described(schema: Schema, words: Words = plain) -> Callable[[Described], Des
 def schema_of(parse: Parser) -> Schema:
     """Return the JSON Schema of a parser's input; one that allows anything if the parser has none."""
     return dict(getattr(parse, "schema", {}))
-
-
-def _like(*suffixes: str) -> Schema:
-    """Return the schema of a string with a number and one of these units."""
-    return {"type": "string", "pattern": rf"^\s*[0-9]+(\.[0-9]+)?\s*({'|'.join(suffixes)})\s*$"}
 
 
 @dataclass(frozen=True)
@@ -95,13 +88,23 @@ def not_allowed(given: object, allowed: Iterable[str]) -> str:
     return f"given {quoted(given)}; allowed: {', '.join(words) or 'nothing'}{closest(given, words)}"
 
 
-@described(
-    {"type": "string", "pattern": f"^{DURATION_PATTERN}$", "examples": ["500ms", "15s", "2 min"]}, duration
-)
+def _like(units: Units, *examples: str) -> Schema:
+    """Return the schema of a string with a number and one of these units."""
+    return {"type": "string", "pattern": units.pattern, "examples": list(examples)}
+
+
+@described(_like(quantities.SECONDS, "500ms", "15s", "1m30s"), duration)
 def parse_duration(text: object) -> float:
-    """Parse a duration such as '500ms', '15s' or '2 min' into seconds."""
-    allowed = "a positive number with a unit, such as 15s (units: ms, s, m, h), at most a year"
-    return _quantity(text, _DURATION_UNITS_S, MAX_DURATION_S, allowed)
+    """Parse a duration such as '500ms', '30 sec' or '1m30s' into seconds."""
+    return _quantity(text, quantities.SECONDS, MAX_DURATION_S, _A_DURATION)
+
+
+@described({"anyOf": [schema_of(parse_duration), {"const": 0}, {"const": "0"}]}, duration)
+def parse_instant(value: object) -> float:
+    """Parse a duration that may be 0, which needs no unit."""
+    if _number(value) == 0 or quantities.SECONDS.read(value) == 0:
+        return 0.0
+    return _quantity(value, quantities.SECONDS, MAX_DURATION_S, f"0, or {_A_DURATION}")
 
 
 @described({"type": "string"}, duration)
@@ -133,7 +136,7 @@ def parse_speed(value: object) -> float:
     return speed
 
 
-@described({"type": "string", "pattern": f"^{DURATION_PATTERN}$"})
+@described(schema_of(parse_duration))
 def parse_fault_duration(text: object) -> float:
     """Parse the duration of a fault into seconds."""
     seconds = parse_duration(text)
@@ -142,11 +145,16 @@ def parse_fault_duration(text: object) -> float:
     return seconds
 
 
-@described({**_like(*_SIZE_UNITS), "examples": ["512M"]}, size)
+@described(_like(quantities.BYTES, "512M"), size)
 def parse_size(text: object) -> int:
-    """Parse a size such as '512M' or '2G' into bytes."""
-    allowed = "a positive number with a unit, such as 512M (units: K, M, G), at most 2^60 bytes"
-    return int(_quantity(text, _SIZE_UNITS, MAX_SIZE, allowed))
+    """Parse a size such as '512M', '512MB' or '1GiB' into bytes."""
+    return int(_quantity(text, quantities.BYTES, MAX_SIZE, _A_SIZE))
+
+
+@described(_like(quantities.BYTES_PER_S, "32M"), size)
+def parse_bandwidth(text: object) -> int:
+    """Parse a size per second, such as '32M' or '32MB/s', into bytes per second."""
+    return int(_quantity(text, quantities.BYTES_PER_S, MAX_SIZE, _A_SIZE))
 
 
 @described({"type": ["number", "string"]}, size)
@@ -164,16 +172,19 @@ def parse_bytes(value: object) -> int:
         ) from None
 
 
-@described({**_like(*_RATE_UNITS), "examples": ["10mbit"]}, lambda rate: size(rate, BITS_PER_S, 1000.0))
+@described(_like(quantities.BITS_PER_S, "10mbit"), lambda rate: size(rate, BITS_PER_S, 1000.0))
 def parse_rate(text: object) -> float:
     """Parse a rate such as '512kbit' or '10mbit' into bits per second."""
     allowed = "a positive number with a unit, such as 10mbit (units: kbit, mbit, gbit)"
-    return _quantity(text, _RATE_UNITS, 1e12, allowed)
+    if isinstance(text, str) and text.lower().endswith("bps"):
+        raise ValueError(
+            f"given {quoted(text)}, which is bytes for tc but bits elsewhere; allowed: {allowed}"
+        )
+    return _quantity(text, quantities.BITS_PER_S, 1e12, allowed)
 
 
-def _quantity(text: object, units: Mapping[str, float], most: float, allowed: str) -> float:
-    match = _QUANTITY.fullmatch(text) if isinstance(text, str) else None
-    value = float(match[1]) * units.get(match[2], 0) if match else 0
+def _quantity(text: object, units: Units, most: float, allowed: str) -> float:
+    value = units.read(text) or 0
     if not 0 < value <= most:
         raise ValueError(f"given {quoted(text)}; allowed: {allowed}")
     return value
@@ -220,12 +231,17 @@ def whole(low: int, high: int) -> Parser:
 
 
 @described(
-    {"type": ["number", "string"], "exclusiveMinimum": 0, "maximum": 100, "pattern": _NUMBER_TEXT},
+    {
+        "type": ["number", "string"],
+        "exclusiveMinimum": 0,
+        "maximum": 100,
+        "pattern": f"{_NUMBER_TEXT}|{quantities.PERCENT_PATTERN}",
+    },
     "{:g} %".format,
 )
 def percentage(value: object) -> float:
-    """Parse a percentage above 0, up to 100."""
-    figure = _number(value)
+    """Parse a percentage above 0, up to 100, with or without its sign."""
+    figure = percent(value) or _number(value)
     if figure is None or not 0 < figure <= 100:
         raise ValueError(f"given {quoted(value)}; allowed: a percentage above 0, up to 100")
     return figure
@@ -266,13 +282,14 @@ def flag(value: object) -> bool:
 
 
 def many(one: Parser) -> Parser:
-    """Return a parser of non-empty lists without duplicates; a string is split at its commas."""
+    """Return a parser of non-empty lists without duplicates; also of one value, or a string with commas."""
 
     @described({"anyOf": [
         {"type": "array", "items": schema_of(one), "minItems": 1, "uniqueItems": True}, {"type": "string"},
     ]})  # fmt: skip
     def parse(value: object) -> list[Any]:
         parts = [part.strip() for part in value.split(",")] if isinstance(value, str) else value
+        parts = [value] if isinstance(value, (int, float)) else parts
         if not isinstance(parts, list) or not parts:
             raise ValueError(f"given {quoted(value)}; allowed: a list of at least one")
         values = [one(part) for part in parts]

@@ -16,7 +16,7 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..linux import service_units
-from ..values import Parameter, choice, parse_size, percentage, text, whole
+from ..values import Parameter, choice, parse_bandwidth, percentage, text, whole
 from . import _load, _press, _press_descriptors, _press_oom
 from ._press_unit import ACTIVE
 from ._process_words import unit
@@ -83,7 +83,7 @@ class Pressure(Fault):
             whole(1, 256), "number of load processes (cpu: one per processor of the limit; io: one)"
         ),
         "rate": Parameter(
-            parse_size, "most bytes per second that io writes; 32M by default", phrase="rate {}/s"
+            parse_bandwidth, "most bytes per second that io writes; 32M by default", phrase="rate {}/s"
         ),
         "path": Parameter(
             text(r"/[^\0\n]*", "an absolute path on the node"),

@@ -10,10 +10,11 @@ from pathlib import Path
 from typing import Annotated, Any, Literal
 
 import netaddr
-from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, model_validator
+from pydantic import BeforeValidator, Field, model_validator
 
 from ...module_utils.lab.redfish_tls import parse_fingerprint
 from ...module_utils.values import quoted
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 
 # Keys of a node that only provider baremetal allows.
@@ -62,11 +63,7 @@ Secret = Annotated[str, BeforeValidator(_secret)]
 Port = Annotated[int, Field(ge=1, le=65535)]
 
 
-class _Strict(BaseModel):
-    model_config = ConfigDict(extra="forbid", strict=True)
-
-
-class Ssh(_Strict):
+class Ssh(HandWritten):
     """The ssh settings of a host; missing ones come from the group or the inventory's own variables."""
 
     user: Annotated[str, Field(pattern=r"^[a-z_][a-z0-9_.-]{0,31}$")] | None = None
@@ -86,7 +83,7 @@ class Ssh(_Strict):
         return {name: value for name, value in variables.items() if value is not None}
 
 
-class Power(_Strict):
+class Power(HandWritten):
     """The power switch of a host: its management controller, or its own kernel (sysrq)."""
 
     switch: Literal["redfish", "ipmi", "sysrq"]
@@ -126,7 +123,7 @@ class Power(_Strict):
         return (*controller, *own[self.switch]) if self.switch in own else ()
 
 
-class ExistingHost(_Strict):
+class ExistingHost(HandWritten):
     """Settings of one bare-metal host."""
 
     address: Address | None = None
@@ -149,12 +146,12 @@ class Observer(ExistingHost):
     address: Address
 
 
-class BareMetal(_Strict):
+class BareMetal(HandWritten):
     """Settings of provider baremetal: those that all hosts share, and the observers."""
 
     ssh: Ssh = Ssh()
     known_hosts: Annotated[str, Field(min_length=1)] = "known_hosts"
-    observers: list[Observer] = []
+    observers: list[Observer] = Field(default=[])
 
 
 def check(cluster: Any) -> None:

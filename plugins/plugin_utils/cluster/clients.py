@@ -12,7 +12,8 @@ from typing import Annotated, Any, ClassVar, Literal
 from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, ValidationError, model_validator
 
 from ...module_utils.values import not_allowed
-from ..inputs.fields import Strict, one_of
+from ..inputs.fields import one_of
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of, word
 
 PLACEHOLDERS = ("$key", "$value", "$1", "$2", "$3", "$$")
@@ -33,7 +34,7 @@ def _headers(given: Any) -> Any:
     return given
 
 
-class Operation(Strict):
+class Operation(HandWritten):
     """What operations of all clients have in common."""
 
     default: JsonValue = None
@@ -106,7 +107,7 @@ class Message(Operation):
     queue: str = "$key"
 
 
-class Client(Strict):
+class Client(HandWritten):
     """What all ready-made clients have in common."""
 
     type: str

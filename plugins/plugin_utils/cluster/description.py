@@ -11,10 +11,12 @@ from pathlib import Path
 from typing import Annotated, Any, Literal
 
 import netaddr
-from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field, model_validator
+from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
+from ...module_utils.quantities import as_number
 from ...module_utils.values import not_allowed, parse_node_name, parse_size, parse_testbed_id, quoted
 from ..inputs.fields import Duration, short_name
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
@@ -66,6 +68,7 @@ def _disk(value: object) -> int:
 
 
 def _tolerance(value: object) -> object:
+    value = as_number(value)
     if not isinstance(value, int) or value < 0:
         raise ValueError(f"given {quoted(value)}; allowed: true, false or a number of nodes, such as 1")
     return value
@@ -80,11 +83,7 @@ Subnet = Annotated[Any, BeforeValidator(_subnet)]
 Tolerance = Annotated[bool | int, BeforeValidator(_tolerance)]
 
 
-class _Strict(BaseModel):
-    model_config = ConfigDict(extra="forbid", strict=True, allow_inf_nan=False, arbitrary_types_allowed=True)
-
-
-class ResourceLimits(_Strict):
+class ResourceLimits(HandWritten):
     """Limits of one node; missing ones are inherited."""
 
     memory: Memory | None = None
@@ -103,17 +102,17 @@ def _scrape_interval(seconds: float) -> float:
     return seconds
 
 
-class NodeSpec(cluster_baremetal.ExistingHost, _Strict):
+class NodeSpec(cluster_baremetal.ExistingHost):
     """One node as the user describes it."""
 
     name: HostName
     applications: list[SystemName] | None = None
-    config_overrides: dict[str, Any] = {}
+    config_overrides: dict[str, Any] = Field(default={})
     image: Image = Image()
     resource_limits: ResourceLimits = ResourceLimits()
 
 
-class Cluster(_Strict):
+class Cluster(HandWritten):
     """The whole description (`inventories/<env>/cluster.yml`)."""
 
     plugin: Literal["foundation.testbed.cluster"] = "foundation.testbed.cluster"
@@ -131,11 +130,11 @@ class Cluster(_Strict):
     scrape_interval: Annotated[Duration, AfterValidator(_scrape_interval)] = 1.0
     # required unless the provider is baremetal
     subnet: Subnet = None
-    applications: list[SystemName] = []
+    applications: list[SystemName] = Field(default=[])
     image: Image = Image()
     resource_limits: ResourceLimits = ResourceLimits()
     network_latency: NetworkLatency | None = None
-    nodes: list[NodeSpec] = []
+    nodes: list[NodeSpec] = Field(default=[])
     observer_count: Annotated[int, Field(ge=1, le=8)] = 1
     observer_resource_limits: ResourceLimits = ResourceLimits()
 

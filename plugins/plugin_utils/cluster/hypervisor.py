@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import BaseModel, ConfigDict, Field
+from pydantic import Field
 
+from ..inputs.hand_written import HandWritten
 from .baremetal import Address, Fingerprint, Ssh
 
 # The hypervisor's host and group in the inventory.
@@ -20,10 +21,8 @@ _ALONE = ("BatchMode=yes", "ConnectTimeout=10")
 _CHECKED = ("StrictHostKeyChecking=yes", "ServerAliveInterval=5", "ServerAliveCountMax=3")
 
 
-class Hypervisor(BaseModel):
+class Hypervisor(HandWritten):
     """A remote machine that runs the virtual machines, and how to reach them."""
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     address: Address
     host_key: Fingerprint | None = None

@@ -11,14 +11,14 @@ from typing import Annotated, Any, Literal
 from pydantic import BeforeValidator, Field
 
 from ...module_utils.values import text
-from ..inputs.fields import Strict
+from ..inputs.hand_written import HandWritten
 
 Source = Annotated[str, BeforeValidator(text(r"deb [^\n]+", "a line of sources.list, starting with deb"))]
 Package = Annotated[str, BeforeValidator(text(r"[a-z0-9][\w.+:~*=/-]+", "NAME, NAME=VERSION or NAME/SUITE"))]
 Target = Annotated[str, BeforeValidator(text(r"(/[^/\n]+)+", "the absolute path of a file on the node"))]
 
 
-class Image(Strict):
+class Image(HandWritten):
     """`image` of a cluster or of a node; keys of a node replace those of the cluster."""
 
     release: Literal["bookworm", "trixie"] = "bookworm"

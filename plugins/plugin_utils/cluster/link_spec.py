@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
-from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, model_validator
+from pydantic import BaseModel, BeforeValidator, Field, model_validator
 
-from ...module_utils.values import parse_duration, quoted
+from ...module_utils.quantities import SECONDS
+from ...module_utils.values import parse_instant, quoted
+from ..inputs.hand_written import HandWritten
 
 Kind = Literal["ring", "star", "mesh", "custom"]
 Pair = tuple[str, str]
@@ -19,14 +21,8 @@ _UNITS_MS = {"microsecond": 0.001, "millisecond": 1.0, "second": 1000.0}
 MAX_MS = 10_000.0
 
 
-class _Strict(BaseModel):
-    model_config = ConfigDict(extra="forbid", strict=True, allow_inf_nan=False)
-
-
 def _held_ms(value: object) -> object:
-    if value == 0 and not isinstance(value, bool):
-        return 0.0
-    held_ms = parse_duration(value) * 1000
+    held_ms = parse_instant(value) * 1000
     if held_ms > MAX_MS:
         raise ValueError(f"given {quoted(value)}; allowed: at most {MAX_MS / 1000:g}s")
     return held_ms
@@ -56,7 +52,7 @@ def _ends(value: object) -> object:
 HeldMs = Annotated[float, BeforeValidator(_held_ms)]
 
 
-class LinkSpec(_Strict):
+class LinkSpec(HandWritten):
     """One link of a custom topology; `back` is the latency from the second node to the first."""
 
     between: Annotated[Pair, BeforeValidator(_ends)]
@@ -70,7 +66,7 @@ class LinkSpec(_Strict):
         return self
 
 
-class NetworkLatency(_Strict):
+class NetworkLatency(HandWritten):
     """Latency of every link: random between min and max, or a matrix from the row's node to the column's."""
 
     min: Annotated[float, Field(ge=0)] | None = None
@@ -79,6 +75,21 @@ class NetworkLatency(_Strict):
     symmetrical: bool = True
     seed: Annotated[int, Field(ge=0, lt=2**63)] | None = None
     matrix: list[list[float | None]] | None = None
+
+    @model_validator(mode="before")
+    @classmethod
+    def _in_one_unit(cls, data: Any) -> Any:
+        """Convert durations such as 5ms to `unit`, which they make optional, and spell out a short unit."""
+        if not isinstance(data, Mapping):
+            return data
+        given = {key: SECONDS.read(data.get(key)) for key in ("min", "max")}
+        needs_unit = any(seconds is None and data.get(key) != 0 for key, seconds in given.items())
+        unit_s = SECONDS.read(f"1{data.get('unit', '' if needs_unit else 'ms')}")
+        for unit, unit_ms in _UNITS_MS.items():
+            if unit_s == unit_ms / 1000:
+                bounds = {key: round(each / unit_s, 9) for key, each in given.items() if each is not None}
+                return {**data, **bounds, "unit": unit}
+        return data
 
     @model_validator(mode="after")
     def _consistent(self) -> NetworkLatency:

@@ -7,29 +7,27 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Any, Literal
 
-from pydantic import BaseModel, ConfigDict, Field, model_validator
+from pydantic import Field, ValidationInfo, field_validator, model_validator
 
+from ...module_utils.quantities import SECONDS
 from ...module_utils.values import not_allowed, parse_duration, quoted, whole
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 
 
-class AtLeast(BaseModel):
+class AtLeast(HandWritten):
     """A lower bound for an option: `times` the value of another option."""
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     times: Annotated[float, Field(gt=0)]
     option: str
 
 
-class Option(BaseModel):
+class Option(HandWritten):
     """One option, and the role's variable that it sets. Durations are set in milliseconds.
 
     `default` is the role's own; `minimum` and `maximum` are in the variable's unit. An option of type `words`
     is given as allowed words separated by commas, and sets a list. It has no default.
     """
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     about: str
     variable: Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]*$")]
@@ -37,8 +35,14 @@ class Option(BaseModel):
     default: int = 0
     minimum: int = 0
     maximum: int = 0
-    words: list[str] = []
+    words: list[str] = Field(default=[])
     at_least: AtLeast | None = None
+
+    @field_validator("default", "minimum", "maximum", mode="before")
+    @classmethod
+    def _in_milliseconds(cls, value: Any, info: ValidationInfo) -> Any:
+        seconds = SECONDS.read(value) if info.data.get("type") == "duration" else None
+        return value if seconds is None else round(seconds * 1000, 6)
 
     @model_validator(mode="after")
     def _of_its_type(self) -> Option:

@@ -14,13 +14,14 @@ from typing import Annotated, Any, cast
 
 from ansible import constants as C
 from ansible import context
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, PrivateAttr, model_validator
+from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import WorkloadName, short_name
+from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
 from .clients import AnyClient, Client, Operation, parse_client
@@ -53,58 +54,50 @@ RegularExpression = Annotated[str, Field(min_length=1), AfterValidator(_regular_
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
 
 
-class Series(BaseModel):
+class Series(HandWritten):
     """One chart of a system: a PromQL expression, its title and its unit."""
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     title: str
     unit: str = ""
     query: str
 
 
-class Metrics(BaseModel):
+class Metrics(HandWritten):
     """Where each member of the system serves its metrics, and which series to record."""
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     port: Annotated[int, Field(ge=1, le=65535)]
     path: Annotated[str, Field(pattern=r"^/"), AfterValidator(checked_path)] = "/metrics"
-    series: dict[Name, Series] = {}
+    series: dict[Name, Series] = Field(default={})
 
 
-class ClientOption(BaseModel):
+class ClientOption(HandWritten):
     """One option of a system's client and its allowed values."""
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     about: str
     values: Annotated[list[bool | int | str], Field(min_length=1)]
 
 
-class System(BaseModel):
+class System(HandWritten):
     """What the testbed needs to know to deploy and judge a system (`roles/<system>/system.yml`)."""
 
-    model_config = ConfigDict(extra="forbid", strict=True)
-
     title: str
-    packages: list[str] = []
+    packages: list[str] = Field(default=[])
     client: AnyClient = None
-    client_packages: list[str] = []
+    client_packages: list[str] = Field(default=[])
     units: list[str]
-    log_paths: list[str] = []
-    log_errors: list[RegularExpression] = []
-    data_paths: list[str] = []
-    config_paths: list[str] = []
+    log_paths: list[str] = Field(default=[])
+    log_errors: list[RegularExpression] = Field(default=[])
+    data_paths: list[str] = Field(default=[])
+    config_paths: list[str] = Field(default=[])
     self_contained: bool = False
-    reset: list[ResetStep] = []
+    reset: list[ResetStep] = Field(default=[])
     recovery_step: Annotated[str, AfterValidator(_command)] = ""
-    ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = {}
+    ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
-    states: list[str] = []
+    states: list[str] = Field(default=[])
     metrics: Metrics | None = None
-    options: dict[Name, Option] = {}
-    client_options: dict[Name, ClientOption] = {}
+    options: dict[Name, Option] = Field(default={})
+    client_options: dict[Name, ClientOption] = Field(default={})
 
     _warnings: list[str] = PrivateAttr(default=[])
 
@@ -242,6 +235,7 @@ def read_system(name: str) -> System:
     data, source = read_source(folder / "system.yml")
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, data, source)
+    warnings += source.warnings
     warnings += map(source.located, system_warnings(system, data, folder))
     system._warnings = [*warnings, *_deprecated_imports(folder)]
     if bool(system.client) == (folder / "files/client.py").exists():

@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import BaseModel, ConfigDict, Field
+from pydantic import Field
 
 from ...module_utils.lab.domain import domain_name
 from ...module_utils.lab.libvirt import URI
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 from . import hypervisor as cluster_hypervisor
 from .baremetal import Address
@@ -22,10 +23,8 @@ MIN_MEMORY = 256 * 2**20
 MIN_DISK = 2**30
 
 
-class Vm(BaseModel):
+class Vm(HandWritten):
     """Settings that all virtual machines share."""
-
-    model_config = ConfigDict(extra="forbid", strict=True)
 
     bridge: Annotated[str, Field(pattern=r"^[A-Za-z0-9_.-]{1,15}$")] | None = None
     # A disk image with cloud-init and a boot loader; a relative path starts at the description's folder.

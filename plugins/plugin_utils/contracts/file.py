@@ -299,5 +299,5 @@ def load_contract(path: Path) -> Contract:
     data, source = read_source(path, path.name)
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     contract = parse_model(Contract, data, source)
-    contract._warnings = [*warnings, *map(source.located, unused_parts(contract))]
+    contract._warnings = [*source.warnings, *warnings, *map(source.located, unused_parts(contract))]
     return contract

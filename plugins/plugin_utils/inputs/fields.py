@@ -10,11 +10,12 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, PlainValidator, WithJsonSchema
 
+from ...module_utils.quantities import NUMBER_PATTERN, PERCENT_PATTERN, as_number, percent
 from ...module_utils.values import (
-    DURATION_PATTERN,
     not_allowed,
     parse_duration,
     parse_fault_duration,
+    parse_instant,
     percentage,
     quoted,
     schema_of,
@@ -28,12 +29,15 @@ class Strict(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True, allow_inf_nan=False)
 
 
-def _instant(value: object) -> float:
-    return 0.0 if value == "0s" else parse_duration(value)
+def share(value: Any) -> Any:
+    """Return a percentage such as '99.9%' as a ratio, and a number as `figure` does; raises ValueError."""
+    ratio = percent(value, of=1)
+    return figure(value if ratio is None else ratio)
 
 
 def figure(value: Any) -> Any:
-    """Return a finite number or None unchanged; raises ValueError for anything else."""
+    """Return a finite number or None; raises ValueError for anything else."""
+    value = as_number(value)
     try:
         if value is None or (isinstance(value, (int, float)) and _finite(value)):
             return value
@@ -84,13 +88,16 @@ Duration = Annotated[float, BeforeValidator(parse_duration), WithJsonSchema(sche
 FaultDuration = Annotated[
     float, BeforeValidator(parse_fault_duration), WithJsonSchema(schema_of(parse_duration))
 ]
-Instant = Annotated[
-    float,
-    BeforeValidator(_instant),
-    WithJsonSchema({"type": "string", "pattern": rf"^(0s|{DURATION_PATTERN})$"}),
-]
+Instant = Annotated[float, BeforeValidator(parse_instant), WithJsonSchema(schema_of(parse_instant))]
 Percentage = Annotated[float, BeforeValidator(percentage), WithJsonSchema(schema_of(percentage))]
 Figure = Annotated[float | int | None, PlainValidator(figure), WithJsonSchema({"type": "number"})]
+SHARE_SCHEMA = {
+    "type": ["number", "string"],
+    "minimum": 0,
+    "maximum": 1,
+    "pattern": f"{NUMBER_PATTERN}|{PERCENT_PATTERN}",
+}
+Share = Annotated[float | int | None, PlainValidator(share), WithJsonSchema(SHARE_SCHEMA)]
 Scalar = Annotated[
     bool | int | float | str,
     PlainValidator(scalar),

@@ -10,6 +10,8 @@ from typing import Any
 
 import yaml
 
+from .text import TabLoader
+
 HIDDEN = "(hidden)"
 _OPTIONS = ("workload", "clients", "options")
 _SECRET_NAME = re.compile(r"(?i)auth|cookie|credential|jwt|key(?![a-z])|pass|pwd|secret|session|sign|token")
@@ -34,7 +36,7 @@ def without_secrets(value: Any, name: object = "") -> Any:
 def scenario_without_secrets(text: str) -> str:
     """Return a scenario file in which each secret among the client options is replaced."""
     try:
-        spans = set(_secret_spans(yaml.compose(text, yaml.SafeLoader), ()))
+        spans = set(_secret_spans(yaml.compose(text, TabLoader), ()))
     except (yaml.YAMLError, RecursionError):
         return "This file is not valid YAML, so its secrets cannot be hidden."
     for start, end in sorted(spans, reverse=True):

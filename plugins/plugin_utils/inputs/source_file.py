@@ -1,14 +1,19 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read YAML files, and record the line of every key for error messages."""
+"""Read YAML and JSON files, and record the line of every key for error messages."""
 
 from __future__ import annotations
 
+import json
+import re
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from .secrets import is_secret
+from .text import TabLoader, read_text
 from .validation import InputError, Source, key_text, word
 
 # More than any real file has. Nested aliases could expand to far more and exhaust the memory.
@@ -18,28 +23,23 @@ MAX_DEPTH = 100
 
 
 def read_source(path: Path, name: str | None = None) -> tuple[Any, Source]:
-    """Return the data of a YAML file and the line of each key; raises InputError."""
+    """Return the data of a YAML or JSON file and the line of each key; raises InputError."""
     called = name or str(path)
+    text = read_text(path, called)
+    data, source = _parsed(text, called)
     try:
-        text = path.read_text(encoding="utf-8")
-    except OSError as error:
-        raise InputError([f"{called}: cannot be read: {error.strerror}"]) from error
-    except UnicodeDecodeError as error:
-        raise InputError([f"{called}: is not UTF-8 text"]) from error
-    data, lines, repeated = _parsed(text, called)
-    if repeated:
-        raise InputError([f"{called}:{problem}" for problem in repeated])
-    return data, Source(called, lines)
+        return json.loads(text), source  # YAML 1.1 reads 1e3 and surrogate pairs differently
+    except ValueError:
+        return data, source
 
 
-def _parsed(text: str, called: str) -> tuple[Any, dict[str, int], list[str]]:
-    """Return the data, the line of each key, and a problem for each duplicate key."""
+def _parsed(text: str, called: str) -> tuple[Any, Source]:
     loader = None
     try:
         loader = _Loader(text)
         root = loader.get_single_node()
         data = None if root is None else loader.construct_document(root)
-        return data, {"": 1} if root is None else _lines(root), loader.repeated
+        lines = {"": 1} if root is None else _lines(root)
     except yaml.reader.ReaderError as error:
         line, problem = text.count("\n", 0, error.position) + 1, f"{error.reason}: {chr(error.character)!r}"
         raise InputError([f"{called}:{line}: is not valid YAML: {problem}"]) from error
@@ -52,10 +52,30 @@ def _parsed(text: str, called: str) -> tuple[Any, dict[str, int], list[str]]:
         reason = " ".join(str(error).split()) or "no details"
         problem = f"holds a value that cannot be read: {type(error).__name__}: {reason}"
         raise InputError([f"{called}:{loader.value_line if loader else 1}: {problem}"]) from error
+    if loader.repeated:
+        raise InputError([f"{called}:{problem}" for problem in loader.repeated])
+    warnings = map(Source(called, lines).located, _misread_numbers(root, (), loader))
+    return data, Source(called, lines, list(warnings))
 
 
-class _Loader(yaml.SafeLoader):
-    """PyYAML's safe loader, which also records duplicate keys.
+def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader) -> Iterator[str]:
+    """Yield a warning for each number that YAML 1.1 does not read as decimal; secrets are not shown."""
+    if isinstance(node, yaml.CollectionNode):
+        is_list = isinstance(node, yaml.SequenceNode)
+        for key, value in (
+            enumerate(node.value) if is_list else ((key.value, each) for key, each in node.value)
+        ):
+            yield from _misread_numbers(value, (*path, key), loader)
+    elif node and node.tag.endswith((":int", ":float")) and re.fullmatch(r"[+-]?(0\d+|.*:.*)", node.value):
+        number = loader.construct_object(node)
+        if ":" in node.value or number != int(node.value):
+            meaning = "is another number" if any(map(is_secret, path)) else f"{node.value} means {number}"
+            rule = "colons as base 60" if ":" in node.value else "a leading zero as octal"
+            yield f"{key_text(path)}: {meaning}, as YAML reads {rule}; write the plain number, or quote it"
+
+
+class _Loader(TabLoader):
+    """A safe loader that also records duplicate keys.
 
     `value_line` is the line of the value that is being constructed.
     """

@@ -53,10 +53,11 @@ def reasons_of(error: ValueError) -> list[str]:
 
 @dataclass(frozen=True)
 class Source:
-    """Where input comes from: its name, and the known lines of its keys, by path."""
+    """Where input comes from: its name, the known lines of its keys by path, and warnings about its text."""
 
     name: str
     lines: Mapping[str, int] = field(default_factory=dict)
+    warnings: Sequence[str] = ()
 
     def located(self, problem: str) -> str:
         """Return a problem with its file name and line; a missing key is reported at its parent's line."""

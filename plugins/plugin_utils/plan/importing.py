@@ -18,6 +18,7 @@ from ...module_utils.values import not_allowed, quoted
 from ..chaos_toolkit.experiment import is_experiment, translate
 from ..chaos_toolkit.words import Surroundings
 from ..inputs.source_file import read_source
+from ..inputs.text import read_text
 from ..inputs.validation import InputError, Source, parse_model
 from ..records.plan import Plan
 from ..scenario.scenario import Scenario, load_scenario
@@ -55,7 +56,7 @@ class Compiled:
 
 def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
     """Compile a scenario, experiment or saved plan; raises InputError with one line for each mistake."""
-    if path.suffix == ".json" and not _holds_experiment(path):
+    if is_saved_plan(path):
         for key, value in how.overrides.items():
             raise InputError([f"{key}: given {quoted(value)} for a saved plan; allowed: only for a scenario"])
         plan, text = load_plan(path, cluster)
@@ -81,15 +82,20 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
     return replace(_compiled(path, scenario, cluster), imported=imported, unmapped=done.unmapped)
 
 
-def _holds_experiment(path: Path) -> bool:
-    """Whether a JSON file is an experiment. If it is unreadable, `load_plan` reports the error."""
-    try:
-        return is_experiment(json.loads(path.read_text(encoding="utf-8")))
-    except (OSError, ValueError, RecursionError):
+def is_saved_plan(path: Path) -> bool:
+    """Whether a file is a plan: JSON, but no scenario or experiment. `load_plan` reports invalid JSON."""
+    if path.suffix != ".json":
         return False
+    try:
+        data = json.loads(read_text(path, path.name))
+    except (ValueError, RecursionError):
+        return True
+    is_scenario = isinstance(data, dict) and not data.keys().isdisjoint({"system", "duration", "workload"})
+    return not (is_scenario or is_experiment(data))
 
 
 def _compiled(path: Path, scenario: Scenario, cluster: ClusterView) -> Compiled:
     plan = compile_plan(path.stem, scenario, cluster)
-    warnings = map(scenario.source(path.stem).located, scenario_warnings(scenario, cluster))
+    source = scenario.source(path.stem)
+    warnings = [*source.warnings, *map(source.located, scenario_warnings(scenario, cluster))]
     return Compiled(plan, plan_text(plan), warnings=[*warnings, *plan_warnings(plan, cluster)])

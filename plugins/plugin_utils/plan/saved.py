@@ -16,6 +16,7 @@ from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_f
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import all_workloads
 from ..cluster.system_options import role_variables, wrong_options
+from ..inputs.text import read_text
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
 from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
@@ -56,13 +57,9 @@ def load_plan(path: Path, cluster: ClusterView) -> tuple[dict[str, Any], str]:
 
 
 def _read(path: Path) -> tuple[Any, str]:
+    text = read_text(path, path.name)
     try:
-        text = path.read_text(encoding="utf-8")
         return json.loads(text, parse_constant=_no_number, object_pairs_hook=_once), text
-    except OSError as error:
-        raise InputError([f"{path.name}: cannot be read: {error.strerror}"]) from error
-    except UnicodeDecodeError as error:
-        raise InputError([f"{path.name}: is not UTF-8 text"]) from error
     except json.JSONDecodeError as error:
         raise InputError([f"{path.name}:{error.lineno}: is not valid JSON: {error.msg}"]) from error
     except (ValueError, RecursionError) as error:

@@ -13,6 +13,8 @@ from markupsafe import Markup
 from pydantic_core import to_json
 
 from ..inputs.secrets import scenario_without_secrets
+from ..inputs.text import read_text
+from ..inputs.validation import InputError
 from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
@@ -200,6 +202,6 @@ def _evidence(node: NodeEvidence) -> str:
 
 def _scenario_text(folder: Path) -> str:
     try:
-        return scenario_without_secrets((folder / "scenario.yml").read_text(encoding="utf-8"))
-    except (OSError, UnicodeDecodeError):
+        return scenario_without_secrets(read_text(folder / "scenario.yml", "scenario.yml"))
+    except InputError:
         return ""  # a run of a saved plan may have no scenario file; the plan has the same content

@@ -19,7 +19,7 @@ from ..cluster.view import cluster_view
 from ..engine.user import Output
 from ..inputs.validation import InputError
 from ..plan.client_options import used_settings
-from ..plan.importing import Importing, compiled
+from ..plan.importing import Importing, compiled, is_saved_plan
 from ..records import run_folder
 from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
@@ -63,7 +63,7 @@ def create_run(
     state.provider = hostvars[next(iter(cluster.nodes))]["testbed_provider"]
     state.versions = {"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]}
     state.begin_step("preflight")
-    written = path.with_name("scenario.yml") if path.suffix == ".json" else path
+    written = path.with_name("scenario.yml") if is_saved_plan(path) else path
     folder = run_folder.create(runs_dir.resolve(), written, read.text, state, plan.scenario.name)
     if read.imported:
         write_text(folder / "scenario.yml", read.imported)

@@ -25,7 +25,8 @@ from pydantic import (
 
 from ...module_utils.fault import Fault, fault_class, fault_id, fault_kinds
 from ...module_utils.values import not_allowed, parse_duration, quoted, read_parameters, schema_of
-from ..inputs.fields import Duration, FaultDuration, Figure, Instant, Percentage, Strict, given_keys, scalar
+from ..inputs.fields import Duration, FaultDuration, Figure, Instant, Percentage, given_keys, scalar
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, as_duration, joined, problems_of, word
 from .selection import NodesField, Selection
 from .short_forms import SHORT_FORMS, required
@@ -51,7 +52,7 @@ Answer = Annotated[
 ]
 
 
-class StateCondition(Strict):
+class StateCondition(HandWritten):
     """A state of a node's own system: `state` and one of `is`, `above`, `below`, `changed`."""
 
     state: str
@@ -137,7 +138,7 @@ def _no_kind(given: object) -> str:
     return not_allowed(given, fault_kinds())
 
 
-class Condition(Strict):
+class Condition(HandWritten):
     """One condition. The parameters of its fault type are checked with it, and are then in `params`."""
 
     type: str

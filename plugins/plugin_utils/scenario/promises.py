@@ -9,8 +9,10 @@ from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
 
-from ...module_utils.values import DURATION_PATTERN, not_allowed, parse_duration, quoted
-from ..inputs.fields import Duration, Figure, Query, Strict, figure, given_keys, one_of
+from ...module_utils.quantities import as_number, percent
+from ...module_utils.values import not_allowed, parse_duration, quoted, schema_of
+from ..inputs.fields import SHARE_SCHEMA, Duration, Figure, Query, Share, figure, given_keys, one_of
+from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of
 from ..judge.criteria import all_criteria
 from .conditions import Answer
@@ -20,7 +22,7 @@ BOUNDS: Mapping[str, str] = {"at_most": "<=", "at_least": ">=", "below": "<", "a
 HEALTHY = "healthy"
 
 
-class QueryCriterion(Strict):
+class QueryCriterion(HandWritten):
     """A success criterion measured with PromQL: `promql` and one of the bounds."""
 
     promql: Query
@@ -45,8 +47,8 @@ def _criterion(value: object) -> float | str | QueryCriterion:
         except ValidationError as error:
             raise Mistakes(problems_of(QueryCriterion, error)) from None
     allowed = "a number, a duration such as 15s, or a mapping with promql and one of " + ", ".join(BOUNDS)
-    if isinstance(value, str):
-        return value
+    if isinstance(as_number(value), str):
+        return str(value)
     try:
         if value is not None:
             return float(figure(value))
@@ -57,8 +59,8 @@ def _criterion(value: object) -> float | str | QueryCriterion:
 
 def _threshold_schema(unit: str) -> dict[str, Any]:
     if unit in ("s", "ms"):
-        return {"type": ["number", "string"], "pattern": f"^{DURATION_PATTERN}$"}
-    return {"type": "number", **({"minimum": 0, "maximum": 1} if unit == "ratio" else {})}
+        return {"anyOf": [{"type": "number"}, schema_of(parse_duration)]}
+    return SHARE_SCHEMA if unit == "ratio" else {"type": "number"}
 
 
 CRITERIA_SCHEMA = {
@@ -114,15 +116,19 @@ def _criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> 
 
 
 def threshold(name: str, given: float | str | QueryCriterion) -> float:
-    """Return a threshold in the criterion's unit; a string is a duration. Raises ValueError."""
+    """Return a threshold in the criterion's unit; text is a duration or percentage. Raises ValueError."""
     unit = all_criteria()[name].unit
     if isinstance(given, QueryCriterion):
         raise ValueError(f"given promql; allowed: a number ({unit}), as the testbed measures it itself")
     if not isinstance(given, str):
         return _ratio(given) if unit == "ratio" else float(given)
+    if unit == "ratio" and (ratio := percent(given, of=1)) is not None:
+        if ratio > 1:
+            raise ValueError(f"given {given!r}; allowed: a ratio from 0 to 1, or up to 100%")
+        return ratio
     if unit not in ("s", "ms"):
         raise ValueError(f"given {given!r}; allowed: a number ({unit})")
-    return parse_duration(given) * (1000.0 if unit == "ms" else 1.0)
+    return round(parse_duration(given) * (1000.0 if unit == "ms" else 1.0), 9)
 
 
 def _ratio(given: float) -> float:
@@ -142,7 +148,7 @@ def planned_criterion(name: str, given: float | str | QueryCriterion) -> dict[st
     return {"name": name, "threshold": threshold(name, given), "comparison": all_criteria()[name].comparison}
 
 
-class SteadyState(Strict):
+class SteadyState(HandWritten):
     """A state that the system must be in before and after the run: one of its own, or a PromQL expression."""
 
     state: str | None = None
@@ -176,7 +182,7 @@ class SteadyState(Strict):
         return given if self.state is None else {"nodes": "all", **given}
 
 
-class AbortBound(Strict):
+class AbortBound(HandWritten):
     """A limit, and how long a measure must be beyond it before the run ends."""
 
     above: Figure = None
@@ -189,10 +195,17 @@ class AbortBound(Strict):
         return self
 
 
-class AbortCondition(Strict):
+class ShareBound(AbortBound):
+    """A limit of a ratio, and how long the ratio must be beyond it before the run ends."""
+
+    above: Share = None
+    below: Share = None
+
+
+class AbortCondition(HandWritten):
     """A limit for one measure of the running system."""
 
-    error_rate: AbortBound | None = None
+    error_rate: ShareBound | None = None
     throughput: AbortBound | None = None
     unhealthy_nodes: AbortBound | None = None
 

@@ -5,14 +5,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import AfterValidator, Field, PrivateAttr, model_validator
+from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, ValidationInfo, model_validator
 
-from ...module_utils.values import not_allowed, parse_duration
-from ..inputs.fields import Duration, Instant, Scalar, Strict, short_name
+from ...module_utils.values import not_allowed
+from ..inputs.fields import Duration, Instant, Scalar, short_name
+from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
 from ..records.plan import RECOVERY_WINDOW_S
@@ -21,6 +23,7 @@ from .locustfile import read_locustfile
 from .promises import AbortCondition, Criteria, SteadyState
 from .schedule import schedule_problems
 from .short_forms import translated
+from .surprises import surprises
 from .workload import Workload
 
 SCENARIOS_DIR = Path(__file__).resolve().parents[3] / "scenarios"
@@ -30,7 +33,20 @@ _SOME_DURATION_S = 3600.0
 ALL = "all"
 
 
-class Scenario(Strict):
+def _with_types(entries: Any, info: ValidationInfo) -> Any:
+    """Translate the short forms among the conditions."""
+    duration_s = info.data.get("duration", _SOME_DURATION_S)
+    return [_translated(entry, duration_s) for entry in entries] if isinstance(entries, list) else entries
+
+
+def _translated(entry: Any, duration_s: float) -> Any:
+    try:
+        return translated(entry, duration_s)
+    except ValueError as error:
+        return Broken(tuple(reasons_of(error)))
+
+
+class Scenario(HandWritten):
     """One scenario file."""
 
     name: Annotated[str, Field(min_length=1, max_length=100, description="Title in the report.")]
@@ -48,7 +64,9 @@ class Scenario(Strict):
         float, Field(gt=0, le=100, description="Factor for the duration, the stages and the faults' times.")
     ] = 1.0
     workload: Annotated[Workload, Field(description="The load.")]
-    conditions: Annotated[list[Condition], Field(description="The faults.")] = Field(default=[])
+    conditions: Annotated[list[Condition], BeforeValidator(_with_types), Field(description="The faults.")] = (
+        Field(default=[])
+    )
     steady_state: Annotated[
         list[SteadyState],
         Field(description="State that the system must be in before the run, and again after it."),
@@ -75,17 +93,6 @@ class Scenario(Strict):
         """The content of its locustfile; empty without one."""
         return self._locustfile
 
-    @model_validator(mode="before")
-    @classmethod
-    def _translate_conditions(cls, data: Any) -> Any:
-        if not isinstance(data, Mapping) or not isinstance(data.get("conditions"), list):
-            return data
-        try:
-            duration_s = parse_duration(data.get("duration"))
-        except ValueError:  # reported when the key itself is checked
-            duration_s = _SOME_DURATION_S
-        return {**data, "conditions": [_translated(entry, duration_s) for entry in data["conditions"]]}
-
     @model_validator(mode="after")
     def _sound(self) -> Scenario:
         if self.time_scale != 1.0:
@@ -109,15 +116,8 @@ class Scenario(Strict):
             condition.scale_times(self.time_scale)
 
     def source(self, scenario_id: str) -> Source:
-        """Return the file that it was read from, for error messages."""
+        """Return the file that it was read from, for errors and warnings."""
         return self._source or Source(f"{scenario_id}.yml")
-
-
-def _translated(entry: Any, duration_s: float) -> Any:
-    try:
-        return translated(entry, duration_s)
-    except ValueError as error:
-        return Broken(tuple(reasons_of(error)))
 
 
 def own_scenarios() -> Path:
@@ -146,7 +146,8 @@ def load_scenario(path: Path, overrides: Mapping[str, Any] | None = None) -> Sce
     if isinstance(data, Mapping):
         data = {**data, **(overrides or {})}
     scenario = parse_model(Scenario, data, source)
-    scenario._source = source
+    unexpected = map(source.located, surprises(data.get("conditions", []), scenario.conditions))
+    scenario._source = replace(source, warnings=[*source.warnings, *unexpected])
     if scenario.workload.engine == "locust":
         try:
             scenario._locustfile = read_locustfile(path.parent / scenario.workload.locustfile)

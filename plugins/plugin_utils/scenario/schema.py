@@ -12,12 +12,17 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.fault import fault_class, fault_kinds
-from ...module_utils.values import Parameter, schema_of
+from ...module_utils.values import Parameter, parse_duration, schema_of
+from ..inputs.hand_written import hand_written_schema
 from .conditions import Condition, shared_keys
 from .scenario import Scenario
 from .short_forms import SHORT_FORMS
+from .surprises import WHEN_EMPTY
+from .workload import MIX_SCHEMA
 
 Schema = dict[str, Any]
+# Long parts that occur often.
+SHARED = {"duration": schema_of(parse_duration), "mix": MIX_SCHEMA}
 
 
 def scenario_schema() -> Schema:
@@ -25,18 +30,32 @@ def scenario_schema() -> Schema:
     schema = Scenario.model_json_schema(by_alias=True)
     definitions = schema["$defs"]
     own = Condition.model_json_schema(by_alias=True)["properties"]
-    definitions.pop("Condition")
     definitions |= {f"condition_{key}": own[key] for key in shared_keys() if key != "type"}
-    schema["properties"]["conditions"]["items"] = {
+    definitions["Condition"] = {
         "anyOf": [{"$ref": f"#/$defs/{kind}"} for kind in [*fault_kinds(), *SHORT_FORMS]]
     }
     definitions |= {kind: _condition(kind) for kind in fault_kinds()}
     definitions |= {word: _specified(word, parameters) for word, (parameters, _) in SHORT_FORMS.items()}
+    schema = _with_references(schema)
+    schema["$defs"] |= SHARED
+    schema = hand_written_schema(schema)
     return {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "A scenario of the Foundation Testbed",
         **{key: value for key, value in schema.items() if key not in ("title", "description")},
     }
+
+
+def _with_references(schema: Any) -> Any:
+    """Replace each shared part with a reference to it."""
+    if isinstance(schema, list):
+        return [_with_references(each) for each in schema]
+    if not isinstance(schema, dict):
+        return schema
+    for name, part in SHARED.items():
+        if part.items() <= schema.items():
+            return {"$ref": f"#/$defs/{name}", **{key: schema[key] for key in schema if key not in part}}
+    return {key: _with_references(each) for key, each in schema.items()}
 
 
 def _condition(kind: str) -> Schema:
@@ -67,7 +86,9 @@ def _required(parameters: Mapping[str, Parameter]) -> list[str]:
 
 
 def _properties(parameters: Mapping[str, Parameter]) -> dict[str, Schema]:
-    return {
-        name: {**schema_of(parameter.parse), "description": parameter.about}
-        for name, parameter in parameters.items()
-    }
+    properties = {}
+    for name, parameter in parameters.items():
+        schema = schema_of(parameter.parse)
+        schema = {"anyOf": [schema, {"type": "null"}]} if name in WHEN_EMPTY else schema
+        properties[name] = {**schema, "description": parameter.about}
+    return properties

@@ -12,6 +12,7 @@ from typing import Annotated, Any
 from pydantic import PlainValidator, WithJsonSchema
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.quantities import as_number
 from ...module_utils.values import many, name, not_allowed, percentage, quoted, schema_of
 from ..inputs.validation import Mistakes, word
 
@@ -67,6 +68,7 @@ def _selection(value: Mapping[Any, Any]) -> Selection:
 
 
 def _how_many(value: object) -> int:
+    value = as_number(value)
     if isinstance(value, bool) or not isinstance(value, int) or value < 1:
         raise ValueError(f"given {quoted(value)}; allowed: a whole number from 1")
     return value
@@ -78,6 +80,7 @@ NODES_SCHEMA = {
     "description": "Target nodes: a keyword, names, or random nodes of a group or role, drawn from the seed.",
     "anyOf": [
         {"enum": list(NODE_WORDS)},
+        {"type": "null"},
         schema_of(many(name)),
         {
             "type": "object",

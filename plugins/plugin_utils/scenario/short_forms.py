@@ -7,23 +7,26 @@ Without `for`, a condition ends before the load does, so that the recovery can b
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
 from ...module_utils.fault import fault_id
+from ...module_utils.quantities import as_number
 from ...module_utils.values import (
-    DURATION_UNITS,
     Parameter,
+    Parser,
     choice,
+    described,
     many,
     name,
     not_allowed,
     number,
     parse_duration,
+    parse_instant,
     percentage,
     quoted,
     read_parameters,
+    schema_of,
     whole,
 )
 from ..inputs.validation import Mistakes, as_duration, word
@@ -39,18 +42,18 @@ def settling_begins_s(duration_s: float) -> float:
     return duration_s - min(max(SETTLE_S, SETTLE_SHARE * duration_s), duration_s / 2)
 
 
-def _milliseconds(value: object) -> float:
-    """Return the seconds of a duration; a bare number is in milliseconds."""
-    if isinstance(value, (int, float)) and not isinstance(value, bool):
-        return float(number(0.001, 3.6e6)(value)) / 1000.0
-    return parse_duration(value)
+def _or_milliseconds(parse: Parser, least: float) -> Parser:
+    """Return a parser of durations that also takes a bare number, in milliseconds."""
+
+    @described({"anyOf": [{"type": "number", "minimum": least, "maximum": 3.6e6}, schema_of(parse)]})
+    def seconds(value: object) -> float:
+        is_bare = isinstance(as_number(value), (int, float)) and not isinstance(value, bool)
+        return float(number(least, 3.6e6)(value) / 1000.0 if is_bare else parse(value))
+
+    return seconds
 
 
-def _from_zero(value: object) -> float:
-    """Return the seconds of a duration like `_milliseconds`, but allow 0."""
-    zero = rf"\s*0+(\.0+)?\s*({DURATION_UNITS})\s*"
-    none = re.fullmatch(zero, value) if isinstance(value, str) else value == 0
-    return 0.0 if none and not isinstance(value, bool) else _milliseconds(value)
+_milliseconds, _from_zero = _or_milliseconds(parse_duration, 0.001), _or_milliseconds(parse_instant, 0)
 
 
 def _node_failure(params: Params) -> Params:

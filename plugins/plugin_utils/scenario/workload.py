@@ -11,9 +11,11 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field, WithJsonSchema, model_validator
 
+from ...module_utils.quantities import PERCENT_PATTERN, percent
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import all_workloads
-from ..inputs.fields import Duration, Instant, Strict, WorkloadName, one_of
+from ..inputs.fields import SHARE_SCHEMA, Duration, Instant, WorkloadName, one_of, share
+from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.secrets import without_secrets
 from ..inputs.validation import Mistakes, as_duration, word
 
@@ -36,12 +38,24 @@ MIX_SCHEMA = {
         {
             "type": "object",
             "additionalProperties": False,
-            "properties": {f: {"type": "number", "minimum": 0} for f in workload.mix},
+            "properties": dict.fromkeys(workload.mix, each),
         }
         for workload in all_workloads().values()
+        for each in ({"type": "number", "minimum": 0}, {"type": "string", "pattern": PERCENT_PATTERN})
     ],
 }
-Mix = Annotated[dict[str, Annotated[float, Field(ge=0)]], WithJsonSchema(MIX_SCHEMA)]
+
+
+def _shares(mix: Any) -> Any:
+    """Return a mix without its percent signs if all shares have one; else it is unclear what they mean."""
+    if isinstance(mix, dict) and None not in map(percent, mix.values()):
+        return {f: percent(each) for f, each in mix.items()}
+    return as_declared(mix, dict[str, float])
+
+
+Mix = Annotated[
+    dict[str, Annotated[float, Field(ge=0)]], BeforeValidator(_shares), WithJsonSchema(MIX_SCHEMA)
+]
 PROMISES = sorted({name for workload in all_workloads().values() for name in workload.promises})
 PromiseName = Annotated[str, WithJsonSchema({"enum": PROMISES})]
 
@@ -52,7 +66,7 @@ Users = Annotated[int, Field(ge=0, le=MOST_USERS)]
 Weight = Annotated[float, Field(gt=0)]
 
 
-class ClientGroup(Strict):
+class ClientGroup(HandWritten):
     """Clients of one node (`to: n1`), each node (`to: each`), or any node, with failover (`to: any`)."""
 
     to: str
@@ -61,7 +75,7 @@ class ClientGroup(Strict):
     options: dict[str, Annotated[Any, BeforeValidator(_plain)]] = Field(default={})
 
 
-class Stage(Strict):
+class Stage(HandWritten):
     """A period in which the load changes evenly, up or down to `rate` or `users`."""
 
     for_: Annotated[Instant, Field(alias="for")]
@@ -79,7 +93,7 @@ class Stage(Strict):
         return self.rate if self.rate is not None else float(self.users or 0)
 
 
-class WeightedWorkload(Strict):
+class WeightedWorkload(HandWritten):
     """One of several workloads that run at once, and its share of the load."""
 
     type: WorkloadName
@@ -93,7 +107,7 @@ class WeightedWorkload(Strict):
         return self.mix or all_workloads()[self.type].mix
 
 
-class LimitSearch(Strict):
+class LimitSearch(HandWritten):
     """Raise the rate in steps, to find the highest one at which a criterion holds."""
 
     criterion: Literal["p95_response_time", "average_response_time", "error_rate", "system_availability"]
@@ -104,7 +118,7 @@ STEPS, GROWTH = 20, 1.2
 """Number of steps of a search for the limit, and the factor from one rate to the next."""
 
 
-class Workload(Strict):
+class Workload(HandWritten):
     """The load: an open loop with a rate, or a closed loop of users who wait for each answer."""
 
     engine: Literal["testbed", "locust"] = "testbed"
@@ -130,7 +144,12 @@ class Workload(Strict):
     )
     final_read_timeout: Duration = 30.0
     minimum_operations: Annotated[int, Field(ge=1)] = 100
-    minimum_rate_share: Annotated[float, Field(gt=0, le=1)] = 0.9
+    minimum_rate_share: Annotated[
+        float,
+        Field(gt=0, le=1),
+        BeforeValidator(share),
+        WithJsonSchema({**SHARE_SCHEMA, "exclusiveMinimum": 0}),
+    ] = 0.9
 
     @property
     def workloads(self) -> list[WeightedWorkload]:

@@ -148,13 +148,13 @@ def test_a_wrong_system_file_is_named(project):
     (project / "roles/kv/files").mkdir(parents=True)
     (project / "roles/kv/files/client.py").touch()
     path = project / "roles/kv/system.yml"
-    path.write_text("title: KV\nunits: kv.service\nports: {client: 0}\nlog_errors: ['(']\n")
+    path.write_text("title: KV\nunits: kv, web\nports: {client: 0}\nlog_errors: ['(']\n")
     try:
         read_system("kv")
     except InputError as error:
         assert sorted(error.problems) == [
             f"{path}:1: workloads: is required but missing",
-            f"{path}:2: units: given 'kv.service'; allowed: a list",
+            f"{path}:2: units: given 'kv, web'; allowed: a list",
             f"{path}:3: ports.client: given 0; allowed: greater than or equal to 1",
             f"{path}:4: log_errors[0]: given '('; allowed: a regular expression "
             "(missing ), unterminated subpattern at position 0)",

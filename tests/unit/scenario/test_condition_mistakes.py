@@ -58,7 +58,7 @@ pytestmark = pytest.mark.usefixtures("kinds")
         (slow(end="20s", within="5s", when={"state": "lag", "above": 5}), "end: given together with when"),
         ({"node_failure": {"interval": 10000, "count": 6}}, "node_failure.count: given 6, the last one at"),
         ({"node_failure": {"interval": "50s", "count": 1}}, "node_failure.interval: given '50s'; allowed:"),
-        (slow(nodes={"random": "2"}), ".nodes.random: given '2'; allowed: a whole number from 1"),
+        (slow(nodes={"random": "two"}), ".nodes.random: given 'two'; allowed: a whole number from 1"),
         (slow(nodes={"random": 0}), "conditions[0].nodes.random: given 0; allowed: a whole number from 1"),
         (slow(nodes={"random": True}), "conditions[0].nodes.random: given True; allowed: a whole number"),
         (slow(nodes={"percentage": "x"}), "conditions[0].nodes.percentage: given 'x'; allowed: a percentage"),

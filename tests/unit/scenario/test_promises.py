@@ -120,7 +120,7 @@ def client_options(**options):
             {"steady_state": [{"state": "lag", "is": 1, "nodes": "some"}]},
             "nodes: given 'some'; allowed: all,",
         ),
-        ({"recovery_wait": 30}, "recovery_wait: given 30; allowed: a positive number with a unit"),
+        ({"recovery_wait": 30}, "recovery_wait: given 30; allowed: 0, or a positive number with a unit"),
         (
             {"abort_conditions": [{"errors": {"above": 1, "for": "5s"}}]},
             "abort_conditions[0].errors: unknown",

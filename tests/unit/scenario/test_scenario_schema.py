@@ -55,7 +55,7 @@ def test_what_may_be_said_is_taken(data):
 @pytest.mark.parametrize(
     "data",
     [
-        changed(sytem="etcd"), changed(duration=50), changed(duration="50 sec"), changed(seed=-1),
+        changed(sytem="etcd"), changed(duration=50), changed(duration="50 sek"), changed(seed=-1),
         changed(workload={"rat": 5}), changed(workload={"rate": 99999}), changed(success_criteria={}),
         changed(success_criteria={"eror_rate": 1}), changed(success_criteria={"cpu": {"promql": "x"}}),
         changed(conditions=[{**SLOW, "dely": "5ms"}]), changed(conditions=[{**SLOW, "delay": 5}]),

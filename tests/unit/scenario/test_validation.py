@@ -52,7 +52,7 @@ def test_any_value_is_a_quantity_or_an_error_that_shows_what_is_allowed(value):
 
 @pytest.mark.parametrize(
     "text",
-    ["0s", "-1s", "15", "s", "1e3s", "15 S", "15 sec", "1,5s", "٣s", "inf s", "", "1s\n2s", 15, None, True],
+    ["0s", "-1s", "15", "s", "1e9s", "1m30", "15 sek", "1,5s", "٣s", "inf s", "", "1s\n2s", 15, None, True],
 )
 def test_no_duration(text):
     with pytest.raises(ValueError, match="such as 15s"):
