@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 
 from .commands import commanded
 from .functions import called
+from .shell import command_of
 from .words import Activity, Surroundings, Unmapped
 
 
@@ -26,17 +27,30 @@ def activity(provider: Mapping[str, Any], around: Surroundings) -> Activity:
     raise Unmapped("provider.type", f"an action of type {kind!r} has no counterpart")
 
 
+def function_of(provider: Mapping[str, Any]) -> str:
+    """Return the function or program of an activity, without its arguments, which may be secret."""
+    if provider.get("type") == "python":
+        return f"{provider.get('module')}.{provider.get('func')}"
+    try:
+        return command_of(provider)[1]
+    except Unmapped:
+        return str(provider.get("path") or "")
+
+
 def healthy_probe(provider: Mapping[str, Any], tolerance: object, around: Surroundings) -> None:
     """Accept a probe of the system's health, which every run checks; raises Unmapped for any other."""
     kind = provider.get("type")
     if kind == "http":
-        host = urlsplit(str(provider.get("url"))).hostname
-        around.node(host, "provider.url")
+        try:
+            around.node(urlsplit(str(provider.get("url"))).hostname, "provider.url")
+        except ValueError:
+            raise Unmapped("provider.url", "not a URL") from None
+        if str(provider.get("method", "GET")).upper() not in ("GET", "HEAD"):
+            raise Unmapped("provider.method", f"{provider['method']!r} is not GET or HEAD")
         if tolerance not in (None, 200):
             raise Unmapped("tolerance", f"{tolerance!r} is not the status 200, or none")
         return
-    function = f"{provider.get('module')}.{provider.get('func')}"
-    if kind != "python" or function not in HEALTHY:
+    if kind != "python" or function_of(provider) not in HEALTHY:
         raise Unmapped(
             "provider.func" if kind == "python" else "provider.type", "this probe has no counterpart"
         )

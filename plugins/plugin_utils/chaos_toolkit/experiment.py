@@ -2,207 +2,187 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Translate a Chaos Toolkit experiment into a scenario. Pure.
 
-The toolkit runs one activity after another, while each fault of a scenario has a start and an end time. A
-fault ends when a later activity or rollback reverts it.
+The toolkit runs the method, the hypothesis and the rollbacks, one activity after another. Each fault of a
+scenario has a start and an end time instead; it ends when a later activity reverts it.
 """
 
 from __future__ import annotations
 
 import math
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any
 
-from ..inputs.validation import InputError, as_duration
+from ...module_utils.quantities import as_number
+from ...module_utils.values import MAX_FAULT_S
+from ..inputs.validation import InputError, as_duration, word
 from ..scenario.promises import HEALTHY as HEALTHY_STATE
-from .activities import activity, healthy_probe
-from .words import Begin, End, Surroundings, Unmapped
+from .activities import activity, function_of, healthy_probe
+from .configuration import configured_values, filled
+from .timeline import Event, Timeline
+from .words import Begin, Origin, Surroundings, Unmapped
 
-# Seconds of load before and after the method, and the shortest fault that can leave evidence.
-LEAD_S, SETTLE_S, SHORTEST_S = 5, 20, 5
+# Seconds of load before and after the experiment, and the time allowed for the recovery.
+LEAD_S, SETTLE_S, RECOVERY_S = 5, 20, 15
 
+HYPOTHESIS = "steady-state-hypothesis"
 # Keys that do not change what the experiment does.
-DESCRIPTIVE = {"version", "title", "description", "tags", "contributions", "extensions", "secrets", "runtime"}
-HANDLED = {"steady-state-hypothesis", "method", "rollbacks", "configuration"}
+DESCRIPTIVE = {"version", "title", "description", "tags", "contributions", "extensions", "secrets"}
+HANDLED = {HYPOTHESIS, "method", "rollbacks", "configuration", "runtime", "controls"}
 
 
-@dataclass
-class _Fault:
-    condition: dict[str, Any]
-    name: str
-    undo: str
-    at_s: int
-    end_s: int | None = None
-
-
-@dataclass
+@dataclass(frozen=True)
 class Translation:
-    """A scenario, and a line for each part of the experiment without a counterpart."""
+    """A scenario, the action of each condition, and lines for parts that have no exact counterpart."""
 
     scenario: dict[str, Any]
-    unmapped: list[str] = field(default_factory=list)
+    origins: list[Origin]
+    unmapped: list[str]
+    warnings: list[str]
+
+    def in_experiment(self, problem: str) -> str:
+        """Return a problem of one of the scenario's conditions as a problem of its action."""
+        match = re.match(r"conditions\[(\d+)\](?:\.|: )(.*)", problem)
+        return self.origins[int(match[1])].line("", f"as a fault, {match[2]}") if match else problem
 
 
 def is_experiment(data: object) -> bool:
     """Whether parsed data is a Chaos Toolkit experiment, not a scenario."""
-    return isinstance(data, Mapping) and "title" in data and isinstance(data.get("method"), list)
+    keys = set(data) if isinstance(data, Mapping) else set()
+    return bool(keys & {"method", HYPOTHESIS}) and ("title" in keys or "system" not in keys)
 
 
 def translate(experiment: Mapping[str, Any], system: str, around: Surroundings) -> Translation:
     """Translate an experiment into a scenario; raises InputError if it has no action that causes a fault."""
     walk = _Walk(experiment, around)
-    walk.method()
-    end_s = walk.rollbacks()
-    walk.hypothesis()
-    walk.rest()
-    if not walk.faults:
-        raise InputError(["method: given no action that causes a fault", *walk.unmapped])
-    last_s = max([end_s, *(fault.end_s or 0 for fault in walk.faults)])
+    timeline = Timeline(walk.events, walk.now_s)
+    unmapped = [*walk.unmapped, *timeline.unmapped]
+    if not timeline.spans:
+        raise InputError([*unmapped, "method: given no action that causes a fault"])
+    last_s = max([walk.now_s, *(span.end_s or 0 for span in timeline.spans)])
     scenario = {
-        "name": str(experiment["title"])[:100] or "experiment",
-        "description": " ".join(str(experiment.get("description", "")).split()),
+        "name": str(experiment.get("title") or "experiment")[:100],
+        "description": " ".join(str(experiment.get("description") or "").split()),
         "system": system,
-        "duration": as_duration(last_s + SETTLE_S),
+        "duration": as_duration(math.ceil(last_s) + SETTLE_S),
         "workload": {"rate": 100},
-        "conditions": list(_conditions(walk.faults)),
+        "conditions": list(timeline.conditions()),
         **({"steady_state": [{"state": HEALTHY_STATE, "is": True}]} if walk.steady else {}),
-        "success_criteria": {"data_consistency": 1.0, "recovery_time": as_duration(SETTLE_S - SHORTEST_S)},
+        "success_criteria": {"data_consistency": 1.0, "recovery_time": as_duration(RECOVERY_S)},
     }
-    return Translation(scenario, walk.unmapped)
-
-
-def _mapping(value: object) -> Mapping[str, Any]:
-    """Return a mapping unchanged, or an empty one for anything else."""
-    return value if isinstance(value, Mapping) else {}
-
-
-def _list(value: object) -> list[Any]:
-    return value if isinstance(value, list) else []
-
-
-def _conditions(faults: list[_Fault]) -> Iterator[dict[str, Any]]:
-    ids: list[str] = []
-    for fault in faults:
-        stem = re.sub(r"[^a-z0-9]+", "-", fault.name.lower()).strip("-")[:18].rstrip("-")
-        stem = stem if re.match("[a-z]", stem) else f"a-{stem}"[:18].rstrip("-")
-        numbers = (stem, *(f"{stem}-{number}" for number in range(2, 100)))
-        ids.append(next(name for name in numbers if name not in ids))
-        times = {"at": as_duration(fault.at_s), "for": as_duration((fault.end_s or 0) - fault.at_s)}
-        yield {"type": fault.condition["type"], "id": ids[-1], **times, **fault.condition}
+    origins = [span.origin for span in timeline.spans]
+    return Translation(scenario, origins, unmapped, [*walk.warnings, *timeline.warnings])
 
 
 class _Walk:
-    """Goes through the experiment in order, and keeps track of the time."""
+    """Goes through the experiment in order, and notes the time of each action."""
 
     def __init__(self, experiment: Mapping[str, Any], around: Surroundings):
-        self.experiment, self.around = experiment, around
-        self.faults: list[_Fault] = []
+        self.around = around
+        self.events: list[Event] = []
         self.unmapped: list[str] = []
+        self.warnings: list[str] = []
         self.steady = False
         self.now_s = float(LEAD_S)
-        self.configuration = self._configuration()
-        self.probes = _list(_mapping(experiment.get("steady-state-hypothesis")).get("probes"))
-        every = [*self.probes, *experiment["method"], *_list(experiment.get("rollbacks"))]
-        self.by_name = {str(one["name"]): one for one in every if isinstance(one, Mapping) and "name" in one}
+        self.values = configured_values(self._part(experiment, "configuration", dict))
+        hypothesis = self._part(experiment, HYPOTHESIS, dict)
+        parts = {
+            "method": self._part(experiment, "method", list),
+            f"{HYPOTHESIS}.probes": self._part(hypothesis, "probes", list, Origin(HYPOTHESIS)),
+            "rollbacks": self._part(experiment, "rollbacks", list),
+        }
+        entries = (entry for part in parts.values() for entry in part if isinstance(entry, Mapping))
+        self.by_name = {str(entry.get("name")): entry for entry in entries if "ref" not in entry}
+        if not self._runs_rollbacks(self._part(experiment, "runtime", dict)):
+            del parts["rollbacks"]
+        for key, part in parts.items():
+            # The toolkit waits for the activities in the background before it goes on to the next part.
+            ends_s = [self._activity(f"{key}[{i}]", entry) for i, entry in enumerate(part)]
+            self.now_s = max([self.now_s, *ends_s])
+        self._controls(hypothesis, Origin(HYPOTHESIS))
+        self._controls(experiment, Origin(""))
+        unknown = (key for key in experiment if key not in DESCRIPTIVE | HANDLED)
+        self.unmapped += [f"{word(key)}: it has no counterpart" for key in unknown]
 
-    def _configuration(self) -> dict[str, Any]:
-        """Return the configuration's values; those from outside the experiment have their default."""
-        values = {}
-        for name, value in _mapping(self.experiment.get("configuration")).items():
-            if not isinstance(value, Mapping):
-                values[name] = value
-            elif "default" in value:
-                values[name] = value["default"]
-        return values
+    def _part(self, holder: Mapping[str, Any], key: str, kind: type, origin: Origin | None = None) -> Any:
+        """Return the list or mapping under a key; an empty one if it is missing or, as reported, wrong."""
+        value = holder.get(key) or kind()
+        if not isinstance(value, kind):
+            self.unmapped.append(
+                (origin or Origin("")).line(key, f"not a {'list' if kind is list else 'mapping'}")
+            )
+            return kind()
+        return value
 
-    def method(self) -> None:
-        """Translate the activities of the method."""
-        for i, entry in enumerate(self.experiment["method"]):
-            self._one(f"method[{i}]", entry)
+    def _controls(self, holder: Mapping[str, Any], origin: Origin) -> None:
+        for i, _control in enumerate(self._part(holder, "controls", list, origin)):
+            self.unmapped.append(origin.line(f"controls[{i}]", "it has no counterpart"))
 
-    def rollbacks(self) -> int:
-        """Translate the rollbacks, end all remaining faults, and return that time in seconds."""
-        for i, entry in enumerate(_list(self.experiment.get("rollbacks"))):
-            self._one(f"rollbacks[{i}]", entry)
-        end_s = math.ceil(self.now_s)
-        for fault in self.faults:
-            fault.end_s = max(end_s if fault.end_s is None else fault.end_s, fault.at_s + SHORTEST_S)
-        return end_s
+    def _runs_rollbacks(self, runtime: Mapping[str, Any]) -> bool:
+        """Whether the toolkit runs the rollbacks when the hypothesis holds; warns about other strategies."""
+        hypothesis, rollbacks = (
+            self._part(runtime, key, dict, Origin("runtime")).get("strategy", "default")
+            for key in ("hypothesis", "rollbacks")
+        )
+        if hypothesis != "default":
+            self.warnings.append("runtime.hypothesis: the steady state is checked before and after the run")
+        if skipped := rollbacks in ("never", "deviated"):
+            self.warnings.append("runtime.rollbacks: they are not run, but every fault ends with the method")
+        return not skipped
 
-    def hypothesis(self) -> None:
-        """Translate the probes of the steady state; those that can be mapped check the system's health."""
-        for i, probe in enumerate(self.probes):
-            before = len(self.unmapped)
-            self._one(f"steady-state-hypothesis.probes[{i}]", probe)
-            self.steady = self.steady or len(self.unmapped) == before
-        self._controls("steady-state-hypothesis", _mapping(self.experiment.get("steady-state-hypothesis")))
-
-    def rest(self) -> None:
-        """Report all other keys that have no counterpart."""
-        self._controls("", self.experiment)
-        for key in self.experiment:
-            if key not in DESCRIPTIVE | HANDLED | {"controls"}:
-                self.unmapped.append(f"{key}: it has no counterpart")
-
-    def _controls(self, where: str, holder: Mapping[str, Any]) -> None:
-        for i, _control in enumerate(_list(holder.get("controls"))):
-            self.unmapped.append(f"{where}{'.' if where else ''}controls[{i}]: it has no counterpart")
-
-    def _one(self, where: str, entry: Any) -> None:
+    def _activity(self, where: str, entry: Any) -> float:
+        """Translate an activity, and return when it ends. Its pauses count even if it has no counterpart."""
+        background = isinstance(entry, Mapping) and entry.get("background")
         if isinstance(entry, Mapping) and "ref" in entry:
             entry = self.by_name.get(str(entry["ref"]))
         if not isinstance(entry, Mapping) or not isinstance(entry.get("provider"), Mapping):
             self.unmapped.append(f"{where}: not an activity")
-            return
-        pauses = _mapping(entry.get("pauses"))
-        self._controls(where, entry)
+            return self.now_s
+        origin = Origin(where, str(entry.get("name", "")), function_of(entry["provider"]))
+        self._controls(entry, origin)
+        pauses_s = self._pauses(entry, origin)
+        end_s = self.now_s + pauses_s.get("before", 0)
         try:
-            self.now_s += self._pause(pauses, "before")
-            provider = self._filled(entry["provider"])
-            if entry.get("type") == "probe":
-                healthy_probe(provider, self._filled(entry.get("tolerance")), self.around)
-            else:
-                self._do(str(entry.get("name", "")), activity(provider, self.around), entry)
-            self.now_s += self._pause(pauses, "after")
+            end_s += self._perform(entry, origin, round(end_s, 3))
         except Unmapped as error:
-            self.unmapped.append(f"{where}.{error.where}: {error.why}")
+            self.unmapped.append(origin.line(error.where, error.why))
+        end_s = round(end_s + pauses_s.get("after", 0), 3)
+        self.now_s = self.now_s if background else end_s
+        return end_s
 
-    def _pause(self, pauses: Mapping[str, Any], key: str) -> float:
-        value = self._filled(pauses.get(key, 0))
-        try:
-            seconds = float(value)
-        except (TypeError, ValueError):
-            seconds = -1
-        if not 0 <= seconds <= 6 * 3600:
-            raise Unmapped(f"pauses.{key}", f"{value!r} is not a number of seconds up to six hours")
-        return seconds
+    def _pauses(self, entry: Mapping[str, Any], origin: Origin) -> dict[str, float]:
+        pauses_s = {}
+        for key, value in self._part(entry, "pauses", dict, origin).items():
+            where = f"pauses.{word(key)}"
+            if key not in ("before", "after"):
+                self.warnings.append(origin.line(where, "it is ignored, as by the toolkit"))
+                continue
+            try:
+                seconds = as_number(filled(value, self.values, where) or 0)
+                if not isinstance(seconds, (int, float)) or not 0 <= seconds <= MAX_FAULT_S:
+                    raise Unmapped(where, f"{seconds!r} is not a number of seconds up to six hours")
+                pauses_s[key] = float(seconds)
+            except Unmapped as error:
+                self.unmapped.append(origin.line(error.where, error.why))
+        return pauses_s
 
-    def _do(self, name: str, done: Begin | End | None, entry: Mapping[str, Any]) -> None:
-        now_s = math.ceil(self.now_s)
-        if isinstance(done, End):
-            for fault in self.faults:
-                if fault.end_s is None and f"{fault.undo} ".startswith(f"{done.undo} "):
-                    fault.end_s = now_s
-        elif isinstance(done, Begin):
-            end_s = None if done.lasts_s is None else now_s + math.ceil(done.lasts_s)
-            self.faults.append(
-                _Fault(done.condition, name or done.condition["type"], done.undo, now_s, end_s)
-            )
-            if done.lasts_s is not None and not entry.get("background"):
-                self.now_s += done.lasts_s
-
-    def _filled(self, value: Any) -> Any:
-        """Replace `${name}` with the configuration's value; raises Unmapped if there is none."""
-        if isinstance(value, Mapping):
-            return {key: self._filled(one) for key, one in value.items()}
-        if isinstance(value, list):
-            return [self._filled(one) for one in value]
-        if not isinstance(value, str):
-            return value
-        if (whole := re.fullmatch(r"\$\{(\w+)\}", value)) and whole[1] in self.configuration:
-            return self.configuration[whole[1]]
-        missing = [name for name in re.findall(r"\$\{(\w+)\}", value) if name not in self.configuration]
-        if missing:
-            raise Unmapped("provider", f"${{{missing[0]}}} is not defined in the experiment")
-        return re.sub(r"\$\{(\w+)\}", lambda match: str(self.configuration[match[1]]), value)
+    def _perform(self, entry: Mapping[str, Any], origin: Origin, at_s: float) -> float:
+        """Note what an activity does, and return how many seconds it takes; raises Unmapped."""
+        if entry.get("dry"):
+            raise Unmapped("dry", "it has no counterpart")
+        provider, in_hypothesis = (
+            filled(entry["provider"], self.values, "provider"),
+            HYPOTHESIS in origin.where,
+        )
+        if entry.get("type") == "probe" or in_hypothesis:
+            healthy_probe(provider, filled(entry.get("tolerance"), self.values, "tolerance"), self.around)
+            self.steady |= in_hypothesis
+            if provider["type"] == "http":
+                self.warnings.append(
+                    origin.line("", "the request is not sent; the system's own health check is used")
+                )
+        elif done := activity(provider, self.around):
+            self.events.append(Event(at_s, origin, done))
+            return done.lasts_s if isinstance(done, Begin) else 0
+        return 0

@@ -9,22 +9,24 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .words import Activity, Begin, End, Params, Surroundings, Unmapped
+from ...module_utils.quantities import as_number
+from .words import CLEAN_SHUTDOWN, Activity, Begin, End, Params, Surroundings, Unmapped
 
 
 def called(provider: Mapping[str, Any], around: Surroundings) -> Activity:
     """Return the start or end of a fault for an action of type python, if it has one; raises Unmapped."""
     function = f"{provider.get('module')}.{provider.get('func')}"
     if function not in PYTHON:
-        raise Unmapped("provider.func", f"{function} has no counterpart")
-    return PYTHON[function](_arguments(provider), around)
+        raise Unmapped("provider.func", "this function has no counterpart")
+    return PYTHON[function](_mapping(provider, "arguments", "provider"), around)
 
 
-def _arguments(provider: Mapping[str, Any]) -> Params:
-    given = provider.get("arguments") or {}
+def _mapping(holder: Mapping[str, Any], key: str, where: str = "provider.arguments") -> Params:
+    """Return the arguments under a key, without those that are null."""
+    given = holder.get(key) or {}
     if not isinstance(given, Mapping):
-        raise Unmapped("provider.arguments", f"{given!r} is not a mapping")
-    return {str(key): value for key, value in given.items()}
+        raise Unmapped(f"{where}.{key}", f"{given!r} is not a mapping")
+    return {str(name): value for name, value in given.items() if value is not None}
 
 
 def _require_only(arguments: Params, *allowed: str) -> None:
@@ -33,56 +35,75 @@ def _require_only(arguments: Params, *allowed: str) -> None:
             raise Unmapped(f"provider.arguments.{key}", "it has no counterpart")
 
 
-def _number(arguments: Params, key: str, default: float | None = None) -> float:
+def _whole(arguments: Params, key: str, default: int | None = None, least: int = 0) -> int:
+    value = as_number(arguments.get(key, default))
+    if (
+        isinstance(value, bool)
+        or not isinstance(value, (int, float))
+        or not least <= value < 1e9
+        or value % 1
+    ):
+        raise Unmapped(f"provider.arguments.{key}", f"{value!r} is not a whole number from {least}")
+    return int(value)
+
+
+def _flag(arguments: Params, key: str, default: bool = False) -> bool:
+    """Return a boolean argument. The text "false" is refused: it is true for the toolkit."""
     value = arguments.get(key, default)
-    if isinstance(value, str) and re.fullmatch(r"\d+(\.\d+)?", value):
-        value = float(value)
-    if isinstance(value, bool) or not isinstance(value, (int, float)) or not 0 <= value < 1e9:
-        raise Unmapped(f"provider.arguments.{key}", f"{value!r} is not a number")
-    return value
+    if value not in (True, False, "true", "True"):
+        raise Unmapped(f"provider.arguments.{key}", f"{value!r} is not true or false, without quotes")
+    return bool(value)
 
 
-def _ms(value: float) -> str:
-    return f"{value:g}ms"
+def _matching(arguments: Params, key: str, around: Surroundings) -> list[str]:
+    pattern = str(arguments.get(key, ""))
+    try:
+        nodes = [name for name in sorted(around.nodes) if re.search(pattern, name)]
+    except re.error:
+        raise Unmapped(f"provider.arguments.{key}", f"{pattern!r} is not a regular expression") from None
+    if not nodes:
+        raise Unmapped(f"provider.arguments.{key}", f"{pattern!r} matches no node of the cluster")
+    return nodes
 
 
-def _some_pods(arguments: Params, around: Surroundings, quantity: str) -> Any:
-    """Return the testbed's nodes for a selection of Kubernetes pods or nodes."""
-    candidates = list(around.nodes)
-    if arguments.get("name_pattern") is not None:
-        pattern = str(arguments["name_pattern"])
-        candidates = [name for name in candidates if re.search(pattern, name)]
-        if not candidates:
-            raise Unmapped("provider.arguments.name_pattern", f"{pattern!r} matches no node of the cluster")
-    wanted = _number(arguments, quantity, 1)
-    if arguments.get("mode") == "percentage":
-        wanted = math.ceil(wanted * len(candidates) / 100)
-    if arguments.get("all") or wanted >= len(candidates):
-        return candidates
-    if wanted < 1:
-        raise Unmapped(f"provider.arguments.{quantity}", "it selects no node")
-    if arguments.get("rand") and len(candidates) == len(around.nodes):
-        return {"random": int(wanted)}
-    if arguments.get("rand"):
+def _some(candidates: list[str], wanted: int, at_random: bool, around: Surroundings) -> Any:
+    """Return the `nodes` of a condition."""
+    if wanted >= len(candidates) or not at_random:
+        return candidates[:wanted]
+    if len(candidates) < len(around.nodes):
         raise Unmapped("provider.arguments.rand", "random nodes can only be drawn from all nodes")
-    return candidates[: int(wanted)]
+    return {"random": wanted}
+
+
+def _ignored_labels(arguments: Params) -> str:
+    return "label_selector is ignored, as nodes have no labels" if arguments.get("label_selector") else ""
 
 
 def _terminate_pods(arguments: Params, around: Surroundings) -> Activity:
     """Map to a process fault: systemd restarts the processes, as a controller replaces a pod."""
     allowed = ("label_selector", "name_pattern", "all", "rand", "mode", "qty", "grace_period", "ns", "order")
     _require_only(arguments, *allowed)
-    if arguments.get("order", "alphabetic") != "alphabetic":
-        raise Unmapped("provider.arguments.order", f"{arguments['order']!r} has no counterpart")
-    action = "kill" if arguments.get("grace_period") == 0 else "terminate"
-    nodes = _some_pods(arguments, around, "qty")
-    return Begin({"type": "process", "action": action, "nodes": nodes}, "pods")
+    for key, words in (("order", ["alphabetic"]), ("mode", ["fixed", "percentage"])):
+        if arguments.get(key, words[0]) not in words:
+            raise Unmapped(f"provider.arguments.{key}", f"{arguments[key]!r} has no counterpart")
+    nodes = _matching(arguments, "name_pattern", around)
+    if not _flag(arguments, "all"):
+        wanted = _whole(arguments, "qty", 1, least=1)
+        wanted = math.ceil(wanted * len(nodes) / 100) if arguments.get("mode") == "percentage" else wanted
+        nodes = _some(nodes, wanted, _flag(arguments, "rand"), around)
+    action = "terminate" if _whole(arguments, "grace_period", -1, least=-1) else "kill"
+    return Begin({"type": "process", "action": action, "nodes": nodes}, differs=_ignored_labels(arguments))
 
 
 def _delete_nodes(arguments: Params, around: Surroundings) -> Activity:
+    """Map to a power fault. As in the driver, `rand` is one random node, and `count` that many."""
     _require_only(arguments, "label_selector", "name", "all", "rand", "count", "grace_period_seconds")
-    nodes = _some_pods({**arguments, "name_pattern": arguments.get("name")}, around, "count")
-    return Begin({"type": "power", "action": "off", "nodes": nodes}, "nodes")
+    nodes = _matching(arguments, "name", around)
+    if not _flag(arguments, "all"):
+        count = 1 if _flag(arguments, "rand") else _whole(arguments, "count", 0)
+        nodes = _some(nodes, count or 1, count > 0, around)
+    differs = filter(None, ("the nodes lose their power, without a grace period", _ignored_labels(arguments)))
+    return Begin({"type": "power", "action": "off", "nodes": nodes}, differs="; ".join(differs))
 
 
 def _instances(arguments: Params, around: Surroundings) -> list[str]:
@@ -100,20 +121,25 @@ def _power(action: str) -> Callable[[Params, Surroundings], Activity]:
     def begin(arguments: Params, around: Surroundings) -> Activity:
         _require_only(arguments, "instance_id", "instance_ids", "force")
         nodes = _instances(arguments, around)
-        return Begin({"type": "power", "action": action, "nodes": nodes}, f"power {' '.join(nodes)}")
+        if action == "off" and not _flag(arguments, "force"):
+            raise Unmapped("provider.arguments.force", f"{CLEAN_SHUTDOWN}; set it to true to cut the power")
+        return Begin({"type": "power", "action": action, "nodes": nodes}, ("power",))
 
     return begin
 
 
 def _start_instances(arguments: Params, around: Surroundings) -> Activity:
     _require_only(arguments, "instance_id", "instance_ids")
-    return End(f"power {' '.join(_instances(arguments, around))}")
+    return End(("power",), _instances(arguments, around))
 
 
 def _create_proxy(arguments: Params, around: Surroundings) -> Activity:
-    """Remember the node behind a proxy; the proxy itself is not needed."""
+    """Remember the node and port behind a proxy; the proxy itself is not needed."""
     node = around.node(arguments.get("upstream_host"), "provider.arguments.upstream_host")
-    around.proxies[str(arguments.get("proxy_name"))] = node
+    if not _flag(arguments, "enabled", True):
+        raise Unmapped("provider.arguments.enabled", "a disabled proxy has no counterpart")
+    ports = {"ports": [_whole(arguments, "upstream_port")]} if "upstream_port" in arguments else {}
+    around.proxies[str(arguments.get("proxy_name"))] = {"nodes": [node], **ports}
     return None
 
 
@@ -122,23 +148,25 @@ def _toxic(arguments: Params, around: Surroundings) -> Activity:
     _require_only(arguments, "for_proxy", "toxic_name", "toxic_type", "stream", "toxicity", "attributes")
     if arguments.get("stream", "downstream") != "downstream":
         raise Unmapped("provider.arguments.stream", "only outgoing packets can be impaired")
-    if arguments.get("toxicity", 1) != 1:
+    if as_number(arguments.get("toxicity", 1)) != 1:
         raise Unmapped("provider.arguments.toxicity", "a link can only be impaired for all connections")
     proxy = str(arguments.get("for_proxy"))
-    if proxy not in around.proxies:
-        around.proxies[proxy] = around.node(proxy, "provider.arguments.for_proxy")
-    attributes = dict(arguments.get("attributes") or {})
-    kind = arguments.get("toxic_type")
+    behind = around.proxies.get(proxy) or {"nodes": [around.node(proxy, "provider.arguments.for_proxy")]}
+    attributes, kind = _mapping(arguments, "attributes"), arguments.get("toxic_type")
     if kind == "latency":
-        link: Params = {"delay": _ms(_number(attributes, "latency"))}
-        if jitter := _number(attributes, "jitter", 0):
-            link["jitter"] = _ms(jitter)
+        _require_only(attributes, "latency", "jitter")
+        link, differs = {"delay": f"{_whole(attributes, 'latency')}ms"}, ""
+        if jitter := _whole(attributes, "jitter", 0):
+            link["jitter"] = f"{jitter}ms"
     elif kind == "bandwidth":
-        link = {"rate": f"{_number(attributes, 'rate') * 8:g}kbit"}
+        _require_only(attributes, "rate")
+        link, differs = {"rate": f"{_whole(attributes, 'rate') * 8}kbit"}, "all connections share the rate"
     else:
         raise Unmapped("provider.arguments.toxic_type", f"{kind!r} has no counterpart")
-    where: Params = {"nodes": [around.proxies[proxy]], "peers": list(around.observers)}
-    return Begin({"type": "link", **where, **link}, f"toxic {proxy} {arguments.get('toxic_name')}")
+    condition = {"type": "link", **behind, "peers": list(around.observers), **link}
+    return Begin(
+        condition, ("toxic", proxy, str(arguments.get("toxic_name"))), exclusive=True, differs=differs
+    )
 
 
 def _named_toxic(kind: str, *attributes: str) -> Callable[[Params, Surroundings], Activity]:
@@ -152,11 +180,11 @@ def _named_toxic(kind: str, *attributes: str) -> Callable[[Params, Surroundings]
 
 
 def _delete_toxic(arguments: Params, around: Surroundings) -> Activity:
-    return End(f"toxic {arguments.get('for_proxy')} {arguments.get('toxic_name')}")
+    return End(("toxic", str(arguments.get("for_proxy")), str(arguments.get("toxic_name"))))
 
 
 def _delete_proxy(arguments: Params, around: Surroundings) -> Activity:
-    return End(f"toxic {arguments.get('proxy_name')}")
+    return End(("toxic", str(arguments.get("proxy_name"))))
 
 
 PYTHON: dict[str, Callable[[Params, Surroundings], Activity]] = {

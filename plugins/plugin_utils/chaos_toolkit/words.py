@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 Params = dict[str, Any]
+CLEAN_SHUTDOWN = "a clean shutdown has no counterpart"
 
 
 class Unmapped(Exception):
@@ -20,19 +21,54 @@ class Unmapped(Exception):
 
 
 @dataclass(frozen=True)
+class Origin:
+    """The place of an activity in its experiment, its name, and its function or program."""
+
+    where: str
+    name: str = ""
+    function: str = ""
+
+    def line(self, key: str, text: str) -> str:
+        """Return an error or a warning about the activity, or about one of its keys."""
+        function = f" (in {self.function})" if self.function else ""
+        return f"{'.'.join(filter(None, (self.where, key)))}: {text}{function}"
+
+
+@dataclass(frozen=True)
 class Begin:
     """The start of a fault; `undo` identifies it for the activity that ends it."""
 
     condition: Params
-    undo: str
-    lasts_s: float | None = None
+    undo: tuple[str, ...] = ()
+    # Seconds after which it ends by itself, or 0.
+    lasts_s: float = 0
+    # Whether the action fails while the same fault is active.
+    exclusive: bool = False
+    # How the fault differs from the action, if it does.
+    differs: str = ""
+    # For a partition, the group whose nodes run the action.
+    side: str = ""
+
+    @property
+    def nodes(self) -> list[str]:
+        """The nodes that the action names; none if they are drawn at random."""
+        nodes = self.condition["groups"][self.side] if self.side else self.condition["nodes"]
+        return nodes if isinstance(nodes, list) else []
+
+    def on(self, nodes: list[str]) -> Begin:
+        """Return the same fault on other nodes."""
+        where = {"groups": {**self.condition["groups"], self.side: nodes}} if self.side else {"nodes": nodes}
+        return replace(self, condition={**self.condition, **where})
 
 
 @dataclass(frozen=True)
 class End:
-    """The end of the faults whose `undo` starts with these words."""
+    """The end of the faults whose `undo` starts with these words, on some nodes or else on all."""
 
-    undo: str
+    undo: tuple[str, ...]
+    nodes: Sequence[str] = ()
+    # What starts on those of the nodes that have no such fault.
+    otherwise: Begin | None = None
 
 
 @dataclass
@@ -43,8 +79,8 @@ class Surroundings:
     observers: list[str]
     # Nodes for commands without ssh.
     command_nodes: list[str] = field(default_factory=list)
-    # The node behind each proxy that the experiment created.
-    proxies: dict[str, str] = field(default_factory=dict)
+    # The node and port behind each proxy that the experiment created, as keys of a condition.
+    proxies: dict[str, Params] = field(default_factory=dict)
 
     def node(self, given: object, where: str) -> str:
         """Return the node with this name or address; raises Unmapped."""

@@ -64,6 +64,11 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
     data, source = read_source(path, path.name)
     if not is_experiment(data):
         return _compiled(path, load_scenario(path, how.overrides), cluster)
+    return _imported(path, data, source, cluster, how)
+
+
+def _imported(path: Path, data: Any, source: Source, cluster: ClusterView, how: Importing) -> Compiled:
+    """Compile an experiment; errors and warnings refer to its activities."""
     for name in how.nodes:
         if name not in cluster.nodes:
             raise InputError([f"experiment_nodes: {not_allowed(name, cluster.nodes)}"])
@@ -78,8 +83,14 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
         raise source.refused([*done.unmapped, hint])
     plain = json.loads(json.dumps(done.scenario))  # PyYAML cannot dump Ansible's string types
     imported = "---\n" + yaml.safe_dump(plain, sort_keys=False, width=100, allow_unicode=True)
-    scenario = parse_model(Scenario, {**plain, **how.overrides}, Source(path.name))
-    return replace(_compiled(path, scenario, cluster), imported=imported, unmapped=done.unmapped)
+    try:
+        scenario = parse_model(Scenario, {**plain, **how.overrides}, Source(path.name))
+        read = _compiled(path, scenario, cluster)
+    except InputError as error:
+        problems = (problem.partition(": ")[2] for problem in error.problems)
+        raise source.refused(map(done.in_experiment, problems)) from None
+    warnings = [*source.warnings, *map(source.located, done.warnings), *read.warnings]
+    return replace(read, imported=imported, unmapped=done.unmapped, warnings=warnings)
 
 
 def is_saved_plan(path: Path) -> bool:

@@ -10,61 +10,24 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.chaos_toolkit.experiment import (
     is_experiment,
     translate,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.chaos_toolkit.words import Surroundings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import SCENARIOS_DIR
+from experiment_support import AWS, CLUSTER, K8S, KILL, NODES, TOXIC, around, command, of, python
 from hypothesis import given
 from hypothesis import strategies as st
 
 HERE = Path(__file__).parent
-NODES = {f"n{i}": f"10.77.0.{10 + i}" for i in range(1, 6)}
-CLUSTER = ClusterView(
-    "t", NODES, {"observer1": "10.77.0.2"}, {name: ["etcd"] for name in NODES}, {"etcd": ["register"]},
-    units={"etcd": ["etcd.service"]}, provider=dict.fromkeys(NODES, "container"), max_down=2,
-)  # fmt: skip
-
-
-def around(*command_nodes: str) -> Surroundings:
-    return Surroundings(NODES, ["observer1"], list(command_nodes))
-
-
-K8S, AWS, TOXIC = "chaosk8s.pod.actions", "chaosaws.ec2.actions", "chaostoxi.toxic.actions"
-
-
-def python(message: str, **arguments: object) -> dict[str, object]:
-    module, _, func = message.rpartition(".")
-    return {
-        "type": "action", "name": "it",
-        "provider": {"type": "python", "module": module, "func": func, "arguments": arguments},
-    }  # fmt: skip
-
-
-def command(path: str, arguments: object) -> dict[str, object]:
-    return {
-        "type": "action",
-        "name": "it",
-        "provider": {"type": "process", "path": path, "arguments": arguments},
-    }
-
-
-KILL = python(f"{K8S}.terminate_pods", qty=1)
-
-
-def of(*method: object, **more: object):
-    """Translate an experiment with these activities, after a first one that kills something."""
-    return translate({"title": "t", "method": [KILL, *method], **more}, "etcd", around("n4"))
 
 
 def test_stopped_instances_and_toxics_have_their_begin_and_end():
     """Pauses become offsets, and an activity that ends a fault sets the end of that fault."""
     read = compiled(HERE / "node_outage.json", CLUSTER, Importing())
-    plan = read.plan.model_dump(by_alias=True, exclude_unset=True)
+    plan = read.data
     stop, slow = plan["faults"]
     assert (stop["id"], stop["type"], stop["targets"]) == ("stop-the-instance", "power", ["n2"])
     assert (stop["start_s"], stop["end_s"]) == (8, 26)
@@ -81,8 +44,13 @@ def test_commands_become_faults_of_the_nodes_they_are_run_on():
     read = compiled(HERE / "commands.yaml", CLUSTER, Importing(nodes=["n4"]))
     faults = {fault["id"]: fault for fault in read.data["faults"]}
     spans = {name: (fault["start_s"], fault["end_s"]) for name, fault in faults.items()}
-    assert spans == {"a-1-slow-link": (5, 26), "cut": (11, 26), "stress": (11, 23), "pause": (23, 28),
-                     "pods": (26, 31)}  # fmt: skip
+    assert spans == {
+        "a-1-slow-link": (5, 25.5),
+        "cut": (11, 25.5),
+        "stress": (11, 23),
+        "pause": (23, 25.5),
+        "pods": (25.5, 30.5),
+    }
     link = faults["a-1-slow-link"]
     assert (link["targets"], link["params"]["loss"]) == (["n1"], 2.0)
     assert set(link["params"]["peers"]) == {"n2", "n3", "n4", "n5", "observer1"}
@@ -93,7 +61,7 @@ def test_commands_become_faults_of_the_nodes_they_are_run_on():
 
 
 UNMAPPED = [
-    (python("chaosgcp.sql.actions.trigger_failover"), "provider.func: chaosgcp.sql"),
+    (python("chaosgcp.sql.actions.trigger_failover"), "no counterpart (in chaosgcp.sql.actions.trigger_failover)"),
     (python(f"{K8S}.terminate_pods", order="oldest"), "provider.arguments.order: 'oldest'"),
     (python(f"{K8S}.terminate_pods", name_pattern="web-.*"), "provider.arguments.name_pattern"),
     (python(f"{AWS}.stop_instance", instance_id="i-1"), "provider.arguments.instance_id: 'i-1' is"),
@@ -111,7 +79,7 @@ UNMAPPED = [
     (python(f"{AWS}.stop_instance", instance_id="${id}"), "provider: ${id} is not defined"),
     ({"type": "probe", "provider": {"type": "http", "url": "http://elsewhere/"}}, "provider.url"),
     ({"type": "probe", "provider": {"type": "python", "module": "m", "func": "f"}}, "provider.func"),
-    ({**KILL, "pauses": {"after": "${unknown}"}}, "provider: ${unknown}"),
+    ({**KILL, "pauses": {"after": "${unknown}"}}, "pauses.after: ${unknown}"),
     ({**KILL, "controls": [{"name": "c"}]}, "controls[0]: it has no counterpart"),
 ]  # fmt: skip
 
@@ -134,8 +102,8 @@ def test_places_outside_the_method_are_named_as_well():
            "controls": [{}]}
     )  # fmt: skip
     assert done.unmapped == [
-        "rollbacks[0]: not an activity",
         "steady-state-hypothesis.probes[0].tolerance: 404 is not the status 200, or none",
+        "rollbacks[0]: not an activity",
         "controls[0]: it has no counterpart",
         "dry: it has no counterpart",
     ]
