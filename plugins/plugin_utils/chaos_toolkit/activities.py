@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
+from ...module_utils.quantities import as_number
 from .commands import commanded
 from .functions import called
 from .shell import command_of
@@ -47,7 +48,7 @@ def healthy_probe(provider: Mapping[str, Any], tolerance: object, around: Surrou
             raise Unmapped("provider.url", "not a URL") from None
         if str(provider.get("method", "GET")).upper() not in ("GET", "HEAD"):
             raise Unmapped("provider.method", f"{provider['method']!r} is not GET or HEAD")
-        if tolerance not in (None, 200):
+        if as_number(tolerance) not in (None, 200):
             raise Unmapped("tolerance", f"{tolerance!r} is not the status 200, or none")
         return
     if kind != "python" or function_of(provider) not in HEALTHY:

@@ -46,7 +46,8 @@ def _parsed(text: str, called: str) -> tuple[Any, Source]:
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
         line = 1 if mark is None else mark.line + 1
-        raise InputError([f"{called}:{line}: is not valid YAML: {error.problem or error.context}"]) from error
+        problem = f"{error.problem or error.context}{_invisible_cause(text, line)}"
+        raise InputError([f"{called}:{line}: is not valid YAML: {problem}"]) from error
     except Exception as error:
         # PyYAML does not wrap errors of value constructors, such as those for 31 February or !!int x.
         reason = " ".join(str(error).split()) or "no details"
@@ -56,6 +57,13 @@ def _parsed(text: str, called: str) -> tuple[Any, Source]:
         raise InputError([f"{called}:{problem}" for problem in loader.repeated])
     warnings = map(Source(called, lines).located, _misread_numbers(root, (), loader))
     return data, Source(called, lines, list(warnings))
+
+
+def _invisible_cause(text: str, last_line: int) -> str:
+    """Return a hint if a no-break space, as in text from a web page, follows a key or a dash up to a line."""
+    lines = enumerate(text.split("\n")[:last_line], 1)
+    number = next((number for number, line in lines if re.search("[:-]\u00a0", line)), None)
+    return f"; line {number} has a no-break space" if number else ""
 
 
 def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader) -> Iterator[str]:

@@ -15,6 +15,7 @@ from ..cluster.client_warnings import client_warnings
 from ..cluster.system_warnings import template_warnings
 from ..inputs.validation import no_effect
 from ..judge.criteria import GENERAL, all_criteria
+from ..scenario.locustfile import load_shapes
 from ..scenario.promises import threshold
 from ..scenario.scenario import Scenario
 
@@ -42,6 +43,8 @@ def _of_load(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     for key in sorted(given):
         if all(key in workload_class(name, scenario.system).ignores for name in names):
             yield no_effect(key, f"it does not apply to {listed(names)}")
+    for shape in load_shapes(scenario.locustfile):
+        yield no_effect(f"locustfile: {shape}", "users and stages set the load, not a LoadTestShape")
     if load.closed and "minimum_rate_share" in given:
         yield no_effect("minimum_rate_share", "the load has no rate")
     if load.closed and cluster.max_rate < math.inf:

@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import ast
 import re
+from collections.abc import Iterator
+from importlib.util import decode_source
 from modulefinder import ModuleFinder
 from pathlib import Path
 from typing import Any
@@ -17,15 +20,33 @@ def read_locustfile(path: Path) -> dict[str, Any]:
     """
     if not path.is_file() or not re.fullmatch(r"[\w-]+\.py", path.name) or path.stem == "locust":
         raise ValueError(f"given {str(path)!r}; allowed: an existing .py file, not named locust.py")
+    path = path.absolute()
     finder = ModuleFinder([str(path.parent)])
     try:
         finder.run_script(str(path))
-    except SyntaxError as error:
-        raise ValueError(f"{error.filename}:{error.lineno}: {error.msg}") from None
+    except (SyntaxError, ValueError) as error:
+        if isinstance(error, SyntaxError) and error.lineno:
+            raise ValueError(f"{error.filename}:{error.lineno}: {error.msg}") from None
+        raise ValueError(f"{path.name} or a module of it is not Python source; save it as UTF-8") from None
     except (AttributeError, ImportError):
         raise ValueError(
             f"{path.name} has a relative import, or imports a folder without __init__.py"
         ) from None
     files = (Path(name) for module in finder.modules.values() if (name := vars(module)["__file__"]))
-    texts = {str(file.relative_to(path.parent)): file.read_text(encoding="utf-8") for file in files}
+    texts = {str(file.relative_to(path.parent)): _source(file) for file in files}
     return {"module": path.stem, "files": texts}
+
+
+def _source(path: Path) -> str:
+    """Return a module's text without its declaration of an encoding, as generators store it in UTF-8."""
+    return re.sub(r"\A((?:.*\n)??[ \t]*#).*coding[:=].*", r"\1", decode_source(path.read_bytes()))
+
+
+def load_shapes(locustfile: dict[str, Any]) -> Iterator[str]:
+    """Yield the names of the classes that derive from Locust's `LoadTestShape`."""
+    for text in locustfile.get("files", {}).values():
+        for node in ast.walk(ast.parse(text)):
+            if isinstance(node, ast.ClassDef) and any(
+                ast.unparse(base).endswith("LoadTestShape") for base in node.bases
+            ):
+                yield node.name

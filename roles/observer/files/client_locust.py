@@ -12,7 +12,6 @@ import locust  # first, as it patches the standard library for gevent
 # isort: split
 import contextlib
 import functools
-import importlib
 import itertools
 import json
 import math
@@ -34,6 +33,7 @@ from locust.util.load_locustfile import is_user_class
 
 from ....plugins.module_utils.linux.files import write_json
 from ....plugins.module_utils.load.final import NOTHING
+from ....plugins.module_utils.load.locust import import_locustfile
 from ....plugins.module_utils.load.main import allow_all_open_files
 from ....plugins.module_utils.load.recorder import Recorder, Tally, summary
 from ....plugins.module_utils.load.schedule import NS, level_at
@@ -45,15 +45,16 @@ MOST_NAMES = 100
 
 
 def user_classes(locustfile: dict[str, Any], folder: Path) -> list[Any]:
-    """Write the locustfile and its modules into a folder, and import it."""
-    for name, text in locustfile["files"].items():
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (folder / name).write_text(text, encoding="utf-8")
-    sys.path.insert(0, str(folder))
-    classes = list(filter(is_user_class, vars(importlib.import_module(locustfile["module"])).values()))
+    """Import the locustfile from a folder, and return its users; raises ImportError."""
+    classes = list(filter(is_user_class, vars(import_locustfile(locustfile, folder)).values()))
     if not classes:
         raise ImportError("it has no User class")
     return classes
+
+
+def default_options() -> Any:
+    """Return Locust's options and those that the locustfile adds; exits if one of them is required."""
+    return get_parser(default_config_files=[]).parse_args([])
 
 
 class Generator:
@@ -139,7 +140,7 @@ class Generator:
         environment = Environment(
             user_classes=list(map(self.on_the_cluster, classes)),
             events=locust.events,
-            parsed_options=get_parser(default_config_files=[]).parse_args([]),
+            parsed_options=default_options(),
             stop_timeout=self.program["duration_s"] + 2 * self.program["final_read_timeout_s"],
         )
         environment.events.request.add_listener(self.on_request)
@@ -195,6 +196,7 @@ def main(*arguments: str) -> int:
     if not arguments:
         with tempfile.TemporaryDirectory() as folder:
             user_classes(json.load(sys.stdin), Path(folder))
+            default_options()
         return 0
     folder, name = arguments
     allow_all_open_files()

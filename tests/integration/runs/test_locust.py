@@ -37,8 +37,19 @@ def test_one_that_does_not_import_is_one_error_before_the_start(lab, tmp_path):
     (reason,) = results["reasons"]
     assert (
         outcome.status == 12
-        and "does not import: ModuleNotFoundError: No module named 'shop_helpers'" in reason
+        and "does not import: locustfile.py:1: ModuleNotFoundError: No module named 'shop_helpers'" in reason
     )
+
+
+def test_one_with_a_required_option_is_refused_before_the_start(lab, tmp_path):
+    option = """
+import locust
+@locust.events.init_command_line_parser.add_listener
+def add_options(parser):
+    parser.add_argument("--shop", required=True)
+"""
+    outcome, results = run_with(lab, tmp_path, USERS + option)
+    assert outcome.status == 12 and "required: --shop" in results["reasons"][0]
 
 
 def test_a_user_that_hangs_is_an_error(lab, tmp_path):

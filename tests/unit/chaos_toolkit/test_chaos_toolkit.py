@@ -45,12 +45,9 @@ def test_commands_become_faults_of_the_nodes_they_are_run_on():
     faults = {fault["id"]: fault for fault in read.data["faults"]}
     spans = {name: (fault["start_s"], fault["end_s"]) for name, fault in faults.items()}
     assert spans == {
-        "a-1-slow-link": (5, 25.5),
-        "cut": (11, 25.5),
-        "stress": (11, 23),
-        "pause": (23, 25.5),
+        "a-1-slow-link": (5, 25.5), "cut": (11, 25.5), "stress": (11, 23), "pause": (23, 25.5),
         "pods": (25.5, 30.5),
-    }
+    }  # fmt: skip
     link = faults["a-1-slow-link"]
     assert (link["targets"], link["params"]["loss"]) == (["n1"], 2.0)
     assert set(link["params"]["peers"]) == {"n2", "n3", "n4", "n5", "observer1"}
@@ -61,7 +58,7 @@ def test_commands_become_faults_of_the_nodes_they_are_run_on():
 
 
 UNMAPPED = [
-    (python("chaosgcp.sql.actions.trigger_failover"), "no counterpart (in chaosgcp.sql.actions.trigger_failover)"),
+    (python("chaosgcp.sql.actions.failover"), "no counterpart (in chaosgcp.sql.actions.failover)"),
     (python(f"{K8S}.terminate_pods", order="oldest"), "provider.arguments.order: 'oldest'"),
     (python(f"{K8S}.terminate_pods", name_pattern="web-.*"), "provider.arguments.name_pattern"),
     (python(f"{AWS}.stop_instance", instance_id="i-1"), "provider.arguments.instance_id: 'i-1' is"),

@@ -195,7 +195,7 @@ def test_a_second_netem_on_a_device_is_refused_as_tc_would(imported):
         ([ssh("stress-ng --cpu 1 -t 9")], "all processors"),
         ([ssh("tc qdisc add dev docker0 root netem loss 1")], "docker0"),
         ([{**KILL, "pauses": {"afer": 9}}], "pauses.afer"),
-        ([KILL, HEALTH], "not sent"),
+        ([KILL, {**HEALTH, "tolerance": "200"}], "not sent"),
     ],
 )
 def test_a_remaining_difference_gets_a_warning(imported, method, words):

@@ -45,6 +45,7 @@ def test_a_saved_plan_may_have_a_byte_order_mark(tmp_path):
         ("s.yml", CLEAN.encode("cp1252"), "s.yml:1: is not UTF-8 text"),
         ("s.yml", "workload:\n\trate: 9", "s.yml:2: is not valid YAML: a tab indents this line"),
         ("s.yml", "workload:\n\u00a0 rate: 9", "s.yml:2: is not valid YAML: a no-break space"),
+        ("s.yml", "name:\u00a0a\nsystem: b", "s.yml:2: is not valid YAML: .*line 1 has a no-break space"),
         ("s.json", AS_JSON.replace('"60s"', "60"), "s.json:4: duration: given 60"),
         ("s.json", AS_JSON.replace('"60s",', '"60s"'), "s.json:5: is not valid JSON"),
         ("s.json", AS_JSON.replace('"system"', '"name"'), "s.json:3: name: given again"),
