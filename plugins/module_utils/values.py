@@ -148,13 +148,13 @@ def parse_fault_duration(text: object) -> float:
 @described(_like(quantities.BYTES, "512M"), size)
 def parse_size(text: object) -> int:
     """Parse a size such as '512M', '512MB' or '1GiB' into bytes."""
-    return int(_quantity(text, quantities.BYTES, MAX_SIZE, _A_SIZE))
+    return int(_quantity(text, quantities.BYTES, MAX_SIZE, _A_SIZE, least=1))
 
 
 @described(_like(quantities.BYTES_PER_S, "32M"), size)
 def parse_bandwidth(text: object) -> int:
     """Parse a size per second, such as '32M' or '32MB/s', into bytes per second."""
-    return int(_quantity(text, quantities.BYTES_PER_S, MAX_SIZE, _A_SIZE))
+    return int(_quantity(text, quantities.BYTES_PER_S, MAX_SIZE, _A_SIZE, least=1))
 
 
 @described({"type": ["number", "string"]}, size)
@@ -175,17 +175,17 @@ def parse_bytes(value: object) -> int:
 @described(_like(quantities.BITS_PER_S, "10mbit"), lambda rate: size(rate, BITS_PER_S, 1000.0))
 def parse_rate(text: object) -> float:
     """Parse a rate such as '512kbit' or '10mbit' into bits per second."""
-    allowed = "a positive number with a unit, such as 10mbit (units: kbit, mbit, gbit)"
+    allowed = "a positive number with a unit, such as 10mbit (units: kbit, mbit, gbit), at least 8bit"
     if isinstance(text, str) and text.lower().endswith("bps"):
         raise ValueError(
             f"given {quoted(text)}, which is bytes for tc but bits elsewhere; allowed: {allowed}"
         )
-    return _quantity(text, quantities.BITS_PER_S, 1e12, allowed)
+    return _quantity(text, quantities.BITS_PER_S, 1e12, allowed, least=8)  # netem counts whole bytes
 
 
-def _quantity(text: object, units: Units, most: float, allowed: str) -> float:
+def _quantity(text: object, units: Units, most: float, allowed: str, least: float = 0) -> float:
     value = units.read(text) or 0
-    if not 0 < value <= most:
+    if not value or not least <= value <= most:
         raise ValueError(f"given {quoted(text)}; allowed: {allowed}")
     return value
 

@@ -20,6 +20,7 @@ from .validation import InputError, Source, key_text, word
 MAX_VALUES = 100_000
 # PyYAML is recursive; without this limit, deep nesting would raise RecursionError at an arbitrary place.
 MAX_DEPTH = 100
+_OCTAL_OR_BASE_60 = re.compile(r"[+-]?(0[0-9]{1,99}|[0-9]{1,99}:[0-9:.]{1,99})")
 
 
 def read_source(path: Path, name: str | None = None) -> tuple[Any, Source]:
@@ -68,13 +69,13 @@ def _invisible_cause(text: str, last_line: int) -> str:
 
 def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader) -> Iterator[str]:
     """Yield a warning for each number that YAML 1.1 does not read as decimal; secrets are not shown."""
-    if isinstance(node, yaml.CollectionNode):
-        is_list = isinstance(node, yaml.SequenceNode)
-        for key, value in (
-            enumerate(node.value) if is_list else ((key.value, each) for key, each in node.value)
-        ):
-            yield from _misread_numbers(value, (*path, key), loader)
-    elif node and node.tag.endswith((":int", ":float")) and re.fullmatch(r"[+-]?(0\d+|.*:.*)", node.value):
+    if isinstance(node, yaml.SequenceNode):
+        for i, value in enumerate(node.value):
+            yield from _misread_numbers(value, (*path, i), loader)
+    elif isinstance(node, yaml.MappingNode):
+        for key, value in node.value:
+            yield from _misread_numbers(value, (*path, key.value), loader)
+    elif node and node.tag.endswith((":int", ":float")) and _OCTAL_OR_BASE_60.fullmatch(node.value):
         number = loader.construct_object(node)
         if ":" in node.value or number != int(node.value):
             meaning = "is another number" if any(map(is_secret, path)) else f"{node.value} means {number}"

@@ -122,7 +122,7 @@ def test_offset_texts(text, seconds):
     assert parse_offset(text) == seconds
 
 
-@pytest.mark.parametrize("text", ["0s", "-0ms", "30", -30, "--3s", "+", "", None, "-400h 1s", "-9000h"])
+@pytest.mark.parametrize("text", ["0s", "-0ms", "30", -30, "--3s", "+", "", None, "-1h -1s", "-9000h"])
 def test_wrong_offset_texts(text):
     with pytest.raises(ValueError, match=re.escape("allowed: a number with a unit, such as -30s or +250ms")):
         parse_offset(text)

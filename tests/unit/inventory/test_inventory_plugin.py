@@ -48,6 +48,19 @@ def test_a_mistake_ends_ansible_with_bad_input(tmp_path, capsys):
     assert "Traceback" not in words
 
 
+def test_octal_numbers_in_the_cluster_and_its_system_get_a_warning(tmp_path, monkeypatch, capsys):
+    (tmp_path / "roles/octal/files").mkdir(parents=True)
+    (tmp_path / "roles/octal/files/client.py").touch()
+    system = "{title: t, units: kv, workloads: register, ports: {client: 0100}}"
+    (tmp_path / "roles/octal/system.yml").write_text(system)
+    cluster = "{testbed_id: t, node_count: 010, subnet: 10.77.0.0/24, applications: octal}"
+    (tmp_path / "cluster.yml").write_text(cluster)
+    monkeypatch.chdir(tmp_path)
+    assert len(read(tmp_path / "cluster.yml").get_groups_dict()["nodes"]) == 8
+    words = " ".join(capsys.readouterr().err.split())
+    assert "node_count: 010 means 8" in words and "ports.client: 0100 means 64" in words
+
+
 @pytest.mark.parametrize(
     "text",
     [

@@ -55,7 +55,7 @@ def problems(data):
     ("path", "value", "words"),
     [
         (("system",), "etdc", ["s.yml: system", "given 'etdc'", "allowed: etcd"]),
-        (("duration",), "50 sec", ["s.yml: duration", "given '50 sec'", "units: ms, s, m, h"]),
+        (("duration",), "50 sek", ["s.yml: duration", "given '50 sek'", "units: ms, s, m, h"]),
         (("duration",), 50, ["s.yml: duration", "given 50", "allowed"]),
         (("durration",), "50s", ["unknown key", "did you mean 'duration'"]),
         (("workload", "rate"), -1, ["workload.rate", "given -1", "allowed"]),

@@ -189,7 +189,7 @@ MISTAKES = [
     ({**CUSTOM, "links": [*LINE, "n1-n4"]}, "links[3]: given 'n1-n4'; allowed: two nodes such as [n1, n2]"),
     (
         {**CUSTOM, "links": [*LINE, {"between": ["n1", "n4"], "latency": "-5ms"}]},
-        "links[3].latency: given '-5ms'; allowed: a positive number with a unit",
+        "links[3].latency: given '-5ms'; allowed: 0, or a positive number with a unit",
     ),
     (
         {**CUSTOM, "links": [*LINE, {"between": ["n1", "n4"], "latency": "11s"}]},
