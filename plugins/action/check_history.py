@@ -22,6 +22,12 @@ class ActionModule(ActionBase):
                 "history": {"type": "path", "required": True},
                 "model": {"type": "str", "default": ""},
                 "promise": {"type": "str"},
+                "initial": {"type": "str"},
+                "total": {"type": "int"},
+                "accounts": {"type": "str"},
+                "negative_balances": {"type": "bool"},
+                "rename": {"type": "str"},
+                "order_by": {"type": "str"},
                 "export": {"type": "path"},
                 "runs_dir": {"type": "path", "required": True},
             }

@@ -17,8 +17,8 @@ extends_documentation_fragment: foundation.testbed.run_module
 options:
   history:
     description:
-      - A history of Jepsen or Porcupine as EDN, a log of Jepsen, or C(history.jsonl.gz) of a run. It may be
-        compressed with gzip.
+      - A history as EDN or JSON, a log of Jepsen, or C(history.jsonl.gz) of a run. It may be compressed.
+      - Of a folder, such as Jepsen's C(store), every run is checked, and the worst result is returned.
     type: path
     required: true
   model:
@@ -32,6 +32,30 @@ options:
       - One of the model's promises, such as V(snapshot isolation).
       - By default it is the strictest, or the one in the plan beside the history of a run.
     type: str
+  initial:
+    description: What each register, key or counter holds at first, as EDN.
+    type: str
+    version_added: 0.4.0
+  total:
+    description: The sum of a bank's balances. By default it is that of the first read.
+    type: int
+    version_added: 0.4.0
+  accounts:
+    description: The accounts of a bank, with commas.
+    type: str
+    version_added: 0.4.0
+  negative_balances:
+    description: Whether a bank allows them.
+    type: bool
+    version_added: 0.4.0
+  rename:
+    description: Maps the history's operations to those of a model, such as V(get=read,set=write).
+    type: str
+    version_added: 0.4.0
+  order_by:
+    description: Which order holds if lines and times disagree, V(line) or V(time).
+    type: str
+    version_added: 0.4.0
   export:
     description: File to which the history is written as EDN, for Jepsen's tools.
     type: path
@@ -40,6 +64,7 @@ options:
     type: path
     required: true
 requirements:
+  - backports.zstd, before Python 3.14
   - bokeh
   - numpy
 seealso:

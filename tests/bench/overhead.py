@@ -78,13 +78,18 @@ def report(what: str, earlier: list[tuple[float, float]], present: list[tuple[fl
         )
 
 
+def check_out_earlier(work: Path) -> Path:
+    """Return a new checkout of the earlier release in a folder."""
+    subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, work / EARLIER], check=True)
+    subprocess.run(["git", "-C", work / EARLIER, "checkout", "--quiet", EARLIER], check=True)
+    return work / EARLIER
+
+
 def main() -> None:
     """Run both releases in turn."""
     with tempfile.TemporaryDirectory(prefix="testbed-bench-") as name, contextlib.ExitStack() as stack:
         work = Path(name)
-        subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, work / EARLIER], check=True)
-        subprocess.run(["git", "-C", work / EARLIER, "checkout", "--quiet", EARLIER], check=True)
-        releases = [Release(work / EARLIER, 0, work), Release(ROOT, 1, work)]
+        releases = [Release(check_out_earlier(work), 0, work), Release(ROOT, 1, work)]
         for release in releases:
             stack.callback(release.play, "destroy")
             for playbook in ("provision", "deploy", "run"):  # the first run also compiles Python files

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Check linearizability: every key of a history behaves like one object that does one thing at a time.
 
-A history is linearizable if each of its keys is. The `blocks` module decides most keys. The others are
-searched in rounds with growing budgets, so that one expensive key cannot hide another's violation. Keys that
-remain undecided are `unknown`, never `pass`.
+A history is linearizable if each of its keys is. The modules `blocks` and `appends` decide most keys. The
+others are searched in rounds with growing budgets, so that one expensive key cannot hide another's violation.
+Keys that remain undecided are `unknown`, never `pass`.
 """
 
 from __future__ import annotations
@@ -19,7 +19,8 @@ from ..records.anomaly_kinds import NOT_LINEARIZABLE
 from ..records.history import Operation
 from ..records.results import Anomaly, JudgedCheck, Verdict
 from .anomaly import anomaly
-from .blocks import Contradiction, has_order
+from .appends import has_order
+from .blocks import Contradiction
 from .bounded import BoundsError, run_bounded
 from .by_steps import check_by_steps
 from .entries import Entry, entries_by_key

@@ -14,6 +14,8 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from ...module_utils.model import APPEND, DIFFERS, READ
+from .appends import has_order
+from .blocks import Contradiction
 from .entries import NEVER, Entry
 from .wgl import Search
 
@@ -74,4 +76,9 @@ def _owed_by(kept: Sequence[Entry], appends: bool) -> Callable[[Entry], bool]:
 
 
 def _refuted(entries: Sequence[Entry], initial: Any) -> bool:
+    try:
+        if any(entry.kind == APPEND for entry in entries) and has_order(entries, initial):
+            return False
+    except Contradiction:
+        return True
     return Search(entries, initial).run(TRIAL_STEPS) is False

@@ -66,7 +66,7 @@ class Search:
         self.kinds = [entry.kind for entry in closed]
         self.expects = [entry.expect for entry in closed]
         self.news = [self._named(entry.new) for entry in closed]
-        self.windows = _windows(closed)
+        self.windows = windows_of(closed)
         self.last_differs = max((i for i, kind in enumerate(self.kinds) if kind == DIFFERS), default=-1)
         self._index_open(opened, closed)
         start = self._named(initial)
@@ -273,7 +273,7 @@ class Search:
                     break
 
 
-def _windows(closed: list[Entry]) -> list[list[int]]:
+def windows_of(closed: list[Entry]) -> list[list[int]]:
     """Return, for each operation, itself and the later ones that were invoked before it completed."""
     by_start = sorted(range(len(closed)), key=lambda place: closed[place].start)
     windows: list[list[int]] = []

@@ -9,12 +9,15 @@ from itertools import count
 from operator import itemgetter
 from typing import Any
 
-from ...module_utils.workload import Workload
+from ...module_utils.workload import OVERDUE, Workload
 from ..records.history import Operation
+from .assumptions import INITIAL
 from .edn import Keyword, write
 from .jepsen import OPERATIONS
+from .repetition import TRANSACTIONS
 
-NAMES = {own: name for names in OPERATIONS.values() for name, own in names.items() if name != "drain"}
+NAMES = {own: name for names in OPERATIONS.values() for name, own in reversed([*names.items()])}
+NAMES["increase"] = "add"
 
 Event = dict[str, Any]
 
@@ -25,7 +28,10 @@ def edn_lines(operations: Sequence[Operation], workload: type[Workload]) -> Iter
     If there are several keys, each value is a pair of key and value, as `jepsen.independent` writes it. Lists
     that transactions use have the key in their names instead.
     """
-    sent = sorted((one for one in operations if one.outcome != "drop"), key=lambda one: one.invoke_ns)
+    sent = [
+        one for one in operations if one.outcome != "drop" and (one.client != INITIAL or one.invoke_ns >= 0)
+    ]
+    sent.sort(key=lambda one: one.invoke_ns)
     several = len({one.key for one in sent}) > 1
     numbers, processes = count(), {}  # type: count[int], dict[tuple[str, int], int]
     events: list[tuple[int, bool, Event]] = []
@@ -47,6 +53,7 @@ def _events(one: Operation, process: int, returns: bool, several: bool) -> Itera
     """Yield the time of each event of an operation, whether it is the completion, and the event."""
     about: Event = {"process": process, "f": Keyword(NAMES.get(one.f, one.f))}
     about |= {"node": one.node} if one.node else {}
+    about |= {"final?": True} if one.phase == OVERDUE else {}
     sent = _value(one, _asked(one) if returns else one.value, several)
     yield one.invoke_ns, False, {"type": Keyword("invoke"), **about, "value": sent}
     if one.complete_ns is not None:
@@ -57,14 +64,14 @@ def _events(one: Operation, process: int, returns: bool, several: bool) -> Itera
 
 def _asked(one: Operation) -> Any:
     """Return what a client sent to get an answer."""
-    if one.f != "txn":
+    if one.f not in TRANSACTIONS:
         return None
     return [[f, name, None if f == "r" else value] for f, name, value in one.value]
 
 
 def _value(one: Operation, value: Any, several: bool) -> Any:
     """Return the value of an operation as Jepsen's tests have it."""
-    if one.f == "txn":
+    if one.f in TRANSACTIONS:
         return [[Keyword(f), f"{one.key}/{name}" if several else name, item] for f, name, item in value]
     if one.f == "increment":
         value = 1

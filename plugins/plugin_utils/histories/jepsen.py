@@ -4,91 +4,170 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import Workload
+from ...module_utils.workload import OVERDUE, Workload
 from ..records.history import Operation
-from .calls import Call, as_text
-from .edn import LineError
+from .calls import Call, Names, step_of
+from .edn import LineError, as_text, comparable
+from .holders import with_holders
 
 OPERATIONS: Mapping[str, Mapping[str, str]] = {
     "register": {"read": "read", "write": "write", "cas": "cas"},
-    "set": {"add": "add", "read": "elements"},
+    "set": {"add": "add", "broadcast": "add", "read": "elements"},
     "queue": {"enqueue": "enqueue", "dequeue": "dequeue", "drain": "dequeue"},
     "counter": {"add": "increment", "read": "count"},
     "unique_ids": {"generate": "new_id"},
     "lock": {"acquire": "acquire", "release": "release"},
     "bank": {"transfer": "transfer", "read": "balances", "open": "open"},
     "list_append": {"txn": "txn"},
+    "rw_register": {"txn": "rw_txn"},
     "key_value": {"get": "get", "put": "put", "append": "append"},
 }
 """The operations of each model by their names in Jepsen, and their names in the workload."""
 NO_MESSAGE = ("empty", "exhausted")
 """Errors of a dequeue that found the queue empty."""
+MISMATCH = re.compile(r'\[?[:"]?(?:mismatch|precondition[-_]failed)(?![\w-])', re.IGNORECASE)
+"""Errors of a cas that found another value. Any other failure only says that it had no effect."""
 
 
-def operations_of(calls: Collection[Call], model: str, workload: type[Workload]) -> list[Operation]:
+def operations_of(calls: Sequence[Call], model: str, workload: type[Workload]) -> list[Operation]:
     """Return the operations of a workload; raises LineError if a call is not one of them."""
-    names = OPERATIONS.get(model) or {call.f: call.f for call in calls}
-    adapt = {"queue": _without_drains, "lock": _with_holders}.get(model, iter)
-    operations: list[Operation] = []
+    names = dict(OPERATIONS.get(model) or {call.f: call.f for call in calls})
+    if model == "counter" and any(call.f == "add" and call.sent not in (None, 1) for call in calls):
+        names["add"] = "increase"
+    adapt = {"queue": _without_drains, "lock": with_holders}.get(model, iter)
+    translation, operations = _Translation(model, workload, calls), list[Operation]()
     for call in adapt(calls):
         if call.f not in names:
             problem = f"has an operation that {model} does not: {not_allowed(call.f, names)}"
-            raise LineError(call.line, problem)
-        operations.append(_operation(len(operations), names[call.f], call, workload, model))
+            raise LineError(call.line, f"{problem}; --rename maps other names to these")
+        operations.append(translation.operation(len(operations), names[call.f], call))
     return operations
 
 
-def _operation(number: int, f: str, call: Call, workload: type[Workload], model: str) -> Operation:
-    refused = call.outcome == "fail" and call.error in workload.refusals
-    answered = refused or (call.outcome == "ok" and f in workload.returns_value)
-    value = call.answer if answered else call.sent
-    if call.outcome == "ok" or value is not None:
-        try:
-            value = _value(f, value)
-        except ValueError:
-            raise LineError(call.line, f"has a value that {call.f} cannot have: {quoted(value)}") from None
-    phase = "final" if call.f == "drain" else "main"
-    return Operation(
-        "history", number, call.process, "", f, call.key or model, value, call.invoke_ns, call.complete_ns,
-        call.invoke_ns, call.node, call.outcome, call.error, phase, refused,
-    )  # fmt: skip
+class _Translation:
+    """Turns the calls of one history into operations. Its functions for values raise ValueError."""
+
+    def __init__(self, model: str, workload: type[Workload], calls: Sequence[Call]) -> None:
+        self._model, self._workload = model, workload
+        self._items, self._clients = Names(), dict[str, int]()
+        self._plain = comparable if model in OPERATIONS else _unchanged
+        string = _string if model == "key_value" and any(call.f == "append" for call in calls) else comparable
+        by_name: dict[str, Callable[[Any], Any]] = {
+            "cas": _comparison, "elements": _elements, "increment": _one, "increase": _amount,
+            "count": _count, "transfer": _transfer, "balances": _balances, "open": _unchanged,
+            "txn": self._list_steps, "rw_txn": self._register_steps, "append": string,
+            **dict.fromkeys(("get", "put"), lambda value: "" if value is None else string(value)),
+        }  # fmt: skip
+        self._values = by_name if model in OPERATIONS else {"cas": _comparison}
+
+    def operation(self, number: int, f: str, call: Call) -> Operation:
+        """Return a call as the operation `f`."""
+        outcome, error, value, refused = call.outcome, call.error, call.sent, False
+        if outcome == "ok":
+            if value is None or f in self._workload.returns_value:
+                value = call.answer
+        elif outcome == "fail" and error:
+            error = "mismatch" if f == "cas" and MISMATCH.match(error) else error
+            refused = error in self._workload.refusals
+            value = call.answer if refused and call.answer is not None else value
+        if outcome == "ok" or value is not None or f in ("cas", "increase", "transfer", "txn", "rw_txn"):
+            try:
+                value = self._values.get(f, self._plain)(value)
+            except ValueError:
+                raise LineError(
+                    call.line, f"has a value that {call.f} cannot have: {quoted(value)}"
+                ) from None
+        process, client, phase = call.process, "", "final" if call.f == "drain" else "main"
+        if isinstance(process, str):
+            client = process
+            process = self._clients.setdefault(client, -1 - len(self._clients))
+        if call.final and self._workload.terms().converges and f in self._workload.read_only:
+            client, phase = client or f"client {process}", OVERDUE
+        return Operation(
+            "history", number, process, client, f, call.key or self._model, value, call.invoke_ns,
+            call.complete_ns, call.invoke_ns, call.node, outcome, error, phase, refused,
+        )  # fmt: skip
+
+    def _list_steps(self, value: Any) -> list[list[Any]]:
+        """Return the steps of a transaction on lists. A list that does not exist is empty."""
+        return [
+            [f, name, _elements(item) if f == "r" else comparable(item)]
+            for f, name, item in self._steps(value, "append")
+        ]
+
+    def _register_steps(self, value: Any) -> list[list[Any]]:
+        return [[f, name, comparable(item)] for f, name, item in self._steps(value, "w")]
+
+    def _steps(self, value: Any, write: str) -> Iterator[tuple[str, str, Any]]:
+        if not isinstance(value, list):
+            raise ValueError(value)
+        for step in value:
+            f = step_of(step[0]) if isinstance(step, list) and len(step) == 3 else None
+            if f is None or f not in ("r", write):
+                raise ValueError(step)
+            yield f, self._items[comparable(step[1])], step[2]
 
 
-def _value(f: str, value: Any) -> Any:
-    """Return the value of an operation as its workload has it; raises ValueError."""
-    match f, value:
-        case "cas", [expected, new]:
-            return expected, new
-        case "elements", None | [*_]:
-            return value or []
-        case "increment", None | 1:
-            return None
-        case "count", int():
-            return value
-        case "transfer", {"from": payer, "to": payee, "amount": int(amount)}:
-            return [as_text(payer), as_text(payee), amount]
-        case "balances", {**accounts} if all(isinstance(balance, int) for balance in accounts.values()):
-            return {as_text(name): balance for name, balance in accounts.items()}
-        case "txn", [*steps]:
-            return [_step(step) for step in steps]
-        case (("cas" | "elements" | "increment" | "count" | "transfer" | "balances" | "txn"), _):
-            raise ValueError(f)
+def _unchanged(value: Any) -> Any:
     return value
 
 
-def _step(step: Any) -> list[Any]:
-    """Return a step of a transaction. A list that does not exist is empty."""
-    match step:
-        case ["append", name, element]:
-            return ["append", as_text(name), element]
-        case ["r", name, None | [*_] as content]:
-            return ["r", as_text(name), content or []]
-    raise ValueError(step)
+def _string(value: Any) -> str:
+    if type(value) is not str:
+        raise ValueError(value)
+    return value
+
+
+def _comparison(value: Any) -> tuple[Any, Any]:
+    match value:
+        case [expected, new]:
+            return comparable(expected), comparable(new)
+    raise ValueError(value)
+
+
+def _elements(value: Any) -> list[Any]:
+    if value is None:
+        return []
+    if not isinstance(value, list):
+        raise ValueError(value)
+    return value if {*map(type, value)} <= {int, str} else list(map(comparable, value))
+
+
+def _count(value: Any) -> int:
+    """Return an integer; a counter that does not exist is 0."""
+    if value is not None and type(value) is not int:
+        raise ValueError(value)
+    return value or 0
+
+
+def _amount(value: Any) -> int:
+    return 1 if value is None else _count(value)
+
+
+def _one(value: Any) -> None:
+    """Check the amount of an increment, which has no value in the workload."""
+    _amount(value)
+
+
+def _transfer(value: Any) -> list[Any]:
+    match value:
+        case {"from": payer, "to": payee, "amount": int(amount)}:
+            return [as_text(payer), as_text(payee), amount]
+    raise ValueError(value)
+
+
+def _balances(value: Any) -> dict[str | None, int | None]:
+    """Return the balance of each account. Early Jepsen tests list them without names."""
+    accounts = dict(enumerate(value)) if type(value) is list else {} if value is None else value
+    if not isinstance(accounts, dict) or not {*map(type, accounts.values())} <= {int, type(None)}:
+        raise ValueError(value)
+    return {as_text(name): balance for name, balance in accounts.items()}
 
 
 def _without_drains(calls: Iterable[Call]) -> Iterator[Call]:
@@ -101,18 +180,3 @@ def _without_drains(calls: Iterable[Call]) -> Iterator[Call]:
             yield from (replace(call, answer=message) for message in [*call.answer, None])
         elif call.outcome != "fail":
             raise LineError(call.line, "drains a queue without an answer, and may have removed any message")
-
-
-def _with_holders(calls: Iterable[Call]) -> Iterator[Call]:
-    """Name the holder of a lock after its process and the line on which it acquired the lock."""
-    holders: dict[tuple[str | None, int], str] = {}
-    for call in calls:
-        if call.sent is None:
-            place = call.key, call.process
-            holder = f"{call.process}/{call.line}"
-            if call.f == "release":
-                holder = holders.get(place, holder)
-            if call.outcome != "fail":
-                holders[place] = holder
-            call = replace(call, sent=holder)
-        yield call

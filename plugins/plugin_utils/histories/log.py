@@ -1,9 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the operations that Jepsen writes to its log, one a line: process, type, function, value, error.
-
-Other lines of the log are left out.
-"""
+"""Read the operations that Jepsen writes to its log, one a line: process, type, function, value, error."""
 
 from __future__ import annotations
 
@@ -11,40 +8,57 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from .edn import LineError, read_values
+from .edn import Keyword, LineError, Reader
+from .remarks import Remarks
 
-EVENT = re.compile(r"(?:^|\s)([0-9]+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(\S.*)", re.MULTILINE)
-_TYPE = re.compile(r"\s[0-9]+\s+:(?:invoke|ok|fail|info)\b")
+_START = r"(?<!\S)(\w[\w.-]*+|:(?!type\b)[\w.-]++)[ \t]++:(invoke|ok|fail|info)"
+EVENT = re.compile(rf"{_START}[ \t]++:(\S++)[ \t]++(\S.*)", re.IGNORECASE)
+_BROKEN = re.compile(r"(?<!\S)[0-9]+\s+:(?:invoke|ok|fail|info)\b", re.IGNORECASE)
 
 
-def read_lines(text: str) -> Iterator[tuple[int, dict[str, Any]]]:
-    """Yield the events of a log with their lines; raises LineError."""
-    for number, line in enumerate(text.split("\n"), 1):
+def read_events(text: str, remarks: Remarks) -> Iterator[tuple[int, dict[str, Any]]]:
+    """Yield the events of a log with their lines, and count the other lines; raises LineError."""
+    lines = text.split("\n")
+    sent: dict[str, str] = {}
+    for number, line in enumerate(lines, 1):
         match = EVENT.search(line)
-        if match:
+        if number == len(lines) and _may_be_cut(line, match, sent):
+            remarks.skipped["last line without a line end"] += 1
+            remarks.doubt = f"line {number} has no line end and may be cut off; if it is complete, add one"
+        elif match:
+            sent[match[1]] = match[4]
             yield number, _event(number, *match.groups())
-        elif _TYPE.search(line):
+        elif _BROKEN.search(line):
             raise LineError(number, "is not an operation: process, :type, :function and value")
+        elif line.strip():
+            remarks.skipped["lines without an operation"] += 1
+
+
+def _may_be_cut(line: str, match: re.Match[str] | None, sent: dict[str, str]) -> bool:
+    """Whether a line without an end may have lost a part of an answer."""
+    if match is None:
+        return bool(_BROKEN.search(line))
+    process, kind, _, text = match.groups()
+    reader = Reader(text)
+    try:
+        next(reader.items())
+    except (ValueError, StopIteration):
+        return process.isdigit()
+    is_closed = reader.at < len(text) or text.endswith(("]", "}", ")", '"')) or text == "nil"
+    return kind.lower() == "ok" and not is_closed and text != sent.get(process)
 
 
 def _event(number: int, process: str, kind: str, f: str, text: str) -> dict[str, Any]:
-    """Return an event.
-
-    A keyword in place of the value is an error, such as `:timed-out`. A cas that failed without an error
-    found another value.
-    """
+    """Return an event. Its error is any text after the value, or a keyword in place of the value."""
+    event = {"process": int(process) if process.isdecimal() else process.lstrip(":"), "type": kind, "f": f}
+    if event["process"] == "nemesis":  # its values need not be EDN
+        return event
+    reader = Reader(text)
     try:
-        value, *errors = read_values(text)
+        value: Any = next(reader.items(), None)
     except ValueError as error:
         raise LineError(number, f"has a value that is not EDN: {error}") from error
-    if kind != "ok" and text.startswith(":"):
-        value, errors = None, [value]
-    if kind == "fail" and f == "cas":
-        errors = errors or ["mismatch"]
-    return {
-        "process": int(process),
-        "type": kind,
-        "f": f,
-        "value": value,
-        "error": errors[0] if errors else None,
-    }
+    problem = text[reader.at :].strip().removeprefix(":")
+    if isinstance(value, Keyword) and not problem and kind.lower() in ("fail", "info"):
+        return {**event, "error": value}
+    return {**event, "value": value, "error": problem or None}

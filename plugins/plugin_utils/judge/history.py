@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
@@ -21,6 +22,10 @@ MAX_SECONDS = 120.0
 MAX_MEMORY_BYTES = 3 << 30
 CLOCK_ERROR_NS = int(2 * MAX_CLOCK_OFFSET_MS * 1e6)
 """Possible error of the clocks of several generators."""
+CONDITIONAL = ("cas", "release")
+"""Operations that return nothing, but whose success depends on the state."""
+IN_PAIRS = ("acquire", "new_id")
+"""Operations of which only two can contradict each other."""
 
 
 def judge_history(name: str, run: str, history: History) -> Results:
@@ -48,14 +53,31 @@ def _checked(name: str, checker: Checker, history: History) -> JudgedCheck:
         check = run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
     except (BoundsError, OSError) as problem:
         check = JudgedCheck(name=name, verdict="unknown", reason=f"{name} gave no verdict: {problem}")
+    if check.verdict == "pass" and (doubt := history.remarks.doubt or _untested(history)):
+        check.verdict, check.reason = "unknown", doubt
     explain(check, checker, history.operations, clock_error_ns)
     return check.model_copy(update={"reason": full_reason(check)})
 
 
+def _untested(history: History) -> str:
+    """Return why no answer could have shown a violation; an empty string if one could."""
+    workload, counts = history.workload, Counter[str]()
+    revealing = {*workload.returns_value, *CONDITIONAL}.difference(IN_PAIRS)
+    for one in history.operations:
+        if one.outcome == "ok":
+            counts[one.key] += one.f in IN_PAIRS
+            if one.f in revealing or counts[one.key] > 1:
+                return ""
+        elif one.refused and workload.model:
+            return ""
+    answered = sum(one.answered and one.invoke_ns >= 0 for one in history.operations)
+    return f"no answer could have shown a violation ({answered} operations were answered)"
+
+
 def _load(history: History) -> LoadResults:
     """Summarize the operations; without times, only count them."""
-    columns = columns_of(history.operations, history.duration_s)
-    load = summarized(history.operations, columns, history.duration_s)
+    duration_s = history.duration_s
+    load = summarized(history.operations, columns_of(history.operations, duration_s), duration_s)
     if not history.timed:
         load.rate, load.latency_ms, load.by_operation = 0.0, Latency(), []
     return load

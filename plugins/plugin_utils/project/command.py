@@ -216,16 +216,22 @@ def run(**given: Any) -> None:
 @click.argument("history", metavar="FILE", type=click.Path())
 @click.option("--model", help="The workload that the history belongs to, such as register.")
 @click.option("--promise", help="What the system promises, such as serializable; by default the strictest.")
+@click.option("--initial", metavar="VALUE", help="What each register, key or counter holds at first.")
+@click.option("--total", type=int, help="The sum of a bank's balances; by default that of the first read.")
+@click.option("--accounts", metavar="A,B", help="The accounts of a bank.")
+@click.option("--negative-balances", is_flag=True, help="Allow them in a bank.")
+@click.option("--rename", metavar="OLD=NEW,...", help="Map the history's operations to those of a model.")
+@click.option("--order-by", metavar="line|time", help="Which one holds if lines and times disagree.")
 @click.option("--export", type=click.Path(), help="Also write the history as Jepsen's EDN.")
 @as_playbook
 def check(**given: Any) -> None:
-    """Check a recorded history, without a lab."""
+    """Check a recorded history, without a lab. FILE may also be a folder, such as Jepsen's store."""
     if needs_ansible(given):
         play("check", **given)
     from ..run.check_history import check_history  # slow import, only needed here
 
-    history, model, runs = given["history"], given["model"] or "", str(RUNS.resolve())
-    finish(lambda: check_history(history, model, runs, given["export"], given["promise"]))
+    options = {name: value for name, value in given.items() if name not in ("extra", "verbose")}
+    finish(lambda: check_history(**options | {"model": given["model"] or ""}, runs_dir=str(RUNS.resolve())))
 
 
 @testbed.command(context_settings={"ignore_unknown_options": True})

@@ -18,6 +18,7 @@ KINDS = {
     "disagreement": "conflicting decisions",
     "invalid decision": "decisions against the rules",
     "unexpected": "unexpected values",
+    "missing balance": "missing balances",
     "negative balance": "negative balances",
     "unknown element": "elements that were never appended",
     "duplicate element": "duplicate elements",

@@ -8,6 +8,7 @@ header. A generator that was killed leaves an unfinished last line and invocatio
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import gzip
 import io
@@ -75,21 +76,50 @@ class Operation:
         return self.outcome == "ok" or self.refused
 
 
-def read_history(path: str | Path) -> list[Operation]:
-    """Return the operations of a history file, gzip or plain, in order of invocation."""
-    return read_with_parts(path)[0]
+def read_history(path: str | Path, data: bytes | None = None) -> list[Operation]:
+    """Return the operations of a history file, gzip or plain, in order of invocation.
+
+    `data` is its plain content, if that was already read.
+    """
+    return read_with_parts(path, data)[0]
 
 
-def read_with_parts(path: str | Path) -> tuple[list[Operation], dict[str, dict[str, int]]]:
+def read_with_parts(
+    path: str | Path, data: bytes | None = None
+) -> tuple[list[Operation], dict[str, dict[str, int]]]:
     """Return the operations, and the size and checksum of each generator's part, as in ``load.json``."""
-    reader = _Reader(Path(path))
+    with without_collection():
+        reader = _Reader(Path(path), _content(Path(path)) if data is None else data)
+        return sorted(reader.operations(), key=lambda operation: operation.invoke_ns), _parts(reader.data)
+
+
+@contextlib.contextmanager
+def without_collection() -> Iterator[None]:
+    """Pause garbage collection. With many objects and no cycles, it would take a third of the time."""
     collecting = gc.isenabled()
-    gc.disable()  # many objects and no cycles: garbage collection would take a third of the time
+    gc.disable()
     try:
-        return sorted(reader.operations(), key=lambda operation: operation.invoke_ns), reader.parts
+        yield
     finally:
         if collecting:
             gc.enable()
+
+
+def _content(path: Path) -> bytes:
+    """Return the content of a file; a truncated gzip stream ends where it was cut off."""
+    chunks: list[bytes] = []
+    try:
+        with path.open("rb") as raw:
+            zipped = raw.read(2) == b"\x1f\x8b"
+            raw.seek(0)
+            stream = gzip.GzipFile(fileobj=raw) if zipped else raw
+            while chunk := stream.read1(_CHUNK):
+                chunks.append(chunk)
+    except EOFError:
+        pass
+    except (OSError, zlib.error) as problem:
+        raise HistoryError(f"{path}: cannot be read: {problem}") from problem
+    return b"".join(chunks)
 
 
 def _parts(data: bytes) -> dict[str, dict[str, int]]:
@@ -108,14 +138,13 @@ def _parts(data: bytes) -> dict[str, dict[str, int]]:
 class _Reader:
     """Pairs the lines of one file into operations."""
 
-    def __init__(self, path: Path) -> None:
-        self.path = path
+    def __init__(self, path: Path, data: bytes) -> None:
+        self.path, self.data = path, data
         self.open: dict[tuple[str, int], list[Any]] = {}
         self.closed: defaultdict[str, set[int]] = defaultdict(set)
         self.order: list[int] | None = None
         self.headed = False
         self.refusals: frozenset[str] = frozenset()
-        self.parts: dict[str, dict[str, int]] = {}
 
     def operations(self) -> Iterator[Operation]:
         """Yield completed operations in order of completion, then those without a completion."""
@@ -140,33 +169,14 @@ class _Reader:
 
     def _lines(self) -> Iterator[tuple[int, str]]:
         """Yield numbered lines; a header glued to an unfinished line becomes a line of its own."""
-        for number, line in enumerate(self._text(), 1):
+        for number, raw in enumerate(io.BytesIO(self.data), 1):  # all as strings would triple the memory
+            line = raw.rstrip(b"\n").decode("utf-8", "replace")
             at = line.find(_HEADER_MARK, 1)
             if at > 0 and _unfinished(line):
                 yield number, line[:at]
                 yield number, line[at:]
             elif line.strip():
                 yield number, line
-
-    def _text(self) -> Iterator[str]:
-        """Yield raw lines; a truncated gzip stream ends where it was cut off."""
-        chunks: list[bytes] = []
-        try:
-            with self.path.open("rb") as raw:
-                zipped = raw.read(2) == b"\x1f\x8b"
-                raw.seek(0)
-                stream = gzip.GzipFile(fileobj=raw) if zipped else raw
-                while chunk := stream.read1(_CHUNK):
-                    chunks.append(chunk)
-        except EOFError:
-            pass
-        except (OSError, zlib.error) as problem:
-            raise HistoryError(f"{self.path}: cannot be read: {problem}") from problem
-        data = b"".join(chunks)
-        chunks.clear()
-        self.parts = _parts(data)
-        for line in io.BytesIO(data):  # all of them as strings would take three times the memory
-            yield line.rstrip(b"\n").decode("utf-8", "replace")
 
     def _header(self, number: int, record: dict[str, Any]) -> None:
         """Read the header of a part: its format and the order of its fields."""

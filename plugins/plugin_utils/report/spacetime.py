@@ -80,7 +80,7 @@ def label(op: ProofOperation) -> str:
     """Return a short name such as ``read 171`` or ``change 3 to 4``."""
     if op.f == "cas" and isinstance(op.value, list) and len(op.value) == 2:
         text = f"change {op.value[0]} to {op.value[1]}"
-    elif op.f == "txn" or str(op.value).endswith(f" {op.f}"):  # the value names the operation
+    elif op.f in ("txn", "rw_txn") or str(op.value).endswith(f" {op.f}"):  # the value names the operation
         text = str(op.value)
     elif isinstance(op.value, dict) and op.value:
         text = f"{op.f} {plain(op.value)}"

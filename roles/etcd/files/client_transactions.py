@@ -63,6 +63,15 @@ def _txn(lists: Items, steps: Any) -> Effect:
     return Effect(answer, writes, frozenset(name for _, name, _ in steps))
 
 
+def _rw_txn(registers: Items, steps: Any) -> Effect:
+    answer, writes = [], {}  # type: list[Any], Items
+    for f, name, value in steps:
+        if f == "w":
+            writes[name] = value
+        answer.append([f, name, writes.get(name, registers.get(name))])
+    return Effect(answer, writes, frozenset(name for _, name, _ in steps))
+
+
 def _transaction(effect_of: Callable[[Items, Any], Effect], key: str, value: Any) -> Steps:
     """Read all items of a key, then write unless an item that matters has changed."""
     items, revisions = _items_of(key, (yield RANGE, members(key)))
@@ -105,5 +114,7 @@ def _writing(key: str, effect: Effect, revisions: dict[str, str]) -> dict[str, A
 
 TRANSACTIONS: dict[str, Callable[[str, Any], Steps]] = {
     name: partial(_transaction, effect_of)
-    for name, effect_of in {"open": _open, "transfer": _transfer, "balances": _balances, "txn": _txn}.items()
-}
+    for name, effect_of in {
+        "open": _open, "transfer": _transfer, "balances": _balances, "txn": _txn, "rw_txn": _rw_txn,
+    }.items()
+}  # fmt: skip

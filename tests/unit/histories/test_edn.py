@@ -8,10 +8,11 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.edn import (
     MAX_DEPTH,
     LineError,
-    read_lines,
+    Literal,
     read_values,
     write,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.events import edn_events
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from hypothesis import given
 from hypothesis import strategies as st
@@ -31,7 +32,7 @@ def test_what_is_written_is_read_again(value: object) -> None:
 def test_any_text_is_read_or_refused(text: str) -> None:
     try:
         read_values(text)
-        list(read_lines(text))
+        list(edn_events(text))
     except ValueError:
         pass
 
@@ -42,7 +43,7 @@ def test_any_text_is_read_or_refused(text: str) -> None:
         ("#jepsen.history.Op{:index 0, :f :read}", {"index": 0, "f": "read"}),
         ("#{1 2N} ; a comment", [1, 2]),
         ('(1.5M -2e3 "a\\n\\u00e9" \\b nil)', [1.5, -2000.0, "a\né", "b", None]),
-        ("{[1 :a] 2, #_ hidden :b ^{:m 1} x}", {'[1 "a"]': 2, "b": "x"}),
+        ("{[1 :a] 2, #_ hidden :b ^{:m 1} x}", {Literal("[1 :a]"): 2, "b": "x"}),
     ],
 )
 def test_the_types_of_clojure_have_a_counterpart(text: str, value: object) -> None:
@@ -65,5 +66,5 @@ def test_the_types_of_clojure_have_a_counterpart(text: str, value: object) -> No
 )
 def test_an_error_has_the_line_of_its_value(text: str, line: int, problem: str) -> None:
     with pytest.raises(LineError, match=problem) as caught:
-        list(read_lines(text))
+        list(edn_events(text))
     assert caught.value.line == line

@@ -51,7 +51,7 @@ def load(run, tmp_path):
 
 
 @pytest.mark.parametrize("lost", [0.0, 0.2])
-@pytest.mark.parametrize("workload", ["bank", "list_append"])
+@pytest.mark.parametrize("workload", ["bank", "list_append", "rw_register"])
 def test_a_load_on_a_correct_store_passes(load, workload, lost):
     history, (result,) = load(workload, lost)
     assert (result.verdict, result.reason) == ("pass", "")
@@ -61,7 +61,7 @@ def test_a_load_on_a_correct_store_passes(load, workload, lost):
     assert ("info" in {outcome for _, outcome, _ in outcomes}) == bool(lost)
 
 
-@pytest.mark.parametrize("workload", ["bank", "list_append"])
+@pytest.mark.parametrize("workload", ["bank", "list_append", "rw_register"])
 def test_a_store_that_ignores_conditions_is_found(load, workload):
     _, (result,) = load(workload, changed=lambda body: {**body, "compare": []})
     assert result.verdict == "fail"

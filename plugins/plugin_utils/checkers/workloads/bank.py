@@ -9,10 +9,11 @@ There is an order if these sets of transfers grow from read to read and agree wi
 from __future__ import annotations
 
 import math
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import islice, pairwise, product
+from typing import Any
 
 from ....module_utils.workloads.bank import OPENING
 from ...records.history import Operation
@@ -32,6 +33,19 @@ NAME = "bank-balances"
 TOTAL = sum(OPENING.values())
 MOST_UNCLEAR = 60
 """Maximum number of transfers that a read may include or not."""
+
+
+@dataclass(frozen=True, slots=True)
+class Terms:
+    """What the reads of a bank must show. The history decides what is None."""
+
+    total: int | None = None
+    accounts: frozenset[str] | None = None
+    overdrafts: bool = False
+
+
+UNSTATED = Terms()
+OPENED = Terms(TOTAL, frozenset(OPENING))
 
 
 @dataclass(slots=True)
@@ -77,11 +91,13 @@ class Book:
         return [one for one in self._open if one.operation.invoke_ns <= last_ns]
 
 
-def check_bank(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False) -> JudgedCheck:
+def check_bank(
+    operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False, terms: Terms = UNSTATED
+) -> JudgedCheck:
     """Check a history of the workload `bank`.
 
     With `gaps`, operations may be missing, and only totals and signs are checked, which no transfer explains.
-    The same applies to a bank that was opened before the history began; most of its totals must be right.
+    The same applies to a bank that was opened before the history began; its first read shows the total.
     """
     opened = {one.key for one in operations if one.f == "open"}
     banks: defaultdict[str, list[Operation]] = defaultdict(list)
@@ -91,36 +107,67 @@ def check_bank(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: b
     findings: list[Finding] = []
     doubts: dict[str, str] = {}
     for key, own in banks.items():
-        total = TOTAL if gaps or key in opened else _usual_total(own)
-        findings += _wrong_sums(key, own, clock_error_ns, total)
-        if not gaps and key in opened:
+        usual = OPENED if gaps or key in opened else Terms(first_total(own), _accounts(own))
+        total = usual.total if terms.total is None else terms.total
+        wrong = list(
+            _wrong_reads(
+                key, own, clock_error_ns, Terms(total, terms.accounts or usual.accounts, terms.overdrafts)
+            )
+        )
+        findings += wrong
+        if total is None and any(one.f == "balances" for one in own):
+            doubts[key] = "no read shows its total"
+        if not gaps and key in opened and not any(one.kind == "missing balance" for one in wrong):
             findings += _disagreements(key, own, clock_error_ns, doubts)
     reads = sum(one.f == "balances" for own in banks.values() for one in own)
     why_empty = "" if reads else "no balances were read"
     return result_of(NAME, len(banks), len(operations), findings, doubts, why_empty, reads=reads)
 
 
-def _usual_total(operations: Iterable[Operation]) -> int:
-    """Return the total that most reads of a bank had."""
-    totals = Counter(sum(one.value.values()) for one in operations if one.f == "balances")
-    return max(totals, key=totals.__getitem__, default=TOTAL)
+def _first_read(operations: Iterable[Operation]) -> Mapping[str, int]:
+    """Return the first balances that were read completely; none if there are none."""
+    reads = (one for one in operations if one.f == "balances" and one.outcome == "ok" and one.value)
+    first = min((one for one in reads if None not in one.value.values()), key=ended_ns, default=None)
+    return first.value if first else {}
 
 
-def _wrong_sums(
-    key: str, operations: Sequence[Operation], clock_error_ns: int, right: int
+def first_total(operations: Iterable[Operation]) -> int | None:
+    """Return the total in the first read of a bank, if there is one."""
+    balances = _first_read(operations)
+    return sum(balances.values()) if balances else None
+
+
+def _accounts(operations: Sequence[Operation]) -> frozenset[str] | None:
+    """Return the accounts of the first read and of all transfers, which may create one."""
+    used = (name for one in operations if one.f == "transfer" for name in one.value[:2])
+    return frozenset([*first, *used]) if (first := _first_read(operations)) else None
+
+
+def _wrong_reads(
+    key: str, operations: Sequence[Operation], clock_error_ns: int, terms: Terms
 ) -> Iterator[Finding]:
-    """Check the total and the sign of all balances, once the accounts exist."""
-    open_ns = min((ended_ns(one) for one in operations if one.f == "open"), default=math.inf)
+    """Check the accounts, the total and the signs in each read, once the accounts exist."""
+    opens = [ended_ns(one) + 2 * clock_error_ns for one in operations if one.f == "open"]
+    open_ns = min(opens, default=math.inf if terms == OPENED else -math.inf)
     for read in operations:
-        if read.f != "balances" or not (read.value or open_ns + 2 * clock_error_ns < read.invoke_ns):
-            continue
-        total, lowest = sum(read.value.values()), min(read.value.values(), default=0)
-        if total != right:
-            sentence = f"{who(read)} read balances of {total} in total at {ended_at(read)}, not {right}"
-            yield Finding(key, sentence, [read], kind="money created" if total > right else "money destroyed")
-        if lowest < 0:
-            sentence = f"{who(read)} read a balance of {lowest} at {ended_at(read)}"
-            yield Finding(key, sentence, [read], kind="negative balance")
+        if read.f == "balances" and (read.value or open_ns < read.invoke_ns):
+            for kind, what, rest in _flaws(read.value, terms):
+                yield Finding(key, f"{who(read)} read {what} at {ended_at(read)}{rest}", [read], kind=kind)
+
+
+def _flaws(balances: Mapping[str, Any], terms: Terms) -> Iterator[tuple[str, str, str]]:
+    """Yield what is wrong with some balances: the kind, what was read, and the end of the sentence."""
+    if terms.accounts and (others := balances.keys() - terms.accounts):
+        yield "unexpected", f"the account {min(others)}", ", which the bank does not have"
+    if missing := [name for name, balance in balances.items() if balance is None]:
+        yield "missing balance", f"nil for the account {missing[0]}", ""
+        return
+    total, lowest = sum(balances.values()), min(balances.values(), default=0)
+    if terms.total is not None and total != terms.total:
+        kind = "money created" if total > terms.total else "money destroyed"
+        yield kind, f"balances of {total} in total", f", not {terms.total}"
+    if lowest < 0 and not terms.overdrafts:
+        yield "negative balance", f"a balance of {lowest}", ""
 
 
 def _disagreements(

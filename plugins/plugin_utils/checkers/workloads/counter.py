@@ -24,6 +24,7 @@ from ..anomaly import ended_at, ended_ns, who
 from ..convergence import NOT_READ, Round, last_rounds
 from ..entries import FOREVER, NEVER
 from ..findings import Finding, result_of, under_promise
+from .amounts import check_amounts
 
 NAME = "linearizable-counter"
 MOST_INCREMENTS = 8
@@ -60,6 +61,8 @@ def check_counter(
     operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
 ) -> JudgedCheck:
     """Check a history of the workload `counter`; with `gaps`, no number is too high. Pure."""
+    if _has_amounts(operations):
+        return check_amounts(NAME, operations, eventual=False)
     counters = counters_of(operations, clock_error_ns)
     findings, doubts = [], {}  # type: list[Finding], dict[str, str]
     for key, one in counters.items():
@@ -78,6 +81,8 @@ def check_eventual_counter(
     operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bool = False
 ) -> JudgedCheck:
     """Check that the nodes end with the same number, which includes all acknowledged increments. Pure."""
+    if _has_amounts(operations):
+        return check_amounts(NAME, operations, eventual=True)
     counters = counters_of(operations, clock_error_ns)
     rounds = {} if gaps else last_rounds(operations)
     findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
@@ -99,6 +104,11 @@ def check_eventual_counter(
         NAME, len(counters), len(operations), findings, doubts, why_empty, acknowledged_increments=total
     )
     return under_promise(check, "eventual", allowed)
+
+
+def _has_amounts(operations: Sequence[Operation]) -> bool:
+    """Whether the history is one of another tool, which adds other amounts than 1."""
+    return any(one.f == "increase" for one in operations)
 
 
 def _lost(key: str, one: History, last: Round, error_ns: int) -> Iterator[Finding]:

@@ -8,17 +8,21 @@ Snapshot Isolation" (2016): every cycle has two anti-dependencies in a row.
 
 from __future__ import annotations
 
+from array import array
 from collections import deque
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from graphlib import CycleError, TopologicalSorter
 from itertools import islice
 from typing import Any, NamedTuple, Optional, TypeVar
+
+import numpy as np
+from numpy.typing import NDArray
 
 NONE, READ_UNCOMMITTED, READ_COMMITTED, SNAPSHOT, SERIALIZABLE, STRICT = range(6)
 LEVELS = (
     "none", "read uncommitted", "read committed", "snapshot isolation", "serializable", "strict serializable",
 )  # fmt: skip
-WW, UNSEEN, WR, RW, RT = range(5)
+WW, UNSEEN, WR, RW, RT, LATER_WW, LATER_RW = range(7)
 """Why a transaction comes before another one:
 
 - `WW`: the other one appended to a list after it
@@ -27,8 +31,10 @@ WW, UNSEEN, WR, RW, RT = range(5)
 - `WR`: the other one read its append
 - `RW`: it read a list without the append of the other one (an anti-dependency)
 - `RT`: it ended before the other one started
+- `LATER_WW`, `LATER_RW`: like `WW` and `RW` for a register, if only real time shows the order of its values
 """
 DATA = (WW, UNSEEN, WR, RW)
+ALL = (*DATA, RT, LATER_WW, LATER_RW)
 MOST_STARTS = 1000
 """Maximum number of transactions from which the shortest cycle is searched."""
 
@@ -58,18 +64,55 @@ class Dependencies:
     """Which transactions come before which; they are numbers."""
 
     def __init__(self) -> None:
-        self._links: dict[tuple[int, int], dict[int, Link]] = {}
+        self._before, self._after, self._why = array("i"), array("i"), array("b")  # there may be millions
+        self._names: list[str | None] = []
+        self._elements: list[Any] = []
 
-    def add(self, before: int, after: int, why: int, *about: Any) -> None:
-        """Add a reason why a transaction comes before another one."""
-        links = self._links.setdefault((before, after), {})
-        if why not in links:
-            links[why] = Link(before, after, why, about)
+    def add(self, before: int, after: int, why: int, name: str | None = None, element: Any = None) -> None:
+        """Add a reason why a transaction comes before another one, and the list and element that show it."""
+        self._before.append(before)
+        self._after.append(after)
+        self._why.append(why)
+        self._names.append(name)
+        self._elements.append(element)
 
     def worst_cycle(self) -> Optional[Anomaly]:
         """Return the shortest cycle that the weakest possible isolation level forbids, if there is any."""
-        if not _any_cycle(self._graph(*DATA, RT)):
-            return None
+        before, after = np.array(self._before), np.array(self._after)
+        places = np.flatnonzero(_after_cycles(before, after))
+        places = places[_after_cycles(after[places], before[places])]
+        links = (
+            Link(self._before[at], self._after[at], self._why[at], (self._names[at], self._elements[at]))
+            for at in places.tolist()
+        )
+        return _Cycles(links).worst() if len(places) else None
+
+
+def _after_cycles(before: NDArray[np.int32], after: NDArray[np.int32]) -> NDArray[np.bool_]:
+    """Return for each link whether a cycle leads to it. This is what Kahn's sorting leaves over."""
+    count = int(max(before.max(initial=-1), after.max(initial=-1))) + 1
+    targets = after[np.argsort(before)].data
+    starts = [0, *np.bincount(before, minlength=count).cumsum().tolist()]
+    waiting = np.bincount(after, minlength=count).tolist()
+    free = [node for node in range(count) if not waiting[node]]
+    for node in free:
+        for target in targets[starts[node] : starts[node + 1]]:
+            waiting[target] -= 1
+            if not waiting[target]:
+                free.append(target)
+    return np.array(waiting, dtype=np.bool_)[before]
+
+
+class _Cycles:
+    """Dependencies that contain a cycle."""
+
+    def __init__(self, links: Iterable[Link]) -> None:
+        self._links: dict[tuple[int, int], dict[int, Link]] = {}
+        for link in links:
+            self._links.setdefault((link.before, link.after), {}).setdefault(link.why, link)
+
+    def worst(self) -> Anomaly:
+        """Return the shortest cycle that the weakest possible isolation level forbids."""
         return next(Anomaly(_name(level, links), level, links) for level, links in self._cycles() if links)
 
     def _cycles(self) -> Iterator[tuple[int, list[Link]]]:
@@ -78,7 +121,7 @@ class Dependencies:
         yield READ_UNCOMMITTED, shortest_cycle(self._graph(WW, WR))
         yield READ_COMMITTED, shortest_cycle(self._apart())
         yield SNAPSHOT, shortest_cycle(self._graph(*DATA))
-        yield SERIALIZABLE, shortest_cycle(self._graph(*DATA, RT))
+        yield SERIALIZABLE, shortest_cycle(self._graph(*ALL))
 
     def _graph(self, *kinds: int) -> Graph[int]:
         """Return the dependencies of some kinds; between two transactions only the first kind."""
@@ -152,5 +195,5 @@ def _name(level: int, links: list[Link]) -> str:
         if sorted(kinds) == [WR, WR, RW, RW]:
             return "long fork"
         return "G-nonadjacent" if kinds.count(RW) > 1 else "G-single"
-    name = ("G1c" if WR in kinds else "G0", "G-single", "G2")[min(kinds.count(RW), 2)]
+    name = ("G1c" if WR in kinds else "G0", "G-single", "G2")[min(kinds.count(RW) + kinds.count(LATER_RW), 2)]
     return f"{name}-realtime" if level == SERIALIZABLE else name

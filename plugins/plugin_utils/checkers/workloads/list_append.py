@@ -12,47 +12,17 @@ A transaction without an answer took effect if an element that it appended was r
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any
 
-from ...records.anomaly_kinds import rank
 from ...records.history import Operation
 from ...records.results import JudgedCheck
-from ..anomaly import ended_ns
-from ..findings import (
-    Finding,
-    result_of,
-    under_promise,
-)
-from .cycles import (
-    LEVELS,
-    NONE,
-    READ_COMMITTED,
-    READ_UNCOMMITTED,
-    RT,
-    RW,
-    STRICT,
-    UNSEEN,
-    WR,
-    WW,
-    Anomaly,
-    Dependencies,
-    Link,
-)
+from .cycles import LEVELS, RT, RW, STRICT, UNSEEN, WR, WW
+from .isolation import ABORTED, FORK, OWN, PARTIAL, TWICE, UNKNOWN, Transactions, check_groups
 
 NAME = "transaction-isolation"
-ABORTED, PARTIAL, OWN, TWICE, UNKNOWN, FORK = range(10, 16)
-"""Further observations, which are anomalies by themselves."""
-ANOMALIES = {
-    ABORTED: ("G1a", READ_UNCOMMITTED),
-    PARTIAL: ("G1b", READ_UNCOMMITTED),
-    FORK: ("incompatible order", READ_UNCOMMITTED),
-    OWN: ("internal", READ_COMMITTED),
-    TWICE: ("duplicate element", NONE),
-    UNKNOWN: ("unknown element", NONE),
-}
 SENTENCES = {
     WW: "{0} appended to {2} before {1} appended {3}",
     UNSEEN: "{0} appended to {2} without {3}, which {1} appended",
@@ -92,15 +62,15 @@ class ListHistory:
         return [self.order, *(content for _, content in self.forks)]
 
 
-class Group:
-    """The transactions on one group of lists, numbered in order of invocation."""
+class Group(Transactions):
+    """The transactions on one group of lists."""
+
+    sentences = SENTENCES
+    why_empty = "no element was read"
 
     def __init__(self, operations: Sequence[Operation], slack_ns: int) -> None:
-        self.operations = sorted(operations, key=lambda one: one.invoke_ns)
+        super().__init__(operations, slack_ns)
         self.lists: dict[str, ListHistory] = {}
-        self.observations: list[Link] = []
-        """What is an anomaly by itself."""
-        self.dependencies = Dependencies()
         for number, one in enumerate(self.operations):
             self._add_steps(number, one)
         for history in self.lists.values():
@@ -110,19 +80,8 @@ class Group:
         for history in self.lists.values():
             self._link_appends(history, happened)
             self._link_reads(history)
-        self._link_times(happened, slack_ns)
-
-    def anomalies(self, gaps: bool) -> Iterator[Anomaly]:
-        """Yield the anomalies that single observations show, and the worst cycle."""
-        for link in self.observations:
-            if not (gaps and link.why == UNKNOWN):
-                yield Anomaly(*ANOMALIES[link.why], [link])
-        cycle = self.dependencies.worst_cycle()
-        if cycle:
-            yield cycle
-
-    def _observe(self, why: int, before: int, after: int, *about: Any) -> None:
-        self.observations.append(Link(before, after, why, about))
+        self._link_times(happened)
+        self.elements = sum(len(history.order) for history in self.lists.values())
 
     def _add_steps(self, number: int, one: Operation) -> None:
         own: defaultdict[str, list[Any]] = defaultdict(list)
@@ -219,23 +178,14 @@ class Group:
                 if writer != reader:
                     self.dependencies.add(reader, writer, why, history.name, element)
 
-    def _link_times(self, happened: Collection[int], slack_ns: int) -> None:
-        """Order transactions by real time; links that follow from others are left out."""
-        events = [(self.operations[number].invoke_ns, False, number) for number in happened]
-        events += [
-            (ended_ns(self.operations[number]) + slack_ns, True, number)
-            for number in happened
-            if self.operations[number].outcome == "ok"
-        ]
-        ended: set[int] = set()
-        before: dict[int, set[int]] = {}
-        for _, ends, number in sorted(events):
-            if ends:
-                ended = ended - before[number] | {number}
-            else:
-                before[number] = ended
-                for other in ended:
-                    self.dependencies.add(other, number, RT)
+    @staticmethod
+    def describe(f: str, name: str, value: Any) -> str:
+        """Describe a step; of a list that was read, only the end."""
+        if f == "append":
+            return f"append {value} to {name}"
+        if value is None:
+            return f"read {name}"
+        return f"read {name} = " + (f"[…, {value[-1]}]" if len(value) > 1 else str(value))
 
 
 def check_isolation(
@@ -248,49 +198,4 @@ def check_isolation(
 
     With `gaps`, operations may be missing, and an unknown element is no anomaly.
     """
-    groups: defaultdict[str, list[Operation]] = defaultdict(list)
-    for one in operations:
-        if one.outcome != "drop":
-            groups[one.key].append(one)
-    findings, allowed, reached, elements = [], [], STRICT, 0  # type: list[Finding], list[Finding], int, int
-    for key, own in groups.items():
-        group = Group(own, 2 * clock_error_ns)
-        elements += sum(len(history.order) for history in group.lists.values())
-        worst = min(group.anomalies(gaps), key=lambda one: (one.level, rank(one.name)), default=None)
-        if worst:
-            reached = min(reached, worst.level)
-            (findings if worst.level < LEVELS.index(level) else allowed).append(_finding(key, group, worst))
-    check = result_of(
-        NAME, len(groups), len(operations), findings, {}, "" if elements else "no element was read",
-        promised=level, reached=LEVELS[reached], elements=elements,
-    )  # fmt: skip
-    return check if level == LEVELS[STRICT] else under_promise(check, level, allowed)
-
-
-def _finding(key: str, group: Group, anomaly: Anomaly) -> Finding:
-    """Describe an anomaly, with a name for each of its transactions."""
-    numbers = sorted({number for link in anomaly.links for number in (link.before, link.after)})
-    names = {number: f"T{place}" for place, number in enumerate(numbers, 1)}
-    first = min(range(len(anomaly.links)), key=lambda place: anomaly.links[place].before)
-    clauses = [
-        SENTENCES[link.why].format(names[link.before], names[link.after], *link.about)
-        for link in [*anomaly.links[first:], *anomaly.links[:first]]
-    ]
-    if anomaly.links[0].why not in ANOMALIES:
-        clauses.append("so T1 would have to come before itself")
-    proof = [_labelled(name, group.operations[number]) for number, name in names.items()]
-    return Finding(key, "; ".join(clauses), proof, kind=anomaly.name)
-
-
-def _labelled(name: str, operation: Operation) -> Operation:
-    """Return a transaction with its name and its steps as a short text."""
-    return replace(operation, value=f"{name}: {', '.join(_step(*step) for step in operation.value)}")
-
-
-def _step(f: str, name: str, value: Any) -> str:
-    """Describe a step; of a list that was read, only the end."""
-    if f == "append":
-        return f"append {value} to {name}"
-    if value is None:
-        return f"read {name}"
-    return f"read {name} = " + (f"[…, {value[-1]}]" if len(value) > 1 else str(value))
+    return check_groups(NAME, Group, operations, clock_error_ns, gaps, level)

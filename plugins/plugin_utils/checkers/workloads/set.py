@@ -58,7 +58,7 @@ def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bo
             acknowledged += sum(each.kind == "lost" and each.operations[0].outcome != "ok" for each in own)
             delay_ns = max([delay_ns, *(delay for _, delay in missing)])
         elif one.unread:
-            doubts[key] = f"no read began after {min(one.unread)} had been added"
+            doubts[key] = f"no read began after {_least(one.unread)} had been added"
     return result_of(
         NAME, len(sets), len(operations), findings, doubts, "" if sets else "there was no operation to check",
         _drawn, elements=sum(len(one.adds) for one in sets.values()), stable_after_s=delay_ns / 1e9,
@@ -148,6 +148,11 @@ def is_linearizable(one: History, slack_ns: int) -> bool:
             return False
         latest = max(latest, read.invoke_ns)
     return not any(_ended_before(adds[e], latest - slack_ns) for e in adds.keys() - seen)
+
+
+def _least(elements: set[Any]) -> Any:
+    """Return the smallest of some elements, which may have different types."""
+    return min(elements, key=lambda one: (type(one).__name__, one))
 
 
 def _size(read: Operation) -> int:
@@ -248,7 +253,7 @@ def _fork(key: str, one: History) -> Finding:
     for read, other in pairwise(sorted(one.reads, key=_size)):
         first, second = set(read.value).difference(other.value), set(other.value).difference(read.value)
         if first:
-            a, b = min(first), min(second)
+            a, b = _least(first), _least(second)
             sentence = (
                 f"{who(read)} returned {a} but not {b} at {ended_at(read)}, "
                 f"and {who(other)} {b} but not {a} at {ended_at(other)}"

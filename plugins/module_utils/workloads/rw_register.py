@@ -1,0 +1,77 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Transactions that write and read registers, for systems that cannot append."""
+
+from __future__ import annotations
+
+import random
+from functools import partial
+from typing import Any
+
+from ..workload import Promise, Workload, checks_of
+from .list_append import LISTS, MOST_STEPS, ListAppend
+
+
+class RwRegister(Workload):
+    """Each key is a group of three registers, `x`, `y` and `z`, on which clients run transactions.
+
+    - `rw_txn`: takes steps such as `["w", "x", 7]` and `["r", "y", null]`, which take effect at one instant;
+      returns them with each value that was read, or null if there is none; can `fail` with `conflict` if a
+      concurrent transaction prevented it
+
+    A transaction reads a register before it writes it, which shows the order of its values. Promises and
+    `detail` are those of `list_append`. Prefer that if you can: one read of a list shows all appends.
+    """
+
+    mix = {"rw_txn": 1}
+    read_only = frozenset()
+    returns_value = frozenset({"rw_txn"})
+    refusals = frozenset({"conflict"})
+    final_read = "rw_txn"
+    initial = dict.fromkeys(LISTS)
+    criteria = {
+        "register-isolation": "Groups of registers whose transactions were not isolated as the system "
+        "promises. Unknown if no written value was read."
+    }
+    promises = {
+        **ListAppend.promises,
+        "read committed": ListAppend.promises["read committed"]._replace(forbids=()),
+        "read uncommitted": Promise("Also allows `G1a`, `G1b` and `G1c`.", ()),
+    }
+
+    def __init__(self, first: int, step: int) -> None:
+        super().__init__(first, step)
+        self._random = random.Random(first)
+
+    def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
+        """Read registers in random order, and write unique values to some of them."""
+        steps: list[list[Any]] = []
+        for place in range(self._random.randint(1, MOST_STEPS)):
+            name = self._random.choice(LISTS)
+            steps.append(["r", name, None])
+            if self._random.random() < 0.4:
+                steps.append(["w", name, self.unique(MOST_STEPS * number + place)])
+        return f, steps
+
+    def prepare_final(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
+        """Read all registers of a group."""
+        return f, [["r", name, None] for name in LISTS]
+
+    @classmethod
+    def checkers(cls) -> dict[str, Any]:
+        """Return the function that judges a history."""
+        check = checks_of("rw_register").check_registers
+        return {"register-isolation": partial(check, level=cls.promise or ListAppend.level)}
+
+    @staticmethod
+    def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:
+        """Run the steps of a transaction."""
+        registers, answer = dict(state), []
+        for step, name, item in value:
+            if step == "w":
+                registers[name] = item
+            answer.append([step, name, registers[name]])
+        return registers, answer
+
+
+WORKLOAD = RwRegister

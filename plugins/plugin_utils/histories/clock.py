@@ -1,0 +1,62 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Give the events of a history times that have the order of its file."""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+from .edn import LineError
+
+SECOND = 1_000_000_000
+MAX_NS = 1 << 62
+
+
+def is_time(value: Any) -> bool:
+    """Whether a value is a time. Jepsen writes -1 if there is none."""
+    return type(value) in (int, float) and 0 <= value < MAX_NS
+
+
+class Clock:
+    """The times of the clients' events so far.
+
+    Jepsen gives an invocation the time at which it was planned, which may be long past. Its threads may also
+    record two completions in the opposite order of their times. Neither changes which operations overlap.
+    If a completion goes back further, times and file contradict each other, unless the file is `trusted`.
+    """
+
+    def __init__(self, trusted: bool) -> None:
+        self._trusted = trusted
+        self._has_times: bool | None = None
+        self._last_ns, self._invoked = -SECOND, -math.inf
+        self.latest: float = -math.inf
+        """The latest time in the file so far."""
+        self.timed = False
+        """Whether the file has times in nanoseconds; otherwise each line is a second."""
+        self.gone_back = 0
+
+    def tick(self, line: int, time: Any, since: float | None = None) -> int:
+        """Return the time of the next event. For a completion, `since` is `latest` after its invocation."""
+        has_time = is_time(time)
+        if has_time is not self._has_times:
+            if self._has_times is not None:
+                raise LineError(line, "must have a :time in nanoseconds, as must all events or none")
+            self._has_times, self.timed = has_time, has_time and type(time) is int
+        if has_time:
+            if since is None and time > self._invoked:
+                self._invoked = time
+            if time >= self.latest:
+                self.latest = time
+            elif since is None or self._trusted or time >= max(since, self._invoked):
+                self.gone_back += 1
+            else:
+                problem = f"completes an operation at {time}, before an earlier line's {self.latest}"
+                raise LineError(
+                    line, f"{problem}; say which is right with --order-by time or --order-by line"
+                )
+        if not self.timed:
+            self._last_ns = max(line * SECOND, self._last_ns + SECOND)
+        else:
+            self._last_ns = int(time) if time >= self._last_ns + 1 else self._last_ns + 1
+        return self._last_ns

@@ -1,0 +1,95 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the histories in a folder, and read the text of one, however it is compressed and encoded."""
+
+from __future__ import annotations
+
+import bz2
+import gzip
+import json
+import lzma
+import os
+import re
+import sys
+import zlib
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from ...module_utils.words import listed, size
+from ..records.history import HistoryError
+
+if sys.version_info >= (3, 14):
+    from compression import zstd
+else:
+    from backports import zstd
+
+MAX_BYTES = 1 << 30
+NAMES = ("history.edn", "history.jsonl", "history.json", "history.txt", "jepsen.log")
+"""The files in the folder of a run that contain its history, the most complete first."""
+_ENDINGS = ("", ".gz", ".zst", ".xz", ".bz2")
+_OPENERS: dict[bytes, Callable[[Path], Any]] = {
+    b"\x1f\x8b": gzip.open, b"\x28\xb5\x2f\xfd": zstd.open, b"\xfd7zXZ\0": lzma.open, b"BZh": bz2.open,
+}  # fmt: skip
+_UNSUPPORTED = {
+    rb"JEPSEN\0": "Jepsen's binary test.jepsen, which is not supported; give the history.edn beside it",
+    rb"PK\x03\x04": "a zip archive, which is not supported; unpack it",
+    rb"(?s).{257}ustar[\0 ]": "a tar archive, which is not supported; unpack it",
+}
+
+
+def histories_in(path: Path) -> list[Path]:
+    """Return a file itself, or the history of each run in a folder, such as Jepsen's `store`."""
+    if not path.is_dir():
+        return [path]
+    histories = []
+    for folder, below, files in os.walk(path):  # it follows no links, such as `latest`
+        if name := next((one + end for one in NAMES for end in _ENDINGS if one + end in files), None):
+            histories.append(Path(folder, name))
+            below.clear()  # `independent` repeats the history key by key
+    if not histories:
+        raise HistoryError(f"{path}: contains none of the files {listed(NAMES)}")
+    return sorted(histories)
+
+
+def text_of(path: Path) -> str:
+    """Return the text of a file; raises HistoryError."""
+    try:
+        data = _content(path)
+    except (OSError, EOFError, zlib.error, lzma.LZMAError, zstd.ZstdError) as error:
+        raise HistoryError(f"{path}: cannot be read: {error}") from error
+    for start, what in _UNSUPPORTED.items():
+        if re.match(start, data):
+            raise HistoryError(f"{path}: is {what}")
+    if path.suffix == ".fressian":
+        raise HistoryError(f"{path}: is Fressian, which is not supported; give the history.txt beside it")
+    encoding = json.detect_encoding(data)
+    try:
+        text = data.decode(encoding)
+    except UnicodeDecodeError as error:
+        if not encoding.startswith("utf-8"):
+            raise HistoryError(f"{path}: is not text, or is cut off: {error}") from error
+        text = data.removeprefix(b"\xef\xbb\xbf").decode("latin-1")  # different bytes stay different
+    return text if "\n" in text else text.replace("\r", "\n")
+
+
+def _content(path: Path) -> bytes:
+    """Return the unpacked content of a file. Its size is checked before it is held in memory."""
+    with path.open("rb") as raw:
+        start = raw.read(8)
+        raw.seek(0)  # raises OSError for a pipe, which cannot be read twice
+    opener = next((one for magic, one in _OPENERS.items() if start.startswith(magic)), None)
+    if opener is None:
+        _check_size(path, path.stat().st_size)
+        with path.open("rb") as raw:
+            return raw.read(path.stat().st_size)
+    with opener(path) as stream:
+        while stream.read(1 << 20):
+            _check_size(path, stream.tell())
+        stream.seek(0)
+        return bytes(stream.read())
+
+
+def _check_size(path: Path, count: int) -> None:
+    if count > MAX_BYTES:
+        raise HistoryError(f"{path}: is larger than the limit of {size(MAX_BYTES)}, without compression")
