@@ -4,39 +4,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import chain, combinations, permutations
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 
 Lists = dict[str, list[int]]
+LEVELS: dict[str, Callable[[Sequence[Operation], Sequence[Operation]], bool]] = {
+    "strict serializable": lambda some, _: _is_serial(some, {}, real_time=True),
+    "serializable": lambda some, _: _is_serial(some, {}, real_time=False),
+    "snapshot isolation": lambda some, _: _has_snapshots(some, [], {}),
+    "read committed": lambda some, _: any(map(_is_read_committed, permutations(some))),
+    "read uncommitted": lambda some, history: any(
+        _is_read_uncommitted(order, history) for order in permutations(some)
+    ),
+}
+"""Whether a level allows the transactions that took effect, of those in a history."""
 
 
 def strongest_level(history: Sequence[Operation]) -> str:
     """Return the strongest isolation level that allows a history."""
+    return next((level for level in LEVELS if allows(level, history)), "none")
+
+
+def allows(level: str, history: Sequence[Operation]) -> bool:
+    """Whether a level allows a history; in those of registers, `w` replaces a list by one element."""
     done = [one for one in history if one.outcome == "ok"]
     doubtful = [one for one in history if one.outcome == "info"]
     subsets = chain.from_iterable(combinations(doubtful, size) for size in range(len(doubtful) + 1))
-    happened = [[*done, *some] for some in subsets]
-    levels = {
-        "strict serializable": lambda some: _is_serial(some, {}, real_time=True),
-        "serializable": lambda some: _is_serial(some, {}, real_time=False),
-        "snapshot isolation": lambda some: _has_snapshots(some, [], {}),
-        "read committed": lambda some: any(_is_read_committed(order) for order in permutations(some)),
-        "read uncommitted": lambda some: any(
-            _is_read_uncommitted(order, history) for order in permutations(some)
-        ),
-    }
-    return next((name for name, allows in levels.items() if any(map(allows, happened))), "none")
+    return any(LEVELS[level]([*done, *some], history) for some in subsets)
 
 
 def _run(one: Operation, lists: Lists) -> Lists | None:
     """Return the lists after a transaction; None if it read something else."""
     after = {name: [*content] for name, content in lists.items()}
     for f, name, value in one.value:
-        if f == "append":
-            after.setdefault(name, []).append(value)
+        if f != "r":
+            after[name] = [*after.get(name, []), value] if f == "append" else [value]
         elif one.outcome == "ok" and value != after.get(name, []):
             return None
     return after
@@ -63,7 +68,7 @@ def _has_snapshots(waiting: Sequence[Operation], running: Sequence[Any], lists: 
             if _has_snapshots(rest, [*running, (one, lists)], lists):
                 return True
     for one, snapshot in running:
-        appended = {name for f, name, _ in one.value if f == "append"}
+        appended = {name for f, name, _ in one.value if f != "r"}
         if all(lists.get(name) == snapshot.get(name) for name in appended):
             after = _run(one, snapshot) or {}
             rest = [other for other in running if other[0] is not one]

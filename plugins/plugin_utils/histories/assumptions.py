@@ -48,9 +48,16 @@ def completed(
         raise InputError([f"initial: given {quoted(write(initial))}; allowed: {allowed}"]) from None
     if initial is not None and model == "rw_register":
         _read_as_nil(operations, comparable(initial))
+    if model == "rw_register" and any(map(_writes_blindly, operations)):
+        remarks.assumed.append("blind writes are in a valid order, unless reads or real time show another")
     if any(one.f == "cas" and one.outcome == "fail" and not one.refused for one in operations):
         remarks.assumed.append("a failed cas only had no effect, unless its error is a mismatch")
     return operations
+
+
+def _writes_blindly(one: Operation) -> bool:
+    """Whether a transaction writes a register that it has not read."""
+    return "w" in {name: f for f, name, _ in reversed(one.value)}.values()
 
 
 def _read_as_nil(operations: Sequence[Operation], initial: Any) -> None:

@@ -38,6 +38,11 @@ class Clock:
 
     def tick(self, line: int, time: Any, since: float | None = None) -> int:
         """Return the time of the next event. For a completion, `since` is `latest` after its invocation."""
+        if self.timed and type(time) is int and self._last_ns < time < MAX_NS:  # the usual case
+            self._last_ns = self.latest = time
+            if since is None:
+                self._invoked = time
+            return time
         has_time = is_time(time)
         if has_time is not self._has_times:
             if self._has_times is not None:

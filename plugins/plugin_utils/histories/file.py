@@ -19,7 +19,7 @@ from .assumptions import bank_with_terms, completed, mark_final_reads
 from .calls import is_transaction, paired
 from .clock import MAX_NS
 from .edn import LineError
-from .events import read_events
+from .formats import read_events
 from .jepsen import OPERATIONS
 from .models import (
     ALIASES,

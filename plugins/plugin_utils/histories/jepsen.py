@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ...module_utils.values import not_allowed, quoted
@@ -61,7 +62,8 @@ class _Translation:
         by_name: dict[str, Callable[[Any], Any]] = {
             "cas": _comparison, "elements": _elements, "increment": _one, "increase": _amount,
             "count": _count, "transfer": _transfer, "balances": _balances, "open": _unchanged,
-            "txn": self._list_steps, "rw_txn": self._register_steps, "append": string,
+            "txn": partial(self._steps, "append", _elements), "rw_txn": partial(self._steps, "w", comparable),
+            "append": string,
             **dict.fromkeys(("get", "put"), lambda value: "" if value is None else string(value)),
         }  # fmt: skip
         self._values = by_name if model in OPERATIONS else {"cas": _comparison}
@@ -94,24 +96,16 @@ class _Translation:
             call.complete_ns, call.invoke_ns, call.node, outcome, error, phase, refused,
         )  # fmt: skip
 
-    def _list_steps(self, value: Any) -> list[list[Any]]:
-        """Return the steps of a transaction on lists. A list that does not exist is empty."""
-        return [
-            [f, name, _elements(item) if f == "r" else comparable(item)]
-            for f, name, item in self._steps(value, "append")
-        ]
-
-    def _register_steps(self, value: Any) -> list[list[Any]]:
-        return [[f, name, comparable(item)] for f, name, item in self._steps(value, "w")]
-
-    def _steps(self, value: Any, write: str) -> Iterator[tuple[str, str, Any]]:
-        if not isinstance(value, list):
-            raise ValueError(value)
-        for step in value:
-            f = step_of(step[0]) if isinstance(step, list) and len(step) == 3 else None
-            if f is None or f not in ("r", write):
+    def _steps(self, write: str, read: Callable[[Any], Any], steps: Any) -> Any:
+        """Return the steps of a transaction, changed in place to save memory."""
+        if type(steps) is not list:
+            raise ValueError(steps)
+        for step in steps:
+            f = step_of(step[0]) if type(step) is list and len(step) == 3 else None
+            if f not in ("r", write):
                 raise ValueError(step)
-            yield f, self._items[comparable(step[1])], step[2]
+            step[:] = f, self._items[comparable(step[1])], (read if f == "r" else comparable)(step[2])
+        return steps
 
 
 def _unchanged(value: Any) -> Any:

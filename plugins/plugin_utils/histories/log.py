@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from .edn import Keyword, LineError, Reader
+from .event import Event, event_of
 from .remarks import Remarks
 
 _START = r"(?<!\S)(\w[\w.-]*+|:(?!type\b)[\w.-]++)[ \t]++:(invoke|ok|fail|info)"
@@ -16,7 +17,7 @@ EVENT = re.compile(rf"{_START}[ \t]++:(\S++)[ \t]++(\S.*)", re.IGNORECASE)
 _BROKEN = re.compile(r"(?<!\S)[0-9]+\s+:(?:invoke|ok|fail|info)\b", re.IGNORECASE)
 
 
-def read_events(text: str, remarks: Remarks) -> Iterator[tuple[int, dict[str, Any]]]:
+def read_events(text: str, remarks: Remarks) -> Iterator[Event]:
     """Yield the events of a log with their lines, and count the other lines; raises LineError."""
     lines = text.split("\n")
     sent: dict[str, str] = {}
@@ -27,7 +28,7 @@ def read_events(text: str, remarks: Remarks) -> Iterator[tuple[int, dict[str, An
             remarks.doubt = f"line {number} has no line end and may be cut off; if it is complete, add one"
         elif match:
             sent[match[1]] = match[4]
-            yield number, _event(number, *match.groups())
+            yield event_of(number, _fields(number, *match.groups()))
         elif _BROKEN.search(line):
             raise LineError(number, "is not an operation: process, :type, :function and value")
         elif line.strip():
@@ -48,8 +49,8 @@ def _may_be_cut(line: str, match: re.Match[str] | None, sent: dict[str, str]) ->
     return kind.lower() == "ok" and not is_closed and text != sent.get(process)
 
 
-def _event(number: int, process: str, kind: str, f: str, text: str) -> dict[str, Any]:
-    """Return an event. Its error is any text after the value, or a keyword in place of the value."""
+def _fields(number: int, process: str, kind: str, f: str, text: str) -> dict[str, Any]:
+    """Return an event's fields. The error is any text after the value, or a keyword in its place."""
     event = {"process": int(process) if process.isdecimal() else process.lstrip(":"), "type": kind, "f": f}
     if event["process"] == "nemesis":  # its values need not be EDN
         return event

@@ -58,6 +58,7 @@ def test_a_violation_is_found_beside_a_key_that_explodes() -> None:
 def test_the_cap_on_memory_gives_unknown() -> None:
     base = history("n1 write 0 0-9")[0]
     appends = [replace(base, f="append", value=str(number) * MIB) for number in range(9)]
+    appends.append(replace(appends[0], value="0"))  # the start of another value, so only a search can decide
     final = replace(base, f="get", value="x", invoke_ns=10**11, complete_ns=10**11 + 1)
     result = check_linearizable_bounded([*appends, final], KeyValueModel(), max_memory_bytes=64 * MIB)
     assert result.verdict == "unknown"

@@ -17,6 +17,7 @@ from hypothesis import strategies as st
 NUMBER = st.integers(0, 99)
 NAME = st.sampled_from("abc")
 STEP = st.tuples(st.just("append"), NAME, NUMBER) | st.tuples(st.just("r"), NAME, st.lists(NUMBER))
+REGISTER_STEP = st.tuples(st.sampled_from("rw"), NAME, NUMBER)
 # The operations of each model: what is sent, and what is returned.
 VALUES: dict[str, dict[str, tuple[Any, Any]]] = {
     "register": {
@@ -34,6 +35,7 @@ VALUES: dict[str, dict[str, tuple[Any, Any]]] = {
         "balances": (st.none(), st.dictionaries(NAME, NUMBER)),
     },
     "list_append": {"txn": (st.lists(STEP.map(list), min_size=1),) * 2},
+    "rw_register": {"rw_txn": (st.lists(REGISTER_STEP.map(list), min_size=1),) * 2},
     "key_value": {"get": (st.none(), st.text()), "put": (st.text(), None), "append": (st.text(), None)},
     "registry": {"lookup": (st.none(), NUMBER | st.none()), "register": (NUMBER, None)},
 }  # fmt: skip
@@ -66,7 +68,7 @@ def operations(draw: st.DrawFn, model: str) -> list[Operation]:
 def seen(one: Operation) -> tuple[Any, ...]:
     """Return what an operation means; a list of a transaction has the key in its name."""
     key, value = one.key, one.value
-    if one.f == "txn":
+    if one.f.endswith("txn"):
         key, value = "", [[f, name if "/" in name else f"{key}/{name}", item] for f, name, item in value]
     return one.f, key, value, one.invoke_ns, one.complete_ns, one.node, one.outcome, one.error, one.refused
 

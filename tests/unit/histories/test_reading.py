@@ -12,34 +12,15 @@ from typing import Any
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.edn import Keyword, write
-from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.file import History, read_any
+from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.file import read_any
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories.jepsen import OPERATIONS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import FIELDS
+from ansible_collections.foundation.testbed.tests.support.history_files import done, edn, read
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given
 from hypothesis import strategies as st
-
-
-def read(folder: Path, text: str, model: str = "") -> History:
-    path = folder / "history"
-    path.write_text(text, encoding="utf-8")
-    return read_any(path, model)
-
-
-def edn(*events: str) -> str:
-    """Return a history from events such as `0 invoke read nil`."""
-    lines = []
-    for event in events:
-        process, kind, f, value = event.split(maxsplit=3)
-        lines.append(f"{{:process {process}, :type :{kind}, :f :{f}, :value {value}}}")
-    return "\n".join(lines)
-
-
-def done(f: str, sent: str, answer: str) -> tuple[str, str]:
-    """Return the events of an operation that succeeded."""
-    return f"0 invoke {f} {sent}", f"0 ok {f} {answer}"
 
 
 def test_a_log_is_read(tmp_path: Path) -> None:
@@ -57,7 +38,7 @@ def test_a_log_is_read(tmp_path: Path) -> None:
     assert (history.model, history.timed) == ("register", False)
     assert [(one.f, one.value, one.outcome, one.error, one.complete_ns) for one in history.operations] == [
         ("read", None, "ok", None, 4 * 10**9),
-        ("cas", (1, 2), "fail", "mismatch", 5 * 10**9),
+        ("cas", (1, 2), "fail", None, 5 * 10**9),
         ("write", 3, "info", "timed-out", 7 * 10**9),
         ("write", 4, "info", None, None),
     ]
@@ -89,7 +70,7 @@ def test_times_and_independent_keys_of_jepsen_are_read(tmp_path: Path) -> None:
     rows = [
         (one.f, one.key, one.value, one.invoke_ns, one.complete_ns, one.error) for one in history.operations
     ]
-    assert rows == [("cas", "7", (1, 2), 5, 9, '["refused" "n1"]'), ("read", "8", 3, 7, 8, None)]
+    assert rows == [("cas", "7", (1, 2), 5, 9, '[:refused "n1"]'), ("read", "8", 3, 7, 8, None)]
 
 
 def test_events_took_place_in_the_order_of_the_file(tmp_path: Path) -> None:
@@ -126,6 +107,10 @@ MODELS: dict[str, tuple[tuple[str, ...], list[tuple[str, Any]]]] = {
     "bank": (
         (*done("transfer", "{:from 0, :to 1, :amount 5}", "nil"), *done("read", "nil", "{0 5, 1 15}")),
         [("transfer", ["0", "1", 5]), ("balances", {"0": 5, "1": 15})],
+    ),
+    "rw_register": (
+        done("txn", "[[:w :x 1] [:r 2 nil]]", "[[:w :x 1] [:r 2 nil]]"),
+        [("rw_txn", [["w", "x", 1], ["r", "2", None]])],
     ),
     "list_append": (
         done("txn", "[[:append :x 1] [:r 2 nil]]", "[[:append :x 1] [:r 2 nil]]"),
@@ -168,17 +153,21 @@ MALFORMED = {
     "a wrong :type: given 'done'; allowed: fail, info, invoke, ok": (edn(ONE, "0 done write 1"), 2),
     "completes an operation that process 1 has not invoked": (edn(ONE, "1 ok write 1"), 2),
     "before that of line 1 has completed": (edn(ONE, ONE), 2),
-    "is not an operation: a map": (f"{edn(ONE)}\n5", 2),
+    "is in no supported format: given 5": (f"{edn(ONE)}\n5", 2),
     "given 'red'; allowed: cas, read, write": (edn(ONE, "1 invoke red nil"), 2),
     "a value that cas cannot have: 5": (edn(ONE, "1 invoke cas 5"), 2),
     "is not EDN: there is an unexpected end": (edn(ONE)[:-1], 1),
     "must have a :time": (f"{edn(ONE)}\n{{:process 1, :type :invoke, :f :read, :time 5}}", 2),
-    "is not in order": (
+    "completes an operation at 4, before": (
         "{:process 1, :type :invoke, :f :read, :time 2000000000}\n{:process 1, :type :ok, :f :read, :time 4}",
         2,
     ),
-    "is not an operation: process": ("x 0 :invoke :write 1\nx 0 :ok :write", 2),
-    "a value that is not EDN": ("x 0 :invoke :write 1\nx 0 :ok :write [1", 2),
+    "is not an operation: process": ("x 0 :invoke :write 1\nx 0 :ok :write\n", 2),
+    "a value that is not EDN": ("x 0 :invoke :write 1\nx 0 :ok :write [1\n", 2),
+    "is not JSON: Unterminated": ('[{"process": 0, "type": "invoke", "f": "read"},\n{"process": 0, "ty', 2),
+    "given a map with the keys ['op']": ('{"op": "read"}', 1),
+    "need a :process": ("{:type :invoke, :f :read}\n{:type :invoke, :f :read}", 2),
+    "a key without a value": (edn(ONE, "0 ok write 1", "0 invoke write {1}"), 3),
     "is not JSON": (own(own_line("invoke", 1, 10), '["ok", ', own_line("ok", 1, 20)), 3),
     "is incomplete": (own(own_line("invoke", 1, 10))[:-9], 2),
 }  # fmt: skip
@@ -208,9 +197,9 @@ def test_a_truncated_or_too_large_file_is_refused(tmp_path: Path, monkeypatch: p
     with pytest.raises(InputError, match="ended before"):
         read_any(path)
     monkeypatch.setattr(
-        "ansible_collections.foundation.testbed.plugins.plugin_utils.histories.file.MAX_BYTES", 9
+        "ansible_collections.foundation.testbed.plugins.plugin_utils.histories.source.MAX_BYTES", 9
     )
-    with pytest.raises(InputError, match="is larger than 9 bytes"):
+    with pytest.raises(InputError, match="is larger than the limit of 9"):
         read(tmp_path, edn(ONE))
 
 
