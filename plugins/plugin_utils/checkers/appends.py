@@ -12,6 +12,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, pairwise
+from operator import attrgetter
 from typing import Any
 
 from ...module_utils.model import APPEND, CAS, READ, WRITE
@@ -59,8 +60,8 @@ class _Key:
         self._lengths = sorted(set(map(len, self._writers)))
         puts = sorted((one for one in entries if one.kind == WRITE and not one.open), key=lambda one: one.end)
         self._put_ends = [one.end for one in puts]
-        self._latest_puts = list(
-            accumulate(puts, lambda one, other: other if other.start > one.start else one)
+        self._latest_puts: list[Entry] = list(
+            accumulate(puts, lambda a, b: max(a, b, key=attrgetter("start")))
         )
         self._before: dict[Entry, tuple[Entry | None, Entry]] = {}
         """For each writer that was read, the writer before it and a read that shows this."""
