@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-import random
 from functools import partial
 from typing import Any
 
-from ..workload import Promise, Workload, checks_of
+from ..workload import Promise, checks_of
 from .list_append import LISTS, MOST_STEPS, ListAppend
 
 
-class RwRegister(Workload):
+class RwRegister(ListAppend):
     """Each key is a group of three registers, `x`, `y` and `z`, on which clients run transactions.
 
     - `rw_txn`: takes steps such as `["w", "x", 7]` and `["r", "y", null]`, which take effect at one instant;
@@ -24,9 +23,7 @@ class RwRegister(Workload):
     """
 
     mix = {"rw_txn": 1}
-    read_only = frozenset()
     returns_value = frozenset({"rw_txn"})
-    refusals = frozenset({"conflict"})
     final_read = "rw_txn"
     initial = dict.fromkeys(LISTS)
     criteria = {
@@ -39,10 +36,6 @@ class RwRegister(Workload):
         "read uncommitted": Promise("Also allows `G1a`, `G1b` and `G1c`.", ()),
     }
 
-    def __init__(self, first: int, step: int) -> None:
-        super().__init__(first, step)
-        self._random = random.Random(first)
-
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Read registers in random order, and write unique values to some of them."""
         steps: list[list[Any]] = []
@@ -53,15 +46,11 @@ class RwRegister(Workload):
                 steps.append(["w", name, self.unique(MOST_STEPS * number + place)])
         return f, steps
 
-    def prepare_final(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
-        """Read all registers of a group."""
-        return f, [["r", name, None] for name in LISTS]
-
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
         check = checks_of("rw_register").check_registers
-        return {"register-isolation": partial(check, level=cls.promise or ListAppend.level)}
+        return {"register-isolation": partial(check, level=cls.promise or cls.level)}
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

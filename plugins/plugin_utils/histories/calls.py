@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from operator import itemgetter
 from typing import Any
 
 from ...module_utils.values import not_allowed
@@ -66,7 +68,7 @@ def paired(
     Raises LineError. This loop runs millions of times, so it calls few functions.
     """
     if options.order_by == "time":
-        events = sorted(events, key=_place_in_time)
+        events = _by_time(events)
     clock, rename = Clock(trusted=options.order_by == "line"), options.rename
     calls, nemesis, running = list[Call](), list[tuple[int, str]](), dict[int | str, tuple[Call, float]]()
     for line, kind, name, named, value, time, key, node, error, final in events:
@@ -80,16 +82,8 @@ def paired(
             continue
         call, since = running.pop(process, _IDLE)
         if kind == "invoke" and call is None:
-            call = Call(
-                line,
-                process,
-                f,
-                key,
-                value,
-                clock.tick(line, time),
-                None if node is None else as_text(node),
-                bool(final),
-            )
+            node_name = None if node is None else as_text(node)
+            call = Call(line, process, f, key, value, clock.tick(line, time), node_name, bool(final))
             running[process] = call, clock.latest
             calls.append(call)
         elif kind in OUTCOMES and call is not None and call.f == f:
@@ -114,12 +108,17 @@ def _unpaired(kind: str, process: int | str, running: Call | None) -> str:
     return f"invokes an operation before that of line {running.line} has completed{why}"
 
 
-def _place_in_time(event: Event) -> tuple[float, bool]:
-    """Return the place of an event by its time. Operations that touch overlap."""
-    line, kind, _, _, _, time, *_ = event
-    if not is_time(time):
-        raise LineError(line, "has no :time, which --order-by time needs")
-    return time, kind != "invoke"
+def _by_time(events: Iterable[Event]) -> list[Event]:
+    """Sort events by time. At equal times invocations come first, but each process keeps its order."""
+    placed, counts = [], Counter[tuple[str | None, float]]()
+    for event in events:
+        line, kind, _, process, _, time, *_ = event
+        if not is_time(time):
+            raise LineError(line, "has no :time, which --order-by time needs")
+        moment = as_text(process), time
+        counts[moment] = max(counts[moment], kind != "invoke") + 1
+        placed.append((time, counts[moment], event))
+    return [event for *_, event in sorted(placed, key=itemgetter(0, 1))]
 
 
 def is_transaction(value: Any) -> bool:

@@ -219,7 +219,7 @@ def run(**given: Any) -> None:
 @click.option("--initial", metavar="VALUE", help="What each register, key or counter holds at first.")
 @click.option("--total", type=int, help="The sum of a bank's balances; by default that of the first read.")
 @click.option("--accounts", metavar="A,B", help="The accounts of a bank.")
-@click.option("--negative-balances", is_flag=True, help="Allow them in a bank.")
+@click.option("--negative-balances", is_flag=True, default=None, help="Allow them in a bank.")
 @click.option("--rename", metavar="OLD=NEW,...", help="Map the history's operations to those of a model.")
 @click.option("--order-by", metavar="line|time", help="Which one holds if lines and times disagree.")
 @click.option("--export", type=click.Path(), help="Also write the history as Jepsen's EDN.")

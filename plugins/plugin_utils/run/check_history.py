@@ -73,7 +73,7 @@ def _check_all(
             lines.append(f"{results[-1]['verdict']:<8}{path}")
         except InputError as error:
             results.append({"verdict": "unknown", "reasons": [str(error)], "failed": True})
-            lines.append(f"unknown {path}: {str(error).removeprefix(f'{path}: ')}")
+            lines.append(f"unknown {error}" if str(path) in str(error) else f"unknown {path}: {error}")
     show("\n".join(printable(line, 1000) for line in lines))
     worst = min(results, key=lambda one: ("fail", "unknown", "pass").index(one["verdict"]))
     totals = counted(Counter(one["verdict"] for one in results))

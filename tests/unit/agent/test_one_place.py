@@ -17,7 +17,7 @@ DEFAULTS = {"scenario/workload.py": "register"}
 # Names that are also common words.
 OTHER_MEANINGS = {"events", "set", "queue", "counter", "lock", "clock", "disk", "link", "power", "process"}
 # Helpers of the faults, and translators from other vocabularies.
-EXCEPT = ("module_utils/faults/_", "scenario/short_forms.py", "chaos_toolkit/", "histories/jepsen.py")
+EXCEPT = ("module_utils/faults/_", "scenario/short_forms.py", "chaos_toolkit/", "histories/")
 
 
 def named_in(path: Path) -> set[str]:

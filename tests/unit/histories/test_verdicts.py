@@ -155,6 +155,12 @@ def test_an_invocation_may_have_an_earlier_time(tmp_path: Path) -> None:
     assert "where times go back (1)" in read(tmp_path, text).remarks.by_title()["Assumed"]
 
 
+def test_operations_that_touch_overlap_when_ordered_by_time(tmp_path: Path) -> None:
+    writer = ["0 invoke write 7 1", "0 ok write 7 2", "0 invoke write 8 2", "0 ok write 8 2"]
+    text = timed(*writer, "1 invoke read nil 2", "1 ok read nil 3")
+    assert judged(tmp_path, text, order_by="time").verdict == "pass"
+
+
 def test_two_completions_may_be_swapped(tmp_path: Path) -> None:
     text = timed("0 invoke write 7 1", "1 invoke read nil 2", "0 ok write 7 9", "1 ok read nil 8")
     assert judged(tmp_path, text).verdict == "pass"
