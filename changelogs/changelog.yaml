@@ -478,32 +478,80 @@ releases:
   0.4.0:
     changes:
       bugfixes:
+        - A bank's total is that of the first read, not the most frequent one. Empty
+          reads, nil balances and unknown accounts fail.
+        - A failed ``cas`` in a log says nothing about the register, unless its error
+          is a mismatch.
         - A fault of less than 1 s is proved only if it was observed for half of its
           length. It could start after its planned end and still be proved.
+        - A history in which no answer could have shown a violation is ``unknown``.
+        - A history whose times contradict the order of its lines is refused, unless
+          ``--order-by`` is given. Invocations may go back by any time.
         - A load generator could crash if an operation was due just when a load profile
           touched a rate of 0.
+        - A lock stays with its thread after ``:info``, and nil is a missing key in
+          ``key_value``.
+        - A locustfile that exits when it is imported, or that adds a required option,
+          is refused before the run starts.
         - A service could stay down or paused after the run if a ``process`` fault
           started about a second after the end of another.
+        - Chaos Toolkit actions that became a fault with another effect are now errors.
+          These are a clean shutdown (``poweroff`` without ``-f -n``, ``stop_instance``
+          and ``stop_instances`` without ``force``), ``reboot`` with options, ``-j
+          REJECT``, netem on ``lo``, a second netem on a device, and commands with
+          shell syntax.
+        - Chaos Toolkit arguments mean what they mean to their program. This corrects
+          numbers given as text (such as ``grace_period``), ``rand`` and ``count``
+          of ``delete_nodes``, the port of a proxy, large rates, port ranges, the
+          units of ``tc``, and the names that ``pkill`` matches.
+        - Chaos Toolkit faults last as long as written. Pauses of skipped activities
+          and of the hypothesis were dropped, pauses in the background delayed later
+          activities, short faults were stretched to 5 s, and an action could end
+          the wrong faults or none.
+        - Events of a process with a name are no longer dropped, and the last line
+          of a log is not trusted if it may be cut off.
+        - Values of histories are compared as in Clojure, so ``true`` is not 1. Vectors
+          and maps no longer crash checks.
       major_changes:
         - A run keeps one session with each host, and starts as soon as all are ready.
           Run ``testbed up`` once on an existing lab.
       minor_changes:
+        - A locustfile that does not import is reported with its line. A ``LoadTestShape``
+          gets a warning, as it is not used.
         - A run starts at a whole second only if it has a ``link`` fault.
+        - A scenario may be JSON. Files may have a byte order mark, be UTF-16, and
+          have tabs outside YAML's indentation.
         - A step of ``reset`` can be ``kill``, or a command that runs on one node
           after the other. All example systems have a ``reset``.
+        - An empty ``nodes``, a number such as ``010``, and a bare time in a short
+          form get a warning with their meaning.
         - Before a run, a system may take six operation timeouts to become healthy,
           and at least 5 s.
+        - Errors about a Chaos Toolkit experiment name the activity and its function.
+          A fault that differs a little from its action gets a warning.
+        - It checks counters with any amounts, Maelstrom's ``g-counter``, ``pn-counter``,
+          ``g-set`` and ``broadcast``, and transactions on registers.
+        - Its new options are ``--initial``, ``--total``, ``--accounts``, ``--negative-balances``,
+          ``--rename`` and ``--order-by``. It prints what it skipped and assumed.
+        - Large histories are checked at least three times faster, and transactions
+          need less than half the memory.
         - New commands are ``testbed reset``, ``report``, ``lock`` and ``unlock``.
           Messages name these commands instead of playbooks.
         - Partitions start and end at any millisecond. A partition with ``after``
           no longer waits for the next whole second.
         - Partitions, pauses and kills are proved from 0.2 s.
+        - Scenarios, ``cluster.yml`` and ``system.yml`` accept values as people type
+          them, such as ``1m30s``, ``30 sec``, ``500us``, ``20%``, ``512MB``, ``1GiB``,
+          ``10Mbit``, ``1e-3``, a start at ``0``, and one value for a list.
         - Suites and ``--repeat`` no longer start Ansible for each run, except for
           scenarios with ``options`` or a locustfile, or after a change to a role.
         - The checks of workloads stay on the controller, so a change to one needs
           no deployment.
+        - The controller needs ``backports.zstd`` before Python 3.14.
         - The kernel starts and ends ad hoc partitions too, so a clock fault on the
           same node can shift them.
+        - The new workload ``rw_register`` runs transactions on systems that cannot
+          append.
         - With ``nodes`` set to ``leader`` or ``followers``, each node asks only for
           the leader, 0.1 s before the start. After a late answer, ``for`` counts
           from the answer. A ``client.py`` can offer ``leader_status()`` for this.
@@ -511,15 +559,19 @@ releases:
           for ``recovery_time``; 5 s by default.'
         - '``testbed check`` and ``testbed try`` do not start Ansible, unless ``-e``
           or ``-v`` is given.'
+        - '``testbed check`` reads JSON, UTF-16, zstd, xz and bzip2, logs with any
+          preamble and errors, and whole ``store`` folders.'
         - '``testbed new`` writes a ``.gitignore``.'
         - '``testbed run`` deploys changed clients, workloads and roles by itself.
           ``testbed up`` skips the steps for which nothing has changed, unless ``--force``
           is given; ``self_contained`` in ``system.yml`` allows that for a role.'
-      release_summary: Runs start at once, faults can be short and exact, and a run
-        deploys what has changed by itself.
+      release_summary: Runs start at once and deploy what has changed. Faults can
+        be short and exact. Files are read as people have them.
     fragments:
       - engine.yml
+      - histories.yml
       - short_faults.yml
+      - typed_input.yml
     modules:
       - description: Carry out a run and collect its records (internal)
         name: carry_out
