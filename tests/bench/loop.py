@@ -16,6 +16,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import ansible_cfg
 from ansible_collections.foundation.testbed.tests.bench.overhead import HERE, ROOT, SCENARIO
 
 ROUNDS = 3
@@ -41,11 +42,11 @@ def cost(project: Path, *arguments: str) -> tuple[float, float]:
 def write_project(project: Path) -> None:
     """Write the role, the cluster, a scenario and a history."""
     shutil.copytree(ROOT / "roles/etcd", project / "roles/etcd")
-    (project / "inventories/loop").mkdir(parents=True)
+    shutil.copytree(ROOT / "inventories/local/group_vars", project / "inventories/loop/group_vars")
     cluster = yaml.safe_load((HERE / "inventory/cluster.yml").read_text(encoding="utf-8"))
     cluster |= {"testbed_id": "loop", "subnet": "10.77.82.0/24"}
     files = {"inventories/loop/cluster.yml": yaml.safe_dump(cluster), "short.yml": yaml.safe_dump(SCENARIO)}
-    for name, text in (files | {"history.edn": HISTORY}).items():
+    for name, text in (files | {"history.edn": HISTORY, "ansible.cfg": ansible_cfg()}).items():
         (project / name).write_text(text, encoding="utf-8")
 
 

@@ -35,8 +35,10 @@ class Release:
         self.checkout, self.testbed_id, self.folder = checkout, f"cost{number}", work / str(number)
         cluster = yaml.safe_load((HERE / "inventory/cluster.yml").read_text(encoding="utf-8"))
         cluster |= {"testbed_id": self.testbed_id, "subnet": f"10.77.{80 + number}.0/24"}
-        self.folder.mkdir()
-        for name, content in {"cluster": cluster, "short": SCENARIO}.items():
+        (self.folder / "group_vars").mkdir(parents=True)
+        # Without pre-vote, the member that returns forces an election, for which the final read must wait.
+        files = {"cluster": cluster, "short": SCENARIO, "group_vars/etcd": {"etcd_pre_vote": True}}
+        for name, content in files.items():
             (self.folder / f"{name}.yml").write_text(yaml.safe_dump(content), encoding="utf-8")
 
     def play(self, playbook: str, *variables: str) -> None:

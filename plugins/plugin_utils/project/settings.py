@@ -17,6 +17,8 @@ SETTINGS = (
     ),
     ("defaults", "interpreter_python", "ANSIBLE_PYTHON_INTERPRETER", "auto_silent"),
     ("connection", "pipelining", "ANSIBLE_PIPELINING", "true"),
+    # Without a path, the checks of `verify` log in again for every command.
+    ("ssh_connection", "control_path", "ANSIBLE_SSH_CONTROL_PATH", "%(directory)s/%%C"),
     ("inventory", "any_unparsed_is_failed", "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED", "true"),
 )
 ENVIRONMENT = {variable: value for _section, _key, variable, value in SETTINGS}

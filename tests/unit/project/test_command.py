@@ -116,6 +116,6 @@ def test_a_broken_system_keeps_nobody_from_logging_in(project):
 
 
 def test_other_projects_get_the_settings_that_this_one_is_tested_with():
-    own = configparser.ConfigParser()
+    own = configparser.ConfigParser(interpolation=None)
     own.read(ROOT / "ansible.cfg")
     assert all(own[section][key] == value for section, key, _variable, value in SETTINGS)
