@@ -8,3 +8,4 @@
       ansible.builtin.import_tasks: tasks/deploy_systems.yml
       vars:
         testbed_deploying: "{{ testbed_applications }}"
+        testbed_options: "{{ testbed_campaign_options[inventory_hostname] | default({}) }}"

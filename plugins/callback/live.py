@@ -36,18 +36,21 @@ from ..plugin_utils.inputs.printable import Terminal
 from ..plugin_utils.run import main_process
 
 INTERRUPTED = 99
+CAMPAIGNS = ("search", "regress")
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # Ansible looks for a task's result a thousand times a second, which takes CPU time from the nodes.
-LONG_TASKS = ("carry_out", "suite", "pipeline")
+LONG_TASKS = ("carry_out", "suite", "pipeline", *CAMPAIGNS)
 LONG_TASK_POLL_S = 0.03
 # Phase of the run once a task with this module has started; the engine names the phases itself.
 PHASES = {"compile": "before", "watch": "during", "collect": "after", "pipeline": "pipeline"}
+PHASES.update(dict.fromkeys(CAMPAIGNS, "campaign"))
 FIRST_WORDS = {
     "before": "Interrupted: the run will not start. Healing the nodes that wait for it.",
     "during": "Interrupted: reverting all faults, then collecting and judging the records.",
     "ending": "Interrupted: collecting and judging the records now.",
     "pipeline": "Interrupted: ending the active stages, then removing their clusters.",
+    "campaign": "Interrupted: reverting all faults, then reporting the results so far.",
 }
 AGAIN = "Press Ctrl-C again to stop at once."
 LAST_WORDS = {
@@ -56,6 +59,7 @@ LAST_WORDS = {
     "ending": "Stopped before the records were collected.",
     "after": "Stopped before the records were judged.",
     "pipeline": "Stopped. The active stages still end in the background, and remove their clusters.",
+    "campaign": "Stopped. The labs still revert their faults and clean up in the background.",
 }
 
 
@@ -82,7 +86,7 @@ class CallbackModule(CallbackBase):
             raise KeyboardInterrupt
         name = step_of(task)
         constants.DEFAULT_INTERNAL_POLL_INTERVAL = LONG_TASK_POLL_S if name in LONG_TASKS else self.poll_s
-        if name in ("compile", "pipeline"):
+        if name in ("compile", "pipeline", *CAMPAIGNS):
             main_process.forget_interrupt()
             main_process.remember_terminal()
             self.hold()
@@ -94,11 +98,11 @@ class CallbackModule(CallbackBase):
             self.folder = result.result.get("folder")
         if step_of(result.task) == "watch" and not main_process.interrupted():
             main_process.enter("ending")
-        if step_of(result.task) == "judge":
+        if step_of(result.task) in ("judge", *CAMPAIGNS):
             self.release()
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
-        if step_of(result.task) in ("compile", "carry_out", "admit", "judge"):
+        if step_of(result.task) in ("compile", "carry_out", "admit", "judge", *CAMPAIGNS):
             self.release()
 
     def v2_playbook_on_stats(self, stats):
@@ -133,7 +137,7 @@ class CallbackModule(CallbackBase):
 
     def what_is_left(self):
         """Return the commands that heal the nodes and judge the records."""
-        if main_process.phase() == "pipeline":
+        if main_process.phase() in ("pipeline", "campaign"):
             return ""
         sources = "".join(f" -i {short_name(source)}" for source in context.CLIARGS.get("inventory") or ())
         playbook = f"ansible-playbook{sources} foundation.testbed"

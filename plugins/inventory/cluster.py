@@ -165,6 +165,7 @@ nodes:
       memory: 256M
 """
 
+import json
 import os
 from pathlib import Path
 
@@ -183,7 +184,7 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.project.settings import HOSTS_ONLY
+from ..plugin_utils.project.settings import HOSTS_ONLY, LAB_COPY
 
 
 class InventoryModule(BaseInventoryPlugin):
@@ -201,6 +202,8 @@ class InventoryModule(BaseInventoryPlugin):
         folder, roles = Path(path).resolve().parent, all_systems()
         try:
             data, source = read_source(Path(path))
+            if LAB_COPY in os.environ:
+                data |= json.loads(os.environ[LAB_COPY])
             cluster = parse_cluster(data, source, set(roles), folder)
             systems = {name: system_of(name, cluster.provider) for name in cluster.system_names()}
             hosts = expand(cluster, systems)

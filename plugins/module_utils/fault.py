@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
+from .fault_variant import Variant
 from .management import addresses_in
 from .values import Parameter, text
 
@@ -132,6 +133,8 @@ class Fault:
     # Its parameters, and its rows in the fault catalogue.
     parameters: ClassVar[Mapping[str, Parameter]] = {}
     catalogue: ClassVar[Sequence[Row]] = ()
+    # The ways in which a search draws and weakens it.
+    variants: ClassVar[Sequence[Variant]] = ()
     # Whether its effect survives a reboot of the node.
     survives_reboot: ClassVar[bool] = False
     # After the fault ends, a probe checks that the node has recovered. `probe_needs` is what that probe
@@ -163,6 +166,11 @@ class Fault:
     def names_nodes(params: Mapping[str, Any]) -> Optional[str]:
         """Return the parameter that already names the nodes, if any; `nodes` must not be given with it."""
         return None
+
+    @staticmethod
+    def divides_nodes(params: Mapping[str, Any]) -> bool:
+        """Whether it divides its nodes among each other, so that a search must not give it just one."""
+        return False
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:

@@ -17,6 +17,8 @@ CORE_CHECKSUM = AGENT / "core"
 LOCUST = AGENT.with_name("locust")
 STATE = Path("/var/lib/foundation-testbed")
 RUNS = STATE / "runs"
+# In the folder of a run: the output of a forked agent, which has no connection to the journal.
+AGENT_LOG = "logs/agent.log"
 UNDO = STATE / "undo"
 # The role variables that a scenario set for the deployed system.
 ROLE_VARIABLES = STATE / "role_variables.json"

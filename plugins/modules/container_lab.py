@@ -106,6 +106,7 @@ from ..module_utils.agent.ansible_module import testbed_module
 from ..module_utils.lab import owner
 from ..module_utils.lab.bridge import bridge_name, present
 from ..module_utils.lab.command import LabError
+from ..module_utils.lab.copies import remove_copies
 from ..module_utils.lab.lab import Lab, NodesNotStarted
 from ..module_utils.lab.lab_record import LabRecord, wanted_nodes
 from ..module_utils.lab.node import Node
@@ -145,7 +146,7 @@ def make_absent(module: AnsibleModule, lab: Lab, _record: LabRecord) -> dict:
     there = lab.paths.home.exists() or present(bridge_name(lab.paths.testbed_id))
     diff = {"before": "".join(f"{n}\n" for n in lab.paths.node_names()), "after": ""}
     if not module.check_mode:
-        there = lab.destroy()
+        there = remove_copies(lab.paths) | lab.destroy()
     return {"changed": there, "diff": diff}
 
 

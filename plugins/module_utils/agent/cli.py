@@ -8,7 +8,6 @@ Each verb imports only what it needs: a run starts the agent several times on ev
 from __future__ import annotations
 
 import json
-import os
 import sys
 from importlib import import_module
 from pathlib import Path
@@ -17,20 +16,6 @@ from typing import Any, Callable
 from .staging import await_program, read_staged
 from .system import client_module, status
 from .undo import UndoJournal
-
-
-def load(folder: str, generator: str) -> int:
-    """Run one load generator of the run staged in `folder`."""
-    from ..load import locust
-    from ..load.main import run_load
-
-    wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
-    adapter = None if "locustfile" in wanted else client_module(wanted["system"])
-    program = await_program(Path(folder), "load", generator)
-    if adapter is None:
-        command = [*locust.command(), folder, generator]
-        os.execvp(command[0], command)
-    return run_load(wanted, program["start_wall_ns"], folder, adapter)
 
 
 def monitor(folder: str) -> int:
@@ -68,7 +53,7 @@ VERBS: dict[str, Callable[..., Any]] = {
     "task": lambda: part("tasks").main(),
     "run": lambda folder: part("runner").main(folder),
     "resume": lambda folder: part("runner").main(folder, resumed=True),
-    "load": load,
+    "load": lambda folder, generator: part("generator").generate(folder, generator),
     "monitor": monitor,
     "serve": lambda: part("serve").serve(),
     "revert": revert,

@@ -192,11 +192,11 @@ class FaultRun:
             event, felt_ns=self.clock.wall_ns(ended_s), resolution_ms=round((ended_s - began_s) * 1e3, 3)
         )
 
-    async def _edge(self, fault: Fault, event: str, at_s: float, wanted: bool) -> None:
-        """Detect and record when an effect starts or ends by itself."""
+    async def _edge(self, fault: Fault, event: str, at_s: float, wanted: bool) -> bool:
+        """Detect and record when an effect starts or ends by itself; returns False if that was missed."""
         await self.clock.until(at_s - EDGE_BEFORE_S if fault.feels else at_s)
         if not fault.feels:
-            return
+            return True
         times_ns = self.clock.wall_ns(at_s), self.clock.wall_ns(at_s + EDGE_AFTER_S)
         edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
         if wanted and edge and edge.resolution_ms is None and self.clock.now_s() < at_s:
@@ -204,6 +204,7 @@ class FaultRun:
             edge = await in_thread(watch_edge, fault.felt, wanted, *times_ns)
         if edge is not None:
             self.write(event, felt_ns=edge.felt_ns, resolution_ms=edge.resolution_ms)
+        return edge is not None
 
     async def _hold(self, fault: Fault) -> bool:
         """Observe the fault until its end; returns whether a state of the system ended it early."""
@@ -255,9 +256,8 @@ class FaultRun:
 
     async def _end(self, fault: Fault, by_itself: bool) -> None:
         """End the effect, or detect when it ends by itself; then check for traces and for recovery."""
-        if by_itself:
-            await self._edge(fault, "revert", self.end_s, wanted=False)
-        else:
+        masked = by_itself and not await self._edge(fault, "revert", self.end_s, wanted=False)
+        if not by_itself:
             await self.clock.until(self.end_s)
         last = await in_thread(fault.evidence)
         if by_itself:
@@ -265,6 +265,8 @@ class FaultRun:
         else:
             self.write("evidence", **last)
             await self._act("revert", fault.revert, fault.undo())
+        if masked:  # the judge checks that another fault had the same effect
+            self.write("masked", felt_ns=self.clock.wall_ns(self.clock.now_s()))
         self.journal.remove(self.run_id, self.fault_id)
         self.write("gone", traces=await in_thread(fault.traces), probe_passed=await fault.recovered())
         self.write("record", **last)

@@ -58,9 +58,9 @@ def objections(kind: str, program: dict[str, Any]) -> list[str]:
 
 
 def _healthy_soon(name: str, patience_s: float) -> dict[str, Any]:
-    deadline = time.monotonic() + patience_s
+    deadline, pause_s = time.monotonic() + patience_s, 0.05
     while not (answer := system.status(name))["healthy"] and time.monotonic() < deadline:
-        time.sleep(0.25)
+        time.sleep(pause_s := min(1.5 * pause_s, 0.25))
     return answer
 
 

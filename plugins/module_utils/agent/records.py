@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from ..log_end import log_end
-from ..paths import RUNS, packed_run, run_dir, unit_name
+from ..paths import AGENT_LOG, RUNS, packed_run, run_dir, unit_name
 
 KEEP_RUNS = 5
 
@@ -33,7 +33,7 @@ def pack(run: str, units: Iterable[str], log_paths: Iterable[str], since_wall_ns
     logs = folder / "logs"
     logs.mkdir(exist_ok=True)
     since = f"--since=@{since_wall_ns / 1e9:.3f}"
-    for unit in (*units, unit_name(run)):
+    for unit in units if (folder / AGENT_LOG).exists() else (*units, unit_name(run)):
         command = ["journalctl", "--no-pager", "--output=short-iso-precise", since, f"--unit={unit}"]
         journal = subprocess.run(command, capture_output=True, check=False)
         if journal.returncode == 0:  # the judge reports a missing log

@@ -229,14 +229,13 @@ class Agent:
             )
 
 
-async def _carry_out(folder: Path, resumed: bool) -> int:
-    helpers = Helpers(folder)
+async def _carry_out(folder: Path, resumed: bool, helpers: Helpers) -> int:
     if not (folder / PROGRAM).exists():
         await helpers.prepare(read_staged(folder))
     return await Agent(folder, await_program(folder, "run"), resumed, helpers).run()
 
 
-def main(folder: str, resumed: bool = False) -> int:
+def main(folder: str, resumed: bool = False, helpers: Optional[Helpers] = None) -> int:
     """Run the agent of the run staged in `folder`."""
     sys.setswitchinterval(SWITCH_INTERVAL_S)
-    return asyncio.run(_carry_out(Path(folder), resumed))
+    return asyncio.run(_carry_out(Path(folder), resumed, helpers or Helpers(Path(folder))))

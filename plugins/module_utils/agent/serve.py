@@ -8,7 +8,6 @@ It applies no fault and holds no lease: a run has its own unit, which does not d
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import select
@@ -20,7 +19,7 @@ from typing import Any, BinaryIO, Optional
 from ..fault import fault_class, fault_kinds
 from ..linux.tools import add_system_tools
 from ..paths import CHECKSUM
-from . import system, tasks
+from . import resetting, system, tasks
 
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.
 IDLE_S = 600.0
@@ -28,6 +27,13 @@ IDLE_S = 600.0
 
 def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:
     """Answer the requests on standard input. An agent that was replaced exits, so that the new one starts."""
+    try:
+        _serve(checksum, idle_s)
+    finally:
+        resetting.finish()
+
+
+def _serve(checksum: Path, idle_s: float) -> None:
     own = _read(checksum)
     requests, answers = _take_streams()
     add_system_tools()
@@ -38,7 +44,7 @@ def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:
         if request["module"] == "clock":  # a fork would add to the reading's error
             _send(answers, {"wall_ns": time.time_ns()})
         elif _read(checksum) == own:
-            _import_clients(request["arguments"].get("systems", ()))
+            _import_ahead(request["arguments"])
             _answer_in_child(request, answers)
         else:
             return
@@ -57,10 +63,14 @@ def _take_streams() -> tuple[BinaryIO, BinaryIO]:
     return requests, answers
 
 
-def _import_clients(systems: list[str]) -> None:
-    for name in systems:
-        with contextlib.suppress(Exception):  # the task reports it
-            system.client_module(name)
+def _import_ahead(arguments: dict[str, Any]) -> None:
+    """Import what a request needs, so that later ones find it imported."""
+    for name in arguments.get("systems", ()):
+        system.prepare(name)
+    if arguments.get("program", {}).get("episode"):
+        from .forking import preload  # slow import, only needed here
+
+        preload(arguments["program"])
 
 
 def _answer_in_child(request: dict[str, Any], answers: BinaryIO) -> None:

@@ -20,7 +20,7 @@ from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, records, staging, system
+from . import format_1, lock, records, resetting, staging, system
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault
@@ -103,12 +103,38 @@ def last_up(check: bool, record: bool, inputs: str, systems: list[str]) -> Answe
     }
 
 
+def objection(check: bool, faults: list[dict[str, Any]]) -> Answer:
+    """Return the first reason why this node cannot apply some faults."""
+    reasons = (reason for each in faults for reason in checks.objections(each["type"], each["node"]))
+    return {"objection": next(reasons, "")}
+
+
+def vacant(check: bool, run: str, previous: Optional[str]) -> Answer:
+    """Check that this node's data may be erased for a run; `taken` is the reason why not."""
+    try:
+        resetting.require_free(run, previous and parse_run_name(previous))
+    except (lock.Locked, NodeBusy) as error:
+        return {"taken": str(error)}
+    return {}
+
+
+def reset(check: bool, command: list[str], rest: list[list[str]]) -> Answer:
+    """Take one step of a reset."""
+    resetting.take_step(command, rest)
+    return {"changed": True}
+
+
 def stage(check: bool, program: dict[str, Any]) -> Answer:
     """Stage this node's part of a run, and arm it if the program has its start instant."""
     if check:
         return {"changed": True, "armed": False}
-    with claimed(program["run"]):
-        start_unit(program)
+    if program.get("episode"):
+        from .forking import start_forked  # slow import, only needed here
+
+        start_forked(program)
+    else:
+        with claimed(program["run"]):
+            start_unit(program)
     folder = run_dir(program["run"])
     if "start_wall_ns" in program:
         return _armed(folder)
@@ -251,9 +277,11 @@ def collected(check: bool, run: str) -> Answer:
     return {"changed": True}
 
 
+OF_A_CAMPAIGN = (objection, vacant, reset)
 OF_A_RUN = (preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
 TASKS: dict[str, Callable[..., Answer]] = {
-    task.__name__: task for task in (*OF_A_RUN, fault, heal, fault_info, healthy, deployment, last_up)
+    task.__name__: task
+    for task in (*OF_A_CAMPAIGN, *OF_A_RUN, fault, heal, fault_info, healthy, deployment, last_up)
 }
 
 

@@ -18,6 +18,9 @@ from .staging import PROGRAM, STAGED
 SLACK_S = 120
 # Seconds to revert everything, including large files; the agent itself ends much sooner.
 TAKE_BACK_S = 300
+NICE = -10
+# In the folder of a run with a forked agent: the file that it locks, and its mark that no fault is left.
+ALIVE, CLEAN = "alive", "clean"
 
 
 def plan_end_s(program: dict[str, Any]) -> float:
@@ -27,21 +30,25 @@ def plan_end_s(program: dict[str, Any]) -> float:
     return float(max([program["duration_s"] + final_read_s, *ends]))
 
 
-def unit_command(program: dict[str, Any], resumed: bool = False) -> list[str]:
-    """Return the command that starts a run's agent in its own unit."""
+def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = False) -> list[str]:
+    """Return the command that starts a run's agent in its own unit, or the unit that a forked one joins."""
     run = program["run"]
     agent = f"/usr/bin/python3 {AGENT}"
     ahead_s = program["start_wall_ns"] / 1e9 - time.time() if "start_wall_ns" in program else 0.0
     properties = {
         "ExecStopPost": f"{agent} revert {run}",
         "KillMode": "control-group",
-        "Nice": "-10",
+        "Nice": str(NICE),
         "OOMPolicy": "continue",
         "RuntimeMaxSec": str(int(ahead_s + plan_end_s(program) + SLACK_S)),
         "TasksMax": "infinity",
         "TimeoutStopSec": str(TAKE_BACK_S),
         "WorkingDirectory": str(run_dir(run)),
     }
+    main = [*agent.split(), "resume" if resumed else "run", str(run_dir(run))]
+    if forked:
+        main = ["/usr/bin/env", "--ignore-signal=TERM", "flock", ALIVE, "true"]
+        properties["ExecStopPost"] = f"/bin/sh -c 'test -e {CLEAN} || exec {properties['ExecStopPost']}'"
     return [
         "systemd-run",
         "--quiet",
@@ -49,19 +56,17 @@ def unit_command(program: dict[str, Any], resumed: bool = False) -> list[str]:
         "--collect",
         *(["--no-block"] if resumed else []),
         *(f"--property={name}={value}" for name, value in properties.items()),
-        *agent.split(),
-        "resume" if resumed else "run",
-        str(run_dir(run)),
+        *main,
     ]
 
 
-def start_unit(program: dict[str, Any]) -> None:
-    """Stage a host's part of a run and start its agent; raises TaskFailed."""
+def start_unit(program: dict[str, Any], forked: bool = False) -> None:
+    """Stage a host's part of a run and start its unit; raises TaskFailed."""
     folder = run_dir(program["run"])
-    folder.mkdir(parents=True)
+    folder.mkdir(parents=True, exist_ok=forked)
     write_json(folder / (PROGRAM if "start_wall_ns" in program else STAGED), program, durable=True)
     # A power cut during the run must not lose data that was written before it.
     subprocess.run(["sync", "-f", str(folder)], check=False)
-    done = subprocess.run(unit_command(program), capture_output=True, text=True, check=False)
+    done = subprocess.run(unit_command(program, forked=forked), capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise TaskFailed(f"the agent cannot be started: {done.stderr.strip()}")

@@ -21,7 +21,8 @@ from pathlib import Path
 from typing import Any, ClassVar, Optional
 
 from ..clock_reading import both_clocks
-from ..fault import Context, Fault, Row, Targets
+from ..fault import NETWORK, Context, Fault, Row, Targets
+from ..fault_variant import Variant, levels
 from ..linux import service_units
 from ..linux.files import read_json, write_json
 from ..paths import STATE
@@ -126,6 +127,16 @@ class Clock(Fault):
         "rate": Parameter(parse_speed, "skew: speed of the clock, such as 1.05 or -200ppm"),
         "interval": Parameter(parse_duration, "strobe: time between two jumps; 1s by default"),
     }
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant(
+            "clock-ahead", "the clock of {nodes} off by {offset}",
+            levels("offset", "+100ms", "+2s", "+60s", action="step"), shortest_s=1, hidden_by=[NETWORK],
+        ),
+        Variant(
+            "clock-behind", "the clock of {nodes} off by {offset}",
+            levels("offset", "-100ms", "-2s", "-60s", action="step"), shortest_s=1, hidden_by=[NETWORK],
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "clock: step",

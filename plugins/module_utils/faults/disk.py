@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ..fault import NETWORK, NODE, UNIT, Fault, Row, Targets
+from ..fault_variant import Variant, levels
 from ..values import Parameter, choice, whole
 from ._provider import own_disk_problems, programs
 
@@ -40,6 +41,12 @@ class Disk(Fault):
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant(
+            "slow-disk", "the disk of {nodes} slowed to {iops} operations/s",
+            levels("iops", 100, 50, 20, action="slow"), shortest_s=4, hidden_by=[NODE],
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "disk: I/O is slow",

@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
+from ..fault_variant import Variant
 from ..linux import own_limits
 from ..values import Parameter, choice, percentage, text
 
@@ -141,6 +142,9 @@ class DiskFill(Fault):
     }
     survives_reboot: ClassVar[bool] = True
     disables: ClassVar[Collection[str]] = (UNIT,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant("full-disk", "the disk of {nodes} full", [{"target": 100}], shortest_s=2, hidden_by=[UNIT]),
+    )
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "disk filled to a percentage",

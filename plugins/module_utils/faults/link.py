@@ -17,6 +17,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, Context, Fault, Row, Targets
+from ..fault_variant import RARELY, SOMETIMES, Variant, levels
 from ..packets import netem as _netem
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
@@ -94,6 +95,20 @@ class Link(Fault):
     }
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant(
+            "delay", "packets of {nodes} delayed by {delay}", levels("delay", "20ms", "100ms", "300ms"),
+            chance=SOMETIMES, shortest_s=1.2, hidden_by=[NETWORK], fewest_members=2,
+        ),
+        Variant(
+            "loss", "{loss} % of the packets of {nodes} lost", levels("loss", 10, 30, 60), chance=RARELY,
+            shortest_s=1.2, hidden_by=[NETWORK], fewest_members=2,
+        ),
+        Variant(
+            "duplicate", "{duplicate} % of the packets of {nodes} duplicated", levels("duplicate", 20, 80),
+            chance=RARELY, shortest_s=1.2, hidden_by=[NETWORK], fewest_members=2,
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row("link: delay", "delay: 50ms", _NETEM_NAMES, f"{_MEASURED}: their timing"),
         Row(

@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
+from ..fault_variant import Variant
 from ..values import Parameter, choice, flag, many, name, not_allowed
 from . import _hosts_files, _lookups
 
@@ -78,6 +79,9 @@ class NameService(Fault):
         "dns": Parameter(flag, "whether to cut off DNS as well, for all names", False),
     }
     disables: ClassVar[Collection[str]] = (UNIT,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant("no-names", "{nodes} unable to resolve names", [{"action": "nothing"}], shortest_s=2),
+    )
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "name service: names resolve to nothing",

@@ -16,6 +16,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, Context, Fault, Row, Targets
+from ..fault_variant import OFTEN, SOMETIMES, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets.probe import DISCARD, Probe, pings
@@ -67,6 +68,25 @@ class Partition(Fault):
     whole_jitter: ClassVar[bool] = True  # so that a seed keeps giving the same plan
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant("isolate", "{nodes} cut off", [{"shape": "alone"}], chance=OFTEN, fewest_members=2),
+        Variant(
+            "split", "{nodes} cut off together", [{}], "isolate", OFTEN, fewest_members=4,
+            count=lambda members: members // 2, aim=lambda few, rest: {"groups": {"rest": rest, "few": few}},
+        ),
+        Variant(
+            "cut", "{nodes} cut off from each other", [{}], chance=SOMETIMES, fewest_members=3,
+            count=lambda _members: 2, aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
+        ),
+        Variant(
+            "mute", "{nodes} unable to send", [{"shape": "one_way"}], chance=SOMETIMES, fewest_members=2,
+            aim=lambda one, rest: {"groups": {"from": one, "to": rest}},
+        ),
+        Variant(
+            "deafen", "{nodes} unable to receive", [{"shape": "one_way"}], chance=SOMETIMES, fewest_members=2,
+            aim=lambda one, rest: {"groups": {"from": rest, "to": one}},
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "partition: named groups",
@@ -125,6 +145,11 @@ class Partition(Fault):
     def names_nodes(params: Mapping[str, Any]) -> Optional[str]:
         """Return `groups` if given, as they name the nodes."""
         return "groups" if "groups" in params else None
+
+    @staticmethod
+    def divides_nodes(params: Mapping[str, Any]) -> bool:
+        """Whether it has a shape other than `alone`."""
+        return params.get("shape") not in (None, "alone")
 
     @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:

@@ -13,6 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ..fault import NETWORK, NODE, UNIT, Fault, Row, Targets
+from ..fault_variant import SOMETIMES, Variant
 from ..values import Parameter, choice, described, flag
 from ._provider import named, own_disk_problems
 from ._switches import OWN_KERNEL, refusal
@@ -49,6 +50,16 @@ class Power(Fault):
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant(
+            "crash", "the power of {nodes} cut", [{"action": "crash", "lose_unsynced": True}], "kill",
+            SOMETIMES, providers=["container"], shortest_s=4, hidden_by=[NETWORK, UNIT],
+        ),
+        Variant(
+            "reboot", "{nodes} rebooted", [{"action": "reboot"}], "kill", shortest_s=8,
+            hidden_by=[NETWORK, UNIT],
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "node: crash",

@@ -15,6 +15,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
+from ..fault_variant import Variant, levels
 from ..linux import service_units
 from ..values import Parameter, choice, parse_bandwidth, percentage, text, whole
 from . import _load, _press, _press_descriptors, _press_oom
@@ -96,6 +97,16 @@ class Pressure(Fault):
     }
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant(
+            "cpu", "{target} % of the CPU time of {nodes} used", levels("target", 50, 100, resource="cpu"),
+            shortest_s=4, hidden_by=[UNIT],
+        ),
+        Variant(
+            "memory", "{target} % of the memory of {nodes} used", levels("target", 80, 95, resource="memory"),
+            shortest_s=4, hidden_by=[UNIT],
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "pressure: memory to a percentage",

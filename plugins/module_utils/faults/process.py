@@ -17,6 +17,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
+from ..fault_variant import OFTEN, Variant
 from ..linux import processes, service_units
 from ..linux.processes import Process
 from ..values import Parameter, choice, flag, many, not_allowed
@@ -79,6 +80,14 @@ class ProcessFault(Fault):
     lasts_until_reverted: ClassVar[bool] = True
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant("pause", "{nodes} paused", [{"action": "pause"}], chance=OFTEN, hidden_by=[UNIT]),
+        Variant("kill", "{nodes} killed", [{"action": "kill", "hold": True}], "pause", OFTEN, hidden_by=[UNIT]),
+        Variant(
+            "terminate", "{nodes} terminated", [{"action": "terminate", "hold": True}], "pause", shortest_s=2,
+            hidden_by=[UNIT],
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "process: kill",

@@ -32,7 +32,7 @@ def start(run: Run, hosts: Hosts, user: User) -> bool:
     unready = {host: answer for host, answer in answers.items() if not answer.get("staged")}
     hosts.each(_ping, run, () if unready else None)
     arming_s = max(2 * (time.monotonic() - staged_s), (staged_s - began_s) / 3)
-    set_start(run, time.time_ns() + round(1e9 * ahead_s(run.plan, arming_s)))
+    set_start(run, time.time_ns() + round(1e9 * ahead_s(run.plan, arming_s, run.state.episode)))
     if unready or user.interrupted():
         _record(run, _unarmed(unready) or [BEFORE_THE_START], _declined(unready), user)
         return False
@@ -43,17 +43,21 @@ def _ping(run: Run, host: Host) -> Answer:
     return host.ask("progress", {"run": run.name})
 
 
-def ahead_s(plan: Plan, arming_s: float) -> float:
+def ahead_s(plan: Plan, arming_s: float, episode: bool = False) -> float:
     """Return the seconds from now to the start instant, if arming the hosts may take `arming_s`."""
     if provider_faults(plan) or any(part.locustfile for part in plan.load):
         return SLOW_AHEAD_S + arming_s
+    if episode:  # a late start costs only this episode
+        return AHEAD_S + arming_s / 2
     return max([AHEAD_S, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + arming_s
 
 
 def set_start(run: Run, earliest_wall_ns: int) -> None:
     """Record the start instant: the next millisecond, or the next second if a fault needs that."""
+    has_time = not run.state.episode
     on_the_second = any(
-        fault.kind.whole_seconds or fault.kind.prefers_whole_seconds for fault in run.plan.faults
+        fault.kind.whole_seconds or (fault.kind.prefers_whole_seconds and has_time)
+        for fault in run.plan.faults
     )
     step_ns = 10**9 if on_the_second else 10**6
     with run.editing() as state:
@@ -63,7 +67,11 @@ def set_start(run: Run, earliest_wall_ns: int) -> None:
 
 def stage(run: Run, host: Host) -> Answer:
     """Give a host its part of the plan; that also arms the host if the start instant is already chosen."""
-    program = program_of(run.plan, host.name, run.name, run.state.start_wall_ns, host.settings.systems)
+    state = run.state
+    program = program_of(run.plan, host.name, run.name, state.start_wall_ns, host.settings.systems)
+    if state.episode:
+        program.pop("monitor", None)
+        program["episode"] = True
     return host.ask("stage", {"program": program})
 
 

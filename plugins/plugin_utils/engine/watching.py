@@ -19,7 +19,7 @@ from .user import Output
 
 # Seconds to keep waiting for an observer after the time for the final read.
 PATIENCE_S = 30.0
-# Seconds between two looks at a host: usually, at the most, and within `ENDING_S` of the planned end.
+# Seconds between two looks at a host: usually, at the most, and within `ENDING_S` after the planned end.
 PAUSE_S, LONGEST_PAUSE_S, ENDING_PAUSE_S, ENDING_S = 1.0, 5.0, 0.1, 2.0
 # A slow host spends at most this share of its time on answering, as its load generator needs the rest.
 ANSWERING_SHARE = 0.2
@@ -59,7 +59,7 @@ def give_up_s(plan: Plan) -> float:
 
 def pause_s(left_s: float, took_s: float) -> float:
     """Return how long to wait after a look at a host that took `took_s`, with `left_s` of the plan to go."""
-    usual_s = ENDING_PAUSE_S if abs(left_s) < ENDING_S else PAUSE_S
+    usual_s = min(max(left_s, ENDING_PAUSE_S), PAUSE_S) if left_s > -ENDING_S else PAUSE_S
     return min(max(usual_s, took_s / ANSWERING_SHARE - took_s), LONGEST_PAUSE_S)
 
 

@@ -18,7 +18,7 @@ from ..records.ledger_entry import Entry, number, since
 from ..records.plan import Plan, PlannedFault
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
 from .fault_proof import lacks_of
-from .node_acts import ACT_S, NodeActs
+from .node_acts import ACT_S, EDGE_S, NodeActs
 
 
 def fault_results(plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None) -> list[JudgedFault]:
@@ -90,7 +90,7 @@ def _beside_others(
     needed = fault.kind.probe_needs
     boots = [acts for other in others if other.kind.boots(other.params) for acts in acts_of[other.id]]
     silencers = [acts for other in others if needed in other.kind.disables for acts in acts_of[other.id]]
-    return [
+    beside = [
         replace(
             _cut_as_planned(node, boots),
             others=tuple(
@@ -99,6 +99,25 @@ def _beside_others(
         )
         for node in acts_of[fault.id]
     ]
+    alike = [acts for other in others if other.type == fault.type for acts in acts_of[other.id]]
+    return [_ended_behind(node, alike) for node in beside]
+
+
+def _ended_behind(node: NodeActs, alike: Sequence[NodeActs]) -> NodeActs:
+    """Return the acts, ended by their removal if another fault still blocked a peer at the planned end."""
+    masked = node.first("masked")
+    is_hidden = any(
+        other.node == node.node
+        and other.held_s()
+        and set(other.blocked) & set(node.blocked)
+        and other.start_s - EDGE_S <= node.end_s < other.end_s
+        for other in alike
+    )
+    if masked is None or not is_hidden:
+        return node
+    unsure_ms = round((number(masked.get("t_s"), node.end_s) - node.end_s) * 1000, 3)
+    end = {**masked, "event": "revert", "resolution_ms": unsure_ms}
+    return replace(node, entries=(*node.entries, end))
 
 
 def _cut_as_planned(node: NodeActs, boots: Sequence[NodeActs]) -> NodeActs:

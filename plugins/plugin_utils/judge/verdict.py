@@ -40,10 +40,12 @@ def judge(
     *,
     preflight: Sequence[str] = (),
     checkers: Mapping[str, Mapping[str, Checker]] | None = None,
+    plant: bool = True,
 ) -> tuple[Results, RunRecords]:
     """Judge the run in ``run_dir``, write its results, and return them with the records that were read.
 
     ``preflight`` holds the reasons why the run was never started; ``checkers`` replaces the workloads' own.
+    Without ``plant``, a pass does not say what it would have caught.
     """
     folder = Path(run_dir)
     records = read_run(folder)
@@ -52,7 +54,7 @@ def judge(
     checks = run_checks(records.plan, records, checkers) if records.plan and not preflight else []
     name = folder.resolve().name
     results = _decided(records, checks, preflight, name)
-    if records.plan and checkers is None and set(results.reasons) <= {measures.NOT_PASSED}:
+    if plant and records.plan and checkers is None and set(results.reasons) <= {measures.NOT_PASSED}:
         results.would_have_caught = records.would_have_caught = would_have_caught(records.plan, records)
         if results.reasons:  # only the criterion detection_power is left
             results = _decided(records, checks, preflight, name)

@@ -11,7 +11,7 @@ from ..records.run_records import write_text
 from ..report import junit
 from ..report.markdown import MARKS, bullets, plain, table
 from ..report.page import environment
-from ..report.words import VERDICT_WORDS, amount, threshold
+from ..report.words import VERDICT_WORDS, amount, threshold, took
 from .results import PipelineResult, StageResult, missed, sentence
 from .stage import LOG
 
@@ -84,9 +84,3 @@ def _reasons(result: PipelineResult) -> list[str]:
     reasons = [f"{stage.name}: {stage.reason}" for stage in result.stages if stage.reason]
     remove = "A cluster is left over; remove it with: testbed down -i {}"
     return [*reasons, *map(remove.format, result.left_over)]
-
-
-def took(seconds: float) -> str:
-    """Return a duration in minutes and seconds."""
-    minutes, rest = divmod(round(seconds), 60)
-    return " ".join([f"{minutes} min"] * bool(minutes) + [f"{rest} s"] * bool(rest or not minutes))

@@ -12,9 +12,10 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from ..records.run_records import write_text
+from ..report.words import took
 from .clusters import recorded
 from .job import Job
-from .publish import publish, took
+from .publish import publish
 from .results import PipelineResult, StageResult
 from .stage import JOB, LOG, RESULT
 

@@ -20,7 +20,7 @@ from ..scenario.schedule import Span, own_id, spans
 from ..scenario.selection import choose
 
 Entry = dict[str, Any]
-# Seconds after a fault in which its nodes may still boot, and count as down.
+# Seconds after a fault in which no other one draws its nodes at random; after a boot they also count as down.
 BOOT_S = 5.0
 
 
@@ -90,7 +90,8 @@ def _fault(
     if takes_down:
         allowed = cluster.max_down if condition.max_down is None else condition.max_down
         taken = _taken({"targets": chosen, "start_s": span_s[0], **states})
-        at_most(allowed, _most_down(beside, span_s[0], taken), "nodes")
+        end_s = span_s[1] + BOOT_S * condition.kind.boots(condition.params)
+        at_most(allowed, _most_down(beside, (span_s[0], end_s), taken), "nodes")
     return {
         "id": fault_id,
         "type": condition.type,
@@ -158,18 +159,20 @@ def _taken(fault: Entry) -> Sequence[str]:
 def _down_between(faults: Sequence[Entry], start_s: float, end_s: float) -> list[Entry]:
     """Return the faults that have nodes down, or still booting, at some time within a span."""
     down = (fault for fault in faults if fault["takes_down"])
-    return [fault for fault in down if fault["start_s"] < end_s and start_s < _up_again_s(fault)]
+    return [fault for fault in down if fault["start_s"] < end_s and start_s < _up_again_s(fault, True)]
 
 
-def _up_again_s(fault: Entry) -> float:
+def _up_again_s(fault: Entry, as_if_booting: bool = False) -> float:
     """Return the time from which the nodes of a fault no longer count as down."""
-    lasts = fault_class(fault["type"]).damage_may_last(fault["params"])
-    return math.inf if lasts else float(fault["end_s"] + BOOT_S)
+    kind, params = fault_class(fault["type"]), fault["params"]
+    boots = as_if_booting or kind.boots(params)
+    return math.inf if kind.damage_may_last(params) else float(fault["end_s"] + BOOT_S * boots)
 
 
-def _most_down(beside: Sequence[Entry], start_s: float, chosen: Sequence[str]) -> set[str]:
+def _most_down(beside: Sequence[Entry], span_s: Span, chosen: Sequence[str]) -> set[str]:
     """Return the largest set of nodes that are down at the same time, including the chosen ones."""
-    instants = [start_s, *(fault["start_s"] for fault in beside if fault["start_s"] > start_s)]
+    start_s, end_s = span_s
+    instants = [start_s, *(fault["start_s"] for fault in beside if start_s < fault["start_s"] < end_s)]
     return max((_down_at(beside, at_s) | set(chosen) for at_s in instants), key=len)
 
 

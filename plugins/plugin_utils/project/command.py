@@ -212,6 +212,53 @@ def run(**given: Any) -> None:
     play("run", **given)
 
 
+with_labs = click.option(
+    "--labs", metavar="N", help="Labs side by side. Default: as many as there is room for."
+)
+
+
+@testbed.command()
+@click.argument("scenario", shell_complete=names_in("scenarios"))
+@click.option("--budget", metavar="TIME", help="For searching, shrinking and certifying. Default: 10m.")
+@click.option("--seed", type=click.IntRange(0), help="Replace the scenario's seed.")
+@click.option("--resume", is_flag=True, help="Continue the newest search of this scenario.")
+@click.option("--shard", metavar="K/N", help="Run one part of a search that several hosts share.")
+@with_labs
+@click.option("--check", is_flag=True, help="Only show what would be drawn.")
+@with_inventory
+@as_playbook
+def search(**given: Any) -> None:
+    """Find the smallest fault plans that break a system. SCENARIO may also be a system's name.
+
+    Every episode erases the data of the cluster's systems.
+    """
+    play("search", **given)
+
+
+@testbed.command()
+@click.argument("findings", metavar="[FINDING]...", nargs=-1, shell_complete=names_in("findings"))
+@click.option("--miss", metavar="CHANCE", help="Of missing a bug that is still there. Default: 1%.")
+@with_labs
+@click.option("--check", is_flag=True, help="Only show the number of runs.")
+@with_inventory
+@as_playbook
+def regress(**given: Any) -> None:
+    """Run the findings of a search again; by default all in findings/.
+
+    Every run erases the data of the cluster's systems.
+    """
+    play("regress", **given)
+
+
+@testbed.command()
+@click.argument("folders", metavar="FOLDER...", nargs=-1, required=True, type=click.Path())
+def merge(folders: Sequence[str]) -> None:
+    """Merge the shards of a search, without a lab."""
+    from ..campaign.merging import merge as merge_shards  # slow import, only needed here
+
+    finish(lambda: merge_shards(folders, RUNS.resolve(), Path("findings"), print))
+
+
 @testbed.command()
 @click.argument("history", metavar="FILE", type=click.Path())
 @click.option("--model", help="The workload that the history belongs to, such as register.")

@@ -116,7 +116,7 @@ def read(folder: Path) -> dict[str, Any]:
     return dict(json.loads((folder / "run.json").read_text(encoding="utf-8")))
 
 
-def merge(folder: Path) -> None:
+def merge(folder: Path, monitored: bool = True) -> None:
     """Merge the records collected in `nodes/<host>/`, then remove `nodes/`.
 
     Writes history.jsonl.gz, load.json, ledger.jsonl, samples.jsonl, cpu.jsonl, logs/<host>/ and, if the run
@@ -132,7 +132,8 @@ def merge(folder: Path) -> None:
     for name in ("ledger.jsonl", "samples.jsonl", "cpu.jsonl"):
         lines = [line for path in _files(parts, name) for line in _whole_lines(path)]
         write_text(folder / name, "".join(f"{line}\n" for line in sorted(lines, key=_time_of)))
-    _merge_monitoring(folder, parts)
+    if monitored:
+        _merge_monitoring(folder, parts)
     for part in parts:
         logs = folder / "logs" / part.name
         if (part / "logs").is_dir() and not logs.exists():

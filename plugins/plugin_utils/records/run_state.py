@@ -54,6 +54,8 @@ class RunState(_Record):
     seed: int | None = None
     command: str = ""
     provider: str = ""
+    episode: bool = False
+    """Whether the run is one of a campaign: it follows a reset, and has no probes and metrics."""
     warnings: list[str] = []
     client_settings: Any = None
     versions: dict[str, Any] = {}

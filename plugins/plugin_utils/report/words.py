@@ -126,3 +126,9 @@ def promised(check: JudgedCheck) -> str:
     return f"\u201c{check.promise}\u201d" + (
         f" (seen and allowed: {counted(check.allowed)})" if check.allowed else ""
     )
+
+
+def took(seconds: float) -> str:
+    """Return a duration in minutes and seconds."""
+    minutes, rest = divmod(round(seconds), 60)
+    return " ".join([f"{minutes} min"] * bool(minutes) + [f"{rest} s"] * bool(rest or not minutes))

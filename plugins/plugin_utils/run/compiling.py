@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.release import __version__ as ansible_version
 
+from ...module_utils.fault import ClusterView
 from ..cluster.power_switches import unreadable_settings
 from ..cluster.view import cluster_view
 from ..engine.user import Output
@@ -41,7 +42,7 @@ def create_run(
     scenario: str, how: Importing, runs_dir: Path | None, task_vars: Mapping[str, Any], output: Output
 ) -> Path | None:
     """Return the folder of a new run; without `runs_dir`, only show its timeline. Raises InputError."""
-    state = RunState(began_wall_ns=time.time_ns())
+    began_wall_ns = time.time_ns()
     cluster, path = cluster_view(task_vars), find_scenario(scenario)
     read = compiled(path, cluster, how)
     plan, hostvars = read.plan, task_vars["hostvars"]
@@ -52,16 +53,14 @@ def create_run(
         output.display(f"# {path.name}, as a scenario\n{read.imported}")
     for line in (*(f"{path.name}: left out: {part}" for part in read.unmapped), *read.warnings):
         output.warning(line)
-    state.client_settings = used_settings(read.data, cluster)
-    output.display((overview if runs_dir else timeline)(plan, state.client_settings))
+    client_settings = used_settings(read.data, cluster)
+    output.display((overview if runs_dir else timeline)(plan, client_settings))
     if runs_dir is None:
         return None
+    state = shared_state(cluster)
+    state.began_wall_ns, state.client_settings = began_wall_ns, client_settings
     state.scenario, state.seed, state.warnings = plan.scenario.name, plan.seed, list(read.warnings)
-    state.agent_sha256 = sha256(agent_archive()).hexdigest()
-    state.core_sha256, state.roles_sha256 = core_checksum(), role_checksums(cluster.workloads)
     state.command = command_to_repeat({"scenario": scenario, **how.overrides}, task_vars)
-    state.provider = hostvars[next(iter(cluster.nodes))]["testbed_provider"]
-    state.versions = {"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]}
     state.begin_step("preflight")
     written = path.with_name("scenario.yml") if is_saved_plan(path) else path
     folder = run_folder.create(runs_dir.resolve(), written, read.text, state, plan.scenario.name)
@@ -69,6 +68,17 @@ def create_run(
         write_text(folder / "scenario.yml", read.imported)
     write_json(folder / "role_variables.json", plan.role_variables)
     return folder
+
+
+def shared_state(cluster: ClusterView) -> RunState:
+    """Return the part of a run's state that does not depend on its scenario."""
+    return RunState(
+        agent_sha256=sha256(agent_archive()).hexdigest(),
+        core_sha256=core_checksum(),
+        roles_sha256=role_checksums(cluster.workloads),
+        provider=next(iter(cluster.provider.values())),
+        versions={"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]},
+    )
 
 
 def command_to_repeat(variables: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:

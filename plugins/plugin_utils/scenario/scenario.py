@@ -22,6 +22,7 @@ from .conditions import Broken, Condition
 from .locustfile import read_locustfile
 from .promises import AbortCondition, Criteria, SteadyState
 from .schedule import schedule_problems
+from .search import Certified, Search
 from .short_forms import translated
 from .surprises import surprises
 from .workload import Workload
@@ -84,6 +85,10 @@ class Scenario(HandWritten):
     excuse_starvation: Annotated[
         bool, Field(description="Whether a timing criterion that is missed on a starved machine is unknown.")
     ] = True
+    search: Annotated[Search, Field(description="What `testbed search` may draw.")] = Field(
+        default_factory=Search
+    )
+    finding: Certified | None = Field(None, description="Written by `testbed search`, for `testbed regress`.")
 
     _source: Source | None = PrivateAttr(default=None)
     _locustfile: dict[str, Any] = PrivateAttr(default={})

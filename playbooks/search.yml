@@ -1,0 +1,19 @@
+---
+- name: Refuse --limit
+  ansible.builtin.import_playbook: refuse_limit.yml
+  when: ansible_limit is defined
+
+- name: Search
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Find, shrink and certify failures
+      foundation.testbed.search:
+        scenario: "{{ scenario | default('') }}"
+        budget: "{{ budget | default(omit) }}"
+        seed: "{{ seed | default(omit) }}"
+        shard: "{{ shard | default(omit) }}"
+        resume: "{{ resume | default(omit) }}"
+        labs: "{{ labs | default(omit) }}"
+        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        findings_dir: "{{ testbed_findings_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/findings') }}"

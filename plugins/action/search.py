@@ -1,0 +1,70 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.search`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ..plugin_utils.campaign import beginning
+from ..plugin_utils.campaign.campaign import Campaign
+from ..plugin_utils.campaign.episode import scenario_text
+from ..plugin_utils.campaign.fault_plan import FaultPlan
+from ..plugin_utils.campaign.search import Search, notes_of
+from ..plugin_utils.campaign.space import Space
+from ..plugin_utils.campaign.subject import read_subject
+from ..plugin_utils.campaign.summary import Summary
+from ..plugin_utils.cluster.systems import read_system
+from ..plugin_utils.inputs.secrets import scenario_without_secrets
+from ..plugin_utils.run.agent_archive import role_checksums
+from ..plugin_utils.run.campaign_action import CampaignAction
+from ..plugin_utils.run.campaign_lab import require_reset
+
+
+class ActionModule(CampaignAction):
+    """Search for failures, shrink and certify them."""
+
+    ARGUMENTS: ClassVar = {
+        "scenario": {"type": "str", "required": True},
+        "budget": {"type": "str"},
+        "seed": {"type": "str"},
+        "shard": {"type": "str", "default": "1/1"},
+        "resume": {"type": "bool", "default": False},
+    }
+
+    def carry_out(self) -> dict[str, Any]:
+        space, summary, folder = self._prepare()
+        for warning in space.subject.warnings:
+            self.user.output.warning(warning)
+        if self._task.check_mode:
+            campaign = Campaign(space, (summary.shards[0], summary.of_shards))
+            first = scenario_without_secrets(scenario_text(campaign.scenario(campaign.next_episode([], 0))))
+            self.live.say("\n".join([*notes_of(space), "An episode:", first]))
+            return {"changed": False}
+        shard = f"-{summary.shards[0]}-of-{summary.of_shards}" * (summary.of_shards > 1)
+        folder = folder or self.new_folder(f"search-{summary.scenario}{shard}")
+        summary.run, summary.inventory = folder.name, self.inventory_option
+        with self.labs(folder, space.scenario(FaultPlan(min(space.durations_ms)), 1)) as labs:
+            Search(space, summary, folder, self.live).run(labs, self.interrupted)
+        from ..plugin_utils.campaign.publish import publish  # a large import would slow down every fork
+
+        return publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)
+
+    def _prepare(self) -> tuple[Space, Summary, Path | None]:
+        """Check all input; returns the folder only of a campaign that is resumed."""
+        seed, shard = self.whole_number("seed", 0, 2**63), beginning.parse_shard(self.options["shard"])
+        subject, folder, earlier = read_subject(self.options["scenario"], self.cluster, seed), None, None
+        require_reset(subject.parsed.system)
+        if self.options["resume"]:
+            folder, earlier = beginning.find_earlier(self.runs_dir, subject.name, shard)
+            subject.parsed.seed = earlier.seed if seed is None else seed
+        space = Space(subject, self.cluster)
+        budget_s = beginning.parse_budget(self.options["budget"], space)
+        deployed = [
+            role_checksums(self.cluster.workloads),
+            read_system(subject.parsed.system).model_dump(exclude_defaults=True, warnings=False),
+            [self.variables["hostvars"][name]["testbed_checksums"]["variables"] for name in space.members],
+        ]
+        summary = beginning.new_summary(space, shard, budget_s, deployed)
+        return space, beginning.resumed(summary, earlier, budget_s) if earlier else summary, folder

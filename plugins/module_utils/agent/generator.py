@@ -1,0 +1,24 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The process of one load generator."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from ..load import locust
+from ..load.main import run_load
+from .staging import await_program, read_staged
+from .system import client_module
+
+
+def generate(folder: str, generator: str) -> int:
+    """Run one load generator of the run staged in `folder`."""
+    wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
+    adapter = None if "locustfile" in wanted else client_module(wanted["system"])
+    program = await_program(Path(folder), "load", generator)
+    if adapter is None:
+        command = [*locust.command(), folder, generator]
+        os.execvp(command[0], command)
+    return run_load(wanted, program["start_wall_ns"], folder, adapter)

@@ -1,0 +1,59 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Take this node's steps of a reset. A reset that has begun is finished, even if the controller dies."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import subprocess
+from typing import Optional
+
+from ..linux.files import read_json, write_json
+from ..paths import VOLATILE_UNDO
+from .claim import NodeBusy, claimed
+from .heal import heal
+from .problems import TaskFailed
+
+# The commands that are left of a reset, and the standing agent that began it.
+LEFT = VOLATILE_UNDO.with_name("reset.json")
+COMMAND_S = 300.0
+
+Command = list[str]
+
+
+def require_free(run: str, previous: Optional[str]) -> None:
+    """Raise Locked, or NodeBusy if any run but the `previous` one is active; that one is ended."""
+    with contextlib.suppress(NodeBusy), claimed(run):
+        return
+    if previous:
+        heal(previous)
+    with claimed(run):
+        return
+
+
+def take_step(command: Command, rest: list[Command]) -> None:
+    """Run one command, and remember the rest; raises TaskFailed."""
+    LEFT.unlink(missing_ok=True)
+    if rest:
+        write_json(LEFT, {"agent": os.getppid(), "commands": rest})
+    _run(command)
+
+
+def finish() -> None:
+    """Run what is left of a reset that this standing agent began, so that no server stays stopped."""
+    with contextlib.suppress(OSError, TaskFailed):
+        if (left := read_json(LEFT)) and left["agent"] == os.getpid():
+            LEFT.unlink()
+            for command in left["commands"]:
+                _run(command)
+
+
+def _run(command: Command) -> None:
+    words = [os.path.expanduser(os.path.expandvars(word)) for word in command]  # noqa: PTH111  # as Ansible
+    try:
+        done = subprocess.run(words, capture_output=True, errors="replace", timeout=COMMAND_S, check=False)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise TaskFailed(str(error)) from None
+    if done.returncode:
+        raise TaskFailed(f"`{' '.join(command)}` ended with status {done.returncode}: {done.stderr[-300:]}")

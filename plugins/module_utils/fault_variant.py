@@ -1,0 +1,47 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How a search draws a fault type, and how it makes a drawn fault weaker (docs/adding-a-fault.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Callable, Optional
+
+Keys = Mapping[str, Any]
+OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
+
+
+@dataclass(frozen=True)
+class Variant:
+    """One way to draw a fault type; the search chooses the nodes and the times.
+
+    - `name`: unique among all fault types.
+    - `words`: what happens to `{nodes}`; it may use the keys of a level.
+    - `levels`: the keys of the condition, as in a scenario, from the weakest fault to the strongest.
+    - `weaker`: the variant to try when the weakest level is reached.
+    - `chance`: the share of the rounds that may draw it by default; 0 unless every correct system must
+      survive it. `providers` limits that default to some providers.
+    - `shortest_s`: the shortest length at which it can be proved.
+    - `hidden_by`: it cannot be proved beside a fault that `disables` one of these.
+    - `fewest_members`: the size of the smallest system in which it means something.
+    - `count`: returns the number of its nodes from that of the members.
+    - `aim`: returns the keys that name its nodes, from these and the other members; by default `nodes`.
+    """
+
+    name: str
+    words: str
+    levels: Sequence[Keys]
+    weaker: str = ""
+    chance: float = 0.0
+    providers: Collection[str] = ()
+    shortest_s: float = 0.2
+    hidden_by: Collection[str] = ()
+    fewest_members: int = 1
+    count: Callable[[int], int] = lambda _members: 1
+    aim: Optional[Callable[[list[str], list[str]], Keys]] = None
+
+
+def levels(key: str, *values: Any, **same: Any) -> list[Keys]:
+    """Return levels that differ in one key."""
+    return [{**same, key: value} for value in values]

@@ -1,0 +1,50 @@
+#!/usr/bin/python
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: regress
+short_description: Run the findings of a search again
+description:
+  - Runs each finding until it fails, or until a bug that is still there would hardly have been missed.
+  - The task fails unless the verdict is C(pass).
+version_added: 0.5.0
+extends_documentation_fragment: foundation.testbed.campaign_module
+options:
+  findings:
+    description: Names or paths of findings; by default all for the cluster's systems.
+    type: list
+    elements: str
+    default: []
+  miss:
+    description: Accepted chance of missing a bug that is still there.
+    type: str
+    default: 1%
+seealso:
+  - module: foundation.testbed.search
+"""
+
+EXAMPLES = r"""
+- name: Run all findings
+  foundation.testbed.regress:
+    runs_dir: "{{ playbook_dir }}/runs"
+    findings_dir: "{{ playbook_dir }}/findings"
+"""
+
+RETURN = r"""
+folder:
+  description: Folder with the results.
+  returned: unless nothing was started
+  type: str
+verdict:
+  description: One of C(pass), C(fail) and C(unknown).
+  returned: unless nothing was started
+  type: str
+testbed_exit:
+  description: Exit status for the verdict, or for the reason why nothing was started.
+  returned: unless in check mode
+  type: int
+  sample: 10
+"""

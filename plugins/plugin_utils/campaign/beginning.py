@@ -1,0 +1,82 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Check the options of a search, and find the campaign that it resumes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from ...module_utils.values import parse_duration, quoted
+from ...module_utils.words import duration, listed
+from ..inputs.validation import InputError
+from .space import Space
+from .summary import NAME, Summary, checksum, slug
+
+BUDGET_S, MOST_SHARDS = 600.0, 1000
+
+
+def parse_budget(given: str | None, space: Space) -> float | None:
+    """Return the seconds of a budget, if one is given; raises InputError."""
+    try:
+        budget_s = None if given is None else float(parse_duration(given))
+    except ValueError as error:
+        raise InputError([f"budget: {error}"]) from None
+    if (budget_s or BUDGET_S) < (least_s := 3 * min(space.durations_ms) / 1000):
+        allowed = f"at least {duration(least_s)}, the load of three episodes"
+        raise InputError([f"budget: given {duration(budget_s or BUDGET_S)}; allowed: {allowed}"])
+    return budget_s
+
+
+def parse_shard(given: str) -> tuple[int, int]:
+    """Return the number of a shard and that of all shards; raises InputError."""
+    match = re.fullmatch(r"\s*(\d{1,9})\s*(?:/|of)\s*(\d{1,9})\s*", given)
+    if not match or not 1 <= int(match[1]) <= int(match[2]) <= MOST_SHARDS:
+        allowed = f"K/N with K from 1 to N, and N up to {MOST_SHARDS}, such as 2/8"
+        raise InputError([f"shard: given {quoted(given)}; allowed: {allowed}"])
+    return int(match[1]), int(match[2])
+
+
+def new_summary(space: Space, shard: tuple[int, int], budget_s: float | None, system: object) -> Summary:
+    """Return the summary of a campaign without episodes; `system` stands for what is deployed."""
+    parsed = space.subject.parsed
+    inputs = {
+        "scenario": parsed.model_dump(exclude={"name", "description", "seed"}, exclude_defaults=True),
+        "seed": parsed.seed,
+        "cluster": [space.members, space.cluster.max_down, space.cluster.max_rate],
+        "system": system,
+    }
+    return Summary(
+        run="", scenario=slug(space.subject.name), title=parsed.name, seed=parsed.seed, shards=[shard[0]],
+        of_shards=shard[1], budget_s=budget_s or BUDGET_S, max_faults=parsed.search.max_faults,
+        inputs={name: checksum(value) for name, value in inputs.items()},
+    )  # fmt: skip
+
+
+def differences(one: Mapping[str, str], other: Mapping[str, str]) -> str:
+    """Return the names of the inputs in which two campaigns differ."""
+    return listed([name for name in one if one[name] != other.get(name)])
+
+
+def find_earlier(runs_dir: Path, scenario: str, shard: tuple[int, int]) -> tuple[Path, Summary]:
+    """Return the newest campaign of a scenario and shard; raises InputError."""
+    for path in sorted(runs_dir.glob(f"*-search-{slug(scenario)}*/{NAME}"), reverse=True):
+        earlier = Summary.read(path.parent)
+        if (earlier.scenario, earlier.shards, earlier.of_shards) == (slug(scenario), [shard[0]], shard[1]):
+            return path.parent, earlier
+    raise InputError(
+        [f"resume: given, but {runs_dir} has no such search of {scenario}; allowed: a new search"]
+    )
+
+
+def resumed(fresh: Summary, earlier: Summary, budget_s: float | None) -> Summary:
+    """Return the summary with which an earlier campaign goes on; raises InputError."""
+    if changed := differences(fresh.inputs, earlier.inputs):
+        raise InputError(
+            [f"resume: given another {changed} than {earlier.run} had; allowed: the same, or a new search"]
+        )
+    if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not earlier.ended_early:
+        allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"
+        raise InputError([f"budget: given {duration(budget_s)}; allowed: {allowed}"])
+    return fresh.model_copy(update={"budget_s": budget_s, "variants": earlier.variants})

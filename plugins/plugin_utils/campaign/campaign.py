@@ -1,0 +1,156 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a campaign knows, and which episode it wants next. Pure.
+
+Everything follows from the episodes so far, so reading them again resumes a campaign.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from itertools import combinations
+from typing import Any
+
+from pydantic import BaseModel
+
+from ..inputs.seeds import sub_seed
+from .draw import draw_plan
+from .fault_plan import FaultPlan
+from .finding import Finding, Trial
+from .outcome import Outcome
+from .space import Space
+from .timers import at_default_timers, changed_timers, stretch_of
+
+# While findings are worked on, every so many episodes one still searches.
+SEARCH_EVERY = 5
+# The runs that are set aside to remove the faults of a finding that has yet to be shrunk.
+REMOVING_RUNS = 40
+# The runs that take as long as one deployment of the system.
+DEPLOYING_RUNS = 10
+
+
+class Episode(BaseModel):
+    """One line of `episodes.jsonl`; the plan of a search's episode follows from its `round`."""
+
+    number: int
+    trial: Trial
+    seed: int
+    round: int | None = None
+    at_s: float = 0.0
+    outcome: Outcome = Outcome()
+
+    @property
+    def plan(self) -> FaultPlan:
+        """The plan that is run."""
+        return self.trial.plan.without(self.trial.without)
+
+
+class Totals(BaseModel):
+    """Counts of episodes; all but `episodes` and `busy` are of those that searched."""
+
+    episodes: int = 0
+    busy: float = 0.0
+    searched: int = 0
+    passed: int = 0
+    void: Counter[str] = Counter()
+    void_reasons: dict[str, str] = {}
+    """The first reason of each cause."""
+    pairs: Counter[str] = Counter()
+    """The episodes in which faults of two variants were proved, by `a b`."""
+    planted: Counter[str] = Counter()
+    caught: Counter[str] = Counter()
+
+    def count(self, episode: Episode) -> None:
+        """Add an episode."""
+        outcome = episode.outcome
+        self.episodes += 1
+        self.busy += outcome.busy
+        if episode.trial.purpose != "search":
+            return
+        self.searched += 1
+        if outcome.void:
+            self.void[outcome.void] += 1
+            self.void_reasons.setdefault(outcome.void, outcome.reason)
+            return
+        self.passed += not outcome.failures
+        names = sorted(fault.variant for fault in episode.plan.faults)
+        self.pairs.update(set(map(" ".join, combinations(names, 2))))
+        self.planted.update({each.violation: each.planted for each in outcome.caught})
+        self.caught.update({each.violation: each.caught for each in outcome.caught})
+
+    def __add__(self, other: Totals) -> Totals:
+        sums = {name: value + getattr(other, name) for name, value in self if name != "void_reasons"}
+        return Totals(**sums, void_reasons=other.void_reasons | self.void_reasons)
+
+
+class Campaign:
+    """Shard `k` of `n` draws the rounds `k`, `k + n`, and so on."""
+
+    def __init__(self, space: Space, shard: tuple[int, int] = (1, 1)):
+        self.space, self.totals = space, Totals()
+        self.findings: dict[str, Finding] = {}
+        self._number, (self._round, self._shards) = 0, shard
+
+    def record(self, episode: Episode) -> None:
+        """Take the outcome of an episode."""
+        self.totals.count(episode)
+        self._number = max(self._number, episode.number)
+        if episode.round is not None:
+            self._round = max(self._round, episode.round + self._shards)
+        trial, outcome = episode.trial, episode.outcome
+        if trial.kind:
+            self.findings[trial.kind].record(trial, outcome.shows(trial.kind))
+        for kind, sentence in outcome.failures.items():
+            if kind not in self.findings:
+                timers = bool(changed_timers(self.space))
+                self.findings[kind] = Finding(kind, sentence, episode.at_s, self.space, timers)
+            if kind != trial.kind:
+                self.findings[kind].witness(episode.plan)
+            elif episode.plan == self.findings[kind].plan:
+                self.findings[kind].sentence = sentence
+
+    def next_episode(self, running: Sequence[Episode], runs_left: float) -> Episode:
+        """Return the most useful episode beside those that are running; the budget lasts for `runs_left`."""
+        self._number += 1
+        seed = self.space.subject.parsed.seed
+        if trial := self._wanted(Counter(each.trial for each in running), runs_left):
+            return Episode(
+                number=self._number, trial=trial, seed=sub_seed(seed, f"run/{self._number}") % 10**9
+            )
+        own, self._round = self._round, self._round + self._shards
+        seed = sub_seed(seed, f"round/{own}") % 10**9
+        return Episode(
+            number=self._number, trial=Trial("search", draw_plan(self.space, seed)), seed=seed, round=own
+        )
+
+    def scenario(self, episode: Episode) -> dict[str, Any]:
+        """Return the scenario of an episode."""
+        if episode.trial.purpose == "timers":
+            return at_default_timers(self.space, episode.plan, episode.seed)
+        return self.space.scenario(episode.plan, episode.seed)
+
+    def _wanted(self, running: Counter[Trial], runs_left: float) -> Trial | None:
+        """Return a finding's trial; those that fail most often come first, as they take the fewest runs."""
+        findings = [each for each in self.findings.values() if any(each.wanted())]
+        findings.sort(key=lambda each: -each.shrinker.rate if each.shrinker else -1.0)
+        is_tight = runs_left < 1.2 * sum(map(self._runs_needed, findings))
+        rates_due = sum(each.certifying_runs for each in findings if not each.certified().runs)
+        for each in findings:
+            if each.shrinker and (runs_left < 1.2 * rates_due if each.shrinker.is_removing else is_tight):
+                each.is_hurried = True
+        trials = [trial for each in findings for trial, runs in each.wanted() if running[trial] < runs]
+        if runs_left < 1.2 * rates_due:  # a rate for every finding is worth more than the rest of one
+            trials.sort(key=lambda trial: trial.purpose != "certify" or bool(trial.without))
+        if trials and (is_tight or self._number % SEARCH_EVERY or trials[0].purpose == "timers"):
+            return trials[0]
+        return None
+
+    def _runs_needed(self, finding: Finding) -> float:
+        """Estimate the runs until a finding is certified, if its faults are not made milder."""
+        timers = DEPLOYING_RUNS + 3 * stretch_of(self.space, finding.plan) if finding.at_default_timers else 0
+        if finding.stage == "certifying":
+            return timers + sum(runs for _trial, runs in finding.wanted())
+        if finding.shrinker and not finding.shrinker.is_removing:
+            return timers + finding.certifying_runs * (1 + len(finding.plan.faults))
+        return timers + REMOVING_RUNS + 2 * finding.certifying_runs

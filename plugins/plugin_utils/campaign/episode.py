@@ -1,0 +1,155 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run one episode in one lab: reset the system, carry out the plan, judge the records."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ...module_utils.agent.ledger import STOPPED_EARLY
+from ...module_utils.fault import ClusterView
+from ...module_utils.record_format import FORMAT
+from ..engine.admission import admit
+from ..engine.answers import Answer
+from ..engine.ending import end_faults
+from ..engine.hosts import Host, Hosts
+from ..engine.life import carry_out
+from ..engine.preflight import preflight
+from ..engine.resetting import ResetStep, Taken, reset
+from ..engine.run import Run
+from ..engine.updating import can_update
+from ..engine.user import User
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
+from ..inputs.validation import InputError, parse_model
+from ..judge.verdict import judge
+from ..plan.client_options import used_settings
+from ..plan.compiler import compile_plan, plan_text
+from ..plan.programs import faults_to_check
+from ..records import run_folder
+from ..records.plan import Plan
+from ..records.run_records import write_text
+from ..records.run_state import RunState
+from ..scenario.scenario import Scenario
+from .outcome import UNHEALTHY, Outcome, outcome_of, unstarted
+
+ScenarioData = Mapping[str, Any]
+
+
+class LabUnusable(Exception):
+    """A lab can run no more episodes."""
+
+    def __init__(self, reason: str, status: ExitStatus = ExitStatus.VERDICT_UNKNOWN):
+        super().__init__(reason, status)
+        self.reason, self.status = reason, status
+
+
+def scenario_text(scenario: ScenarioData) -> str:
+    """Return a scenario as YAML."""
+    return "---\n" + yaml.dump(
+        scenario,
+        Dumper=yaml.CSafeDumper,
+        sort_keys=False,
+        default_flow_style=None,
+        width=160,
+        allow_unicode=True,
+    )
+
+
+@dataclass
+class Lab:
+    """A cluster that stays up. `folder` holds its current episode; `state` is what all its runs share."""
+
+    hosts: Hosts
+    cluster: ClusterView
+    user: User
+    folder: Path
+    state: RunState
+    reset_steps: Sequence[ResetStep]
+    deploy: Callable[[str, Mapping[str, Any]], None]
+    """Deploys all roles, with role variables for one system; raises LabUnusable."""
+    _last: Run | None = None
+
+    def check(self, scenario: ScenarioData, samples: Mapping[str, ScenarioData]) -> dict[str, str]:
+        """Return why hosts cannot apply the faults of a sample; raises LabUnusable if they refuse any run."""
+        for folder in self.folder.glob("*"):  # of a process that was killed
+            with contextlib.suppress(InputError):
+                end_faults(Run(folder), self.hosts, self.user, early=True)
+        plans = {name: self._create("check", each).plan for name, each in samples.items()}
+        run = self._create("check", scenario)
+        answers = self.hosts.each(partial(preflight, with_health=False), run)
+        if can_update(run, answers):  # the first episode does that
+            answers = {name: answer | {"outdated": {}} for name, answer in answers.items()}
+        admission = admit(answers, self.hosts.provider.kind)
+        self.hosts.provider.check(run, admission)
+        if admission.reasons:
+            raise LabUnusable("\n".join(admission.reasons), admission.status)
+        return {
+            name: printable(f"{host}: {answer['objection']}")
+            for name, plan in plans.items()
+            for host, answer in self.hosts.each(partial(_ask_for_objection, plan), run).items()
+            if answer.get("objection")
+        }
+
+    def run(self, name: str, scenario: ScenarioData, plant: bool) -> tuple[Outcome, Path]:
+        """Return the outcome of an episode, and its records until the next one; raises LabUnusable."""
+        run = self._create(name, scenario)
+        while not (problems := self._reset(run)) and not carry_out(run, self.hosts, self.user):
+            self.deploy(run.plan.scenario.system, run.plan.role_variables)
+        if problems:
+            return Outcome(void=UNHEALTHY, reason=printable(problems[0])), run.folder
+        return unstarted(run.state) or _judge(run, plant), run.folder
+
+    def restore(self) -> None:
+        """Leave the system as `testbed up` would: without the options and the damage of the last episode."""
+        if self._last:
+            self._reset(self._last)
+            if self._last.plan.role_variables:
+                self.deploy(self._last.plan.scenario.system, {})
+
+    def _reset(self, run: Run) -> list[str]:
+        previous, self._last = self._last.name if self._last else None, run
+        try:
+            return reset(run, self.hosts, self.reset_steps, previous)
+        except Taken as error:
+            self._last = None
+            raise LabUnusable(str(error)) from None
+
+    def _create(self, name: str, scenario: ScenarioData) -> Run:
+        """Replace the last episode's folder with that of a new one."""
+        shutil.rmtree(self.folder, ignore_errors=True)
+        run = Run(run_folder.free_folder(self.folder, run_folder.run_name(name, datetime.now(UTC))))
+        plan = compile_plan(name, parse_model(Scenario, scenario, name), self.cluster)
+        write_text(run.folder / "scenario.yml", scenario_text(scenario))
+        write_text(run.folder / "plan.json", plan_text(plan))
+        own = {"format": FORMAT, "run": run.name, "scenario": name, "seed": plan["seed"], "episode": True}
+        state = self.state.model_copy(update={**own, "began_wall_ns": time.time_ns(), "steps": []})
+        state.client_settings = used_settings(plan, self.cluster)
+        state.begin_step("preflight")
+        state.write(run.folder)
+        return run
+
+
+def _ask_for_objection(plan: Plan, _run: Run, host: Host) -> Answer:
+    return host.ask("objection", {"faults": faults_to_check(plan, host.name)})
+
+
+def _judge(run: Run, plant: bool) -> Outcome:
+    run_folder.merge(run.folder, monitored=False)
+    with run.editing() as state:
+        state.begin_step(None)
+        state.wall_s = round((time.time_ns() - state.began_wall_ns) / 1e9, 3)
+    results, records = judge(run.folder, plant=plant)
+    if not state.stopped and any(entry.get("message") == STOPPED_EARLY for entry in records.ledger):
+        raise LabUnusable(results.aborted or "An episode was ended on its nodes, as by `testbed heal`.")
+    return outcome_of(results, records)

@@ -1,0 +1,134 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One kind of failure, from the first plan that showed it to its certificate. Pure."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from .fault_plan import FaultPlan
+from .shrink import Shrinker
+from .space import Space
+from .statistics import Tally
+
+# A plan that has failed is shrunk if it fails again so often within so many runs. If not, others are tried.
+ENOUGH_FAILURES, CONFIRMING_RUNS = 3, 10
+# The most plans that wait to be confirmed, and the most that are ever tried.
+WAITING_PLANS, MOST_PLANS = 3, 12
+# By the least estimated rate: so many runs of a certificate are likely to tell a plan from one that never fails.
+CERTIFYING_RUNS = ((0.88, 10), (0.45, 20), (0.0, 40))
+DEFAULT_TIMER_RUNS = 5
+
+
+class Trial(NamedTuple):
+    """Why an episode is run; a certificate also runs its plan `without` the fault of each number."""
+
+    purpose: Literal["search", "confirm", "shrink", "certify", "timers"]
+    plan: FaultPlan
+    kind: str = ""
+    without: int = 0
+
+
+class Finding:
+    """`tallies` are by trial, so the runs that guided shrinking never count for the certificate."""
+
+    def __init__(self, kind: str, sentence: str, first_s: float, space: Space, changed_timers: bool):
+        self.kind, self.sentence, self.first_s = kind, sentence, first_s
+        self._space, self._changed_timers = space, changed_timers
+        self.seen = 0
+        self.witnesses: list[FaultPlan] = []
+        """Plans that have shown the failure; from the start of shrinking, only the one that is shrunk."""
+        self.shrinker: Shrinker | None = None
+        self.tallies: defaultdict[Trial, Tally] = defaultdict(Tally)
+        self.is_hurried = False
+        """Whether the plan is certified as it is, because the budget is running out."""
+
+    @property
+    def plan(self) -> FaultPlan:
+        """The simplest plan so far."""
+        if self.shrinker:
+            return self.shrinker.plan
+        return max(self.witnesses, key=lambda plan: self.confirmed(plan).failed)
+
+    def confirmed(self, plan: FaultPlan) -> Tally:
+        """Return the runs that tried to make a witness fail again."""
+        return self.tallies[Trial("confirm", plan, self.kind)]
+
+    def certified(self, without: int = 0) -> Tally:
+        """Return the certificate's runs of the plan, or of the plan without a fault."""
+        return self.tallies[Trial("certify", self.plan, self.kind, without)]
+
+    @property
+    def at_default_timers(self) -> Tally | None:
+        """The runs with the system's own timers; None if the scenario changes none."""
+        return self.tallies[Trial("timers", self.plan, self.kind)] if self._changed_timers else None
+
+    @property
+    def certifying_runs(self) -> int:
+        """The size of the certificate, which does not depend on its own runs."""
+        rate = self.shrinker.rate if self.shrinker else 1.0
+        return next(runs for least, runs in CERTIFYING_RUNS if rate >= least)
+
+    @property
+    def stage(self) -> str:
+        """What is being done."""
+        if self.shrinker is None:
+            return "confirming" if self._waiting() else "not reproduced"
+        if self.shrinker.wanted and not self.is_hurried:
+            return "shrinking"
+        return "certifying" if any(self.wanted()) else "certified"
+
+    def witness(self, plan: FaultPlan) -> None:
+        """Note that a plan has shown the failure."""
+        self.seen += 1
+        has_room = len(self._waiting()) < WAITING_PLANS and len(self.witnesses) < MOST_PLANS
+        if self.shrinker is None and has_room and plan not in self.witnesses:
+            self.witnesses.append(plan)
+
+    def record(self, trial: Trial, failed: bool | None) -> None:
+        """Take the result of one of its trials; None if it was void."""
+        if trial.purpose == "shrink" and self.shrinker:
+            self.shrinker.record(trial.plan, failed)
+            return
+        self.tallies[trial].add(failed)
+        failures = self.confirmed(self.plan).failed
+        has_tried = len(self.witnesses) - len(self._waiting()) >= WAITING_PLANS or not self._waiting()
+        if self.shrinker is None and (failures >= ENOUGH_FAILURES or (failures and has_tried)):
+            self.witnesses = [self.plan]
+            self.shrinker = Shrinker(self._space, self.plan, self.confirmed(self.plan))
+
+    def wanted(self) -> Iterator[tuple[Trial, int]]:
+        """Yield the trials that are of use now, each with a number of runs, the most useful first."""
+        if self.shrinker is None:
+            for plan in self._waiting():
+                tally = self.confirmed(plan)
+                runs = min(ENOUGH_FAILURES - tally.failed, CONFIRMING_RUNS - tally.runs)
+                yield Trial("confirm", plan, self.kind), runs
+        elif self.shrinker.wanted and not self.is_hurried:
+            yield from (
+                (Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items()
+            )
+        else:
+            yield from self._certificate()
+
+    def _waiting(self) -> list[FaultPlan]:
+        """Return the witnesses that need more runs, the most promising first."""
+        tallies = {plan: self.confirmed(plan) for plan in self.witnesses}
+        plans = [
+            plan for plan, each in tallies.items() if each.runs < CONFIRMING_RUNS and not each.is_mostly_void
+        ]
+        return sorted(plans, key=lambda plan: -(tallies[plan].failed + 1) / (tallies[plan].runs + 2))
+
+    def _certificate(self) -> Iterator[tuple[Trial, int]]:
+        numbers = sorted(
+            (fault.number for fault in self.plan.faults), key=lambda each: self.certified(each).runs
+        )
+        for without in (0, *numbers):
+            tally = self.certified(without)
+            if tally.runs < self.certifying_runs and not tally.is_mostly_void:
+                yield Trial("certify", self.plan, self.kind, without), self.certifying_runs - tally.runs
+        timers = self.at_default_timers
+        if timers and not (timers.failed or timers.is_mostly_void) and timers.runs < DEFAULT_TIMER_RUNS:
+            yield Trial("timers", self.plan, self.kind), 1  # one at a time: its lab has to be deployed again

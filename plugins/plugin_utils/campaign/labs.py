@@ -1,0 +1,157 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Keep one or several labs busy with episodes, and survive the crash of any of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from multiprocessing.connection import wait
+from pathlib import Path
+from typing import Any, Protocol
+
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
+from .episode import LabUnusable, ScenarioData
+from .lab_process import LabCrashed, LabProcess, OpenLab
+from .outcome import CRASHED, REFUSED, UNHEALTHY, Outcome
+from .room import Room, labs_for
+
+BROKEN = {
+    UNHEALTHY: ExitStatus.CLUSTER_NOT_HEALTHY, REFUSED: ExitStatus.TESTBED_FAILED,
+    CRASHED: ExitStatus.TESTBED_FAILED,
+}  # fmt: skip
+# A lab is given up after so many episodes in a row that are void for such causes.
+MOST_BROKEN = 3
+# Creating a lab pays only if the work lasts for so many more seconds.
+WORTH_A_LAB_S = 120.0
+
+
+@dataclass(frozen=True)
+class Job:
+    """An episode to run; `about` is the work's own."""
+
+    name: str
+    scenario: ScenarioData
+    about: Any
+    plant: bool = False
+
+
+class Work(Protocol):
+    """A search, or the runs of regressions."""
+
+    def left_s(self) -> float:
+        """Return for how long the work may go on; 0 or less ends it."""
+
+    def next_job(self, running: Sequence[Job]) -> Job | None:
+        """Return a job beside those that are running."""
+
+    def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
+        """Take the outcome of a job; its records are gone afterwards."""
+
+    def show(self, labs: int) -> None:
+        """Show the progress."""
+
+
+@dataclass
+class _Slot:
+    process: LabProcess
+    is_ready: bool = False
+    job: Job | None = None
+    broken: int = 0
+
+
+class Labs:
+    """Lab 1 is the user's own cluster. `first` labs are created at once, and up to `most` if there is room."""
+
+    def __init__(
+        self, open_lab: OpenLab, scenario: ScenarioData, first: int, most: int, warn: Callable[[str], None]
+    ):
+        self._open_lab, self._scenario, self._warn = open_lab, scenario, warn
+        self._wanted, self._most = first, most
+        self._slots: dict[int, _Slot] = {}
+        self._room: Room | None = None
+
+    def __enter__(self) -> Labs:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        """Interrupt all episodes, remove the copies, and restore the user's cluster."""
+        for slot in self._slots.values():
+            slot.process.call(None)
+        for number, slot in self._slots.items():
+            for result in slot.process.wait():
+                if isinstance(result, LabCrashed) or (number == 1 and isinstance(result, LabUnusable)):
+                    self._warn(f"Lab {number} was not restored: {result.args[0]}")
+
+    def check(self, samples: Mapping[str, ScenarioData]) -> dict[str, str]:
+        """Open lab 1, and return why it cannot apply the faults of a sample; raises LabUnusable."""
+        slot = self._start(1, samples)
+        slot.is_ready = True
+        try:
+            return dict(slot.process.result())
+        except LabCrashed as error:
+            raise LabUnusable(str(error), ExitStatus.TESTBED_FAILED) from None
+
+    def carry_out(self, work: Work, interrupted: Callable[[], bool]) -> None:
+        """Run jobs until the work ends; raises LabUnusable if lab 1 is."""
+        while work.left_s() > 0 and not interrupted():
+            self._adapt(work)
+            working = [slot for _number, slot in sorted(self._slots.items()) if slot.is_ready][: self._wanted]
+            for slot in (slot for slot in working if slot.job is None):
+                slot.job = work.next_job([each.job for each in self._slots.values() if each.job])
+                if slot.job:
+                    slot.process.call("run", slot.job.name, slot.job.scenario, slot.job.plant)
+            work.show(len(working))
+            answered = wait([slot.process.pipe for slot in self._slots.values()], 0.25)
+            for number in [number for number, slot in self._slots.items() if slot.process.pipe in answered]:
+                try:
+                    self._take_result(number, work)
+                except LabUnusable as error:
+                    if number == 1:
+                        raise
+                    self._warn(f"Going on without lab {number}: {error.reason}")
+                    self._close(number)
+                    self._most = len(self._slots)
+
+    def _adapt(self, work: Work) -> None:
+        """Add labs where the machine has room, and rest some while it is starved."""
+        if self._most > 1 and not (self._room and all(slot.is_ready for slot in self._slots.values())):
+            self._room = Room()  # creating a lab takes all of the CPU time
+        elif self._room and (idle_share := self._room.idle_share()) is not None:
+            limit = self._most if work.left_s() > WORTH_A_LAB_S else len(self._slots)
+            self._wanted = min(labs_for(idle_share, self._wanted), limit)
+        while len(self._slots) < min(self._wanted, self._most):
+            self._start(max(self._slots) + 1, {})
+
+    def _take_result(self, number: int, work: Work) -> None:
+        slot = self._slots[number]
+        job, slot.job = slot.job, None
+        try:
+            result = slot.process.result()
+            slot.is_ready = True
+        except LabCrashed as error:
+            if not slot.is_ready:
+                raise LabUnusable(str(error), ExitStatus.TESTBED_FAILED) from None
+            result = Outcome(void=CRASHED, reason=printable(error, 1000)), None
+            self._close(number)
+            self._start(number, {}).broken = slot.broken
+        if job:
+            (outcome, records), slot = result, self._slots[number]
+            work.record(job, outcome, records)
+            slot.broken = slot.broken + 1 if outcome.void in BROKEN else 0
+            if slot.broken >= MOST_BROKEN:
+                raise LabUnusable(
+                    f"{MOST_BROKEN} episodes in a row were void: {outcome.reason}", BROKEN[outcome.void]
+                )
+
+    def _start(self, number: int, samples: Mapping[str, ScenarioData]) -> _Slot:
+        process = LabProcess(number, self._open_lab, [slot.process for slot in self._slots.values()])
+        process.call("check", self._scenario, samples)
+        self._slots[number] = _Slot(process)
+        return self._slots[number]
+
+    def _close(self, number: int) -> None:
+        process = self._slots.pop(number).process
+        process.call(None)
+        process.wait()

@@ -1,0 +1,105 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What an episode showed: it passed, failed in some kinds of ways, or was void for a cause. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from pydantic import BaseModel
+
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
+from ..judge.checks import as_sentence
+from ..judge.load_proof import overloaded
+from ..records.anomaly_kinds import KINDS, UNNAMED
+from ..records.results import Detection, JudgedCheck, Results
+from ..records.run_records import RunRecords
+from ..records.run_state import RunState
+
+SERVER_DOWN, NO_ANSWER, LOG_ERROR = "server down", "no answer", "log error"
+"""Kinds of failures besides those of anomalies. `NO_ANSWER` is also a cause, and a failure only if it recurs."""
+UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the testbed"
+"""Causes of void episodes that have nothing to do with their plans."""
+
+
+class Outcome(BaseModel):
+    """An episode has passed if it has no failures and is not void."""
+
+    failures: dict[str, str] = {}
+    """The gravest kind that each check found, with its sentence."""
+    also: list[str] = []
+    """The other kinds; a lost write, for one, also causes stale reads."""
+    void: str = ""
+    reason: str = ""
+    caught: list[Detection] = []
+    busy: float = 0.0
+    """The share of the machine's CPU time that was in use."""
+
+    def shows(self, kind: str) -> bool | None:
+        """Return whether it failed in this way; None if it must not count for the rate of its plan."""
+        return None if self.void not in ("", kind) else kind in self.failures or kind in self.also
+
+
+def title_of(kind: str) -> str:
+    """Return a kind of failure in plain words."""
+    name, of, check = kind.partition(" of ")
+    return f"{KINDS.get(name, name)}{of}{check}"
+
+
+def unstarted(state: RunState) -> Outcome | None:
+    """Return the outcome of an episode that did not start; None if it did."""
+    if state.refused:
+        unhealthy = state.refused.status == ExitStatus.CLUSTER_NOT_HEALTHY
+        return Outcome(void=UNHEALTHY if unhealthy else REFUSED, reason=state.refused.reasons[0])
+    return Outcome(void="host not armed", reason=state.aborted[0]) if state.aborted else None
+
+
+def outcome_of(results: Results, records: RunRecords) -> Outcome:
+    """Return the outcome of a judged episode."""
+    failures, also = {}, []
+    groups = [_anomalies(check, len(results.checks) > 1) for check in results.checks]
+    for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
+        failures[gravest] = printable(sentence, 400)
+        also += [kind for kind, _sentence in others]
+    if results.verdict == "fail" and not failures:  # a finding's file may have been given further criteria
+        failures["missed criterion"] = printable(results.reasons[0], 400)
+    void, reason = ("", "") if SERVER_DOWN in failures else next(_causes(results, records), ("", ""))
+    if void == NO_ANSWER:
+        failures[NO_ANSWER] = printable(f"The system stopped answering. {reason}", 400)
+    return Outcome(
+        failures=failures, also=list(dict.fromkeys(also)), void=void, reason=printable(reason, 300),
+        caught=results.would_have_caught, busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
+    )  # fmt: skip
+
+
+def _anomalies(check: JudgedCheck, named: bool) -> list[tuple[str, str]]:
+    kinds = (check.kinds or [UNNAMED]) if check.verdict == "fail" else []
+    return [(f"{kind} of {check.name}" if named else kind, check.reason) for kind in kinds]
+
+
+def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
+    yield from ((SERVER_DOWN, server.reason) for server in results.down if server.verdict == "fail")
+    if records.plan and any(one.name == "log_errors" and one.verdict == "fail" for one in results.criteria):
+        for pattern in records.plan.logs.errors:
+            if line := next((each for each in records.log_errors if re.search(pattern, each["text"])), None):
+                yield f"{LOG_ERROR} {pattern}", as_sentence(f"the log of {line['node']} has: {line['text']}")
+
+
+def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
+    """Yield why an episode says nothing about its plan, the root causes first."""
+    if results.verdict == "unknown" and results.load.ok:
+        yield from ((NO_ANSWER, each) for each in results.reasons if each.startswith("The final read is"))
+        yield from ((NO_ANSWER, each.reason) for each in results.down if each.verdict == "unknown")
+    for fault in results.faults:
+        if not fault.proved:
+            idle = fault.evidence.idle and not fault.evidence.nodes
+            yield "no leader to hit" if idle else "unproved fault", fault.reason
+    if results.verdict == "unknown":
+        yield from (("incomplete records", each) for each in records.problems)
+        if records.plan:
+            yield from (("overloaded generator", each) for each in overloaded(records.plan, records))
+        little = re.compile("Too little load|No operation was|Nothing was written|none succeeded")
+        yield from (("too little load", each) for each in results.reasons if little.search(each))
+        yield "undecided", results.reasons[0]

@@ -1,0 +1,46 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How many labs this machine has room for."""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+
+from ...module_utils.linux.cpu_time import machine_cpu
+
+# Seconds over which the machine's load is measured.
+WINDOW_S = 12.0
+# A machine is starved with less than this share of idle CPU time.
+STARVED_SHARE = 0.06
+
+
+def labs_for(idle_share: float, labs: int) -> int:
+    """Return how many labs should run, if so many have left this share of the CPU time idle. Pure."""
+    if idle_share < STARVED_SHARE:
+        return max(1, labs - 1)
+    share_of_one = max(1 - idle_share, 0.01) / labs
+    return labs + min(int((idle_share - STARVED_SHARE) / share_of_one + 0.2), 2 * labs)
+
+
+def labs_in_memory(lab_bytes: int) -> int:
+    """Return how many labs fit into the memory, counting one that is already running."""
+    available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
+    return 1 + int(available[1]) * 1024 // lab_bytes if available else 1
+
+
+class Room:
+    """Measures the idle CPU time, window by window."""
+
+    def __init__(self) -> None:
+        self._before = machine_cpu()
+
+    def idle_share(self) -> float | None:
+        """Return the idle share of a window that has ended, and start the next; None during a window."""
+        now = machine_cpu()
+        spent = {name: now[name] - self._before[name] for name in now}
+        if spent["total_s"] < WINDOW_S * (os.cpu_count() or 1):
+            return None
+        self._before = now
+        return 1 - (spent["busy_s"] + spent["steal_s"]) / spent["total_s"]

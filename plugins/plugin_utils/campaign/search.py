@@ -1,0 +1,121 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A search from its start to its summary: it spends a budget on the episodes that a campaign wants."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections import deque
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from ..inputs.exit_status import ExitStatus
+from ..report.words import took
+from . import journal, words
+from .campaign import Campaign
+from .episode import LabUnusable
+from .labs import Job, Labs
+from .live import Live
+from .outcome import Outcome, title_of
+from .space import Space
+from .summary import Summary, certificates, slug
+
+# Violations are planted in the first passing episodes, and then in every so many.
+PLANT_FIRST, PLANT_EVERY = 2, 25
+# A search ends early if it has nothing but void episodes after so many.
+HOPELESS = 20
+# The rate of episodes is that of the latest so many.
+RECENT = 30
+
+
+class Search:
+    """The work of a search. It continues after the episodes in its folder, if there are any."""
+
+    def __init__(self, space: Space, summary: Summary, folder: Path, live: Live):
+        self._summary, self._folder, self._live = summary, folder, live
+        self._campaign = Campaign(space, (summary.shards[0], summary.of_shards))
+        self._began_s, self._ends_s = time.monotonic(), deque[float](maxlen=RECENT)
+
+    def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
+        """Search, and complete the summary. Raises InputError or LabUnusable if nothing can be started."""
+        space, summary = self._campaign.space, self._summary
+        space.leave_out(labs.check({name: space.scenario(space.sample(name), 1) for name in space.choices}))
+        self._begin()
+        summary.ended_early, summary.early_status = "", ExitStatus.VERDICT_UNKNOWN
+        try:
+            labs.carry_out(self, interrupted)
+        except LabUnusable as error:
+            summary.ended_early, summary.early_status = (
+                f"The search ended early. {error.reason}",
+                error.status,
+            )
+        if interrupted():
+            summary.ended_early = "The search was interrupted; --resume continues it."
+        summary.spent_s, summary.findings = self._spent_s(), certificates(self._campaign)
+
+    def _begin(self) -> None:
+        space, summary = self._campaign.space, self._summary
+        if summary.variants not in ([], list(space.choices)):
+            given = f"given a cluster that now supports {', '.join(space.choices)}"
+            raise space.subject.source.refused([f"resume: {given}; allowed: {', '.join(summary.variants)}"])
+        for episode in journal.read_episodes(self._folder):
+            self._campaign.record(episode)
+            summary.spent_s = episode.at_s
+        self._began_s -= summary.spent_s
+        summary.variants, summary.notes = list(space.choices), notes_of(space)
+        summary.totals = self._campaign.totals
+        summary.write(self._folder)
+        start = (
+            f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. Every episode erases the data."
+        )
+        self._live.say("\n".join([start, *summary.notes]))
+
+    def _spent_s(self) -> float:
+        return round(time.monotonic() - self._began_s, 2)
+
+    def left_s(self) -> float:
+        """Return what is left of the budget."""
+        totals = self._campaign.totals
+        is_hopeless = self._ends_s and totals.void.total() == totals.episodes >= HOPELESS
+        return 0.0 if is_hopeless else self._summary.budget_s - self._spent_s()
+
+    def next_job(self, running: Sequence[Job]) -> Job:
+        """Return the episode that the campaign wants next."""
+        campaign, ends_s = self._campaign, self._ends_s
+        per_s = (len(ends_s) - 1) / (self._spent_s() - ends_s[0]) if len(ends_s) > RECENT // 2 else math.inf
+        episode = campaign.next_episode([job.about for job in running], per_s * self.left_s())
+        plant = not campaign.findings and (
+            campaign.totals.passed < PLANT_FIRST or episode.number % PLANT_EVERY == 0
+        )
+        return Job(f"{self._summary.scenario}-{episode.number}", campaign.scenario(episode), episode, plant)
+
+    def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
+        """Count and store an episode."""
+        episode = job.about.model_copy(update={"outcome": outcome, "at_s": self._spent_s()})
+        self._ends_s.append(episode.at_s)
+        self._campaign.record(episode)
+        journal.store(self._folder, self._campaign, episode, records)
+
+    def show(self, labs: int) -> None:
+        """Show the time, the rate, the void episodes, the coverage and the findings."""
+        summary = self._summary
+        summary.spent_s = self._spent_s()
+        lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {words.counted(labs, 'lab')}"]
+        lines += [
+            words.headline(summary),
+            *[f"void: {words.void_words(summary)}"] * bool(summary.totals.void),
+        ]
+        lines += [
+            f"{slug(title_of(each.kind))}: {each.stage}, {words.counted(len(each.plan.faults), 'fault')}"
+            for each in self._campaign.findings.values()
+        ]
+        self._live.show(lines)
+
+
+def notes_of(space: Space) -> list[str]:
+    """Return what a search changes in its scenario, and what it draws."""
+    durations = " or ".join(f"{each / 1000:g}" for each in space.durations_ms)
+    most = words.counted(space.subject.search.max_faults, "fault")
+    drawn = f"An episode has {durations} s of load and up to {most}: {', '.join(space.choices)}."
+    return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]

@@ -1,0 +1,120 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a search tests: a scenario's system, options, workload and promise, without its faults and timing."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.values import quoted
+from ...module_utils.words import listed
+from ...module_utils.workload import all_workloads
+from ..chaos_toolkit.experiment import is_experiment
+from ..inputs.fields import short_name
+from ..inputs.source_file import read_source
+from ..inputs.validation import InputError, Source, parse_model
+from ..plan.compiler import compile_plan
+from ..plan.importing import is_saved_plan
+from ..plan.warnings import scenario_warnings
+from ..scenario.scenario import Scenario, find_scenario
+from ..scenario.search import Search
+
+RATE = 150
+"""Operations per second, if only a system is named."""
+# An episode in which fewer operations are answered is void: at most so many, and this share of those planned.
+ENOUGH_OPERATIONS, ENOUGH_SHARE = 30, 0.1
+REPLACED = ("conditions", "duration", "time_scale")
+LEFT_OUT = ("steady_state", "abort_conditions", "recovery_window")
+REPLACED_IN_WORKLOAD = ("stages", "minimum_operations")
+
+
+@dataclass(frozen=True)
+class Subject:
+    """`keys` are those that all episodes share, as a user writes them; `notes` say what was changed."""
+
+    name: str
+    keys: Mapping[str, Any]
+    parsed: Scenario
+    source: Source
+    notes: list[str]
+    warnings: list[str]
+
+    @property
+    def search(self) -> Search:
+        """The scenario's `search` section, or its defaults."""
+        return self.parsed.search
+
+    def scenario(self, duration_ms: int, conditions: list[dict[str, Any]], seed: int) -> dict[str, Any]:
+        """Return the scenario of one episode."""
+        planned = (self.parsed.workload.rate or RATE) * duration_ms / 1000
+        enough = max(1, min(ENOUGH_OPERATIONS, int(ENOUGH_SHARE * planned)))
+        workload = {**self.keys["workload"], "minimum_operations": enough}
+        own = {"seed": seed, "duration": f"{duration_ms / 1000:.12g}s", "conditions": conditions}
+        return {**self.keys, "workload": workload, **own}
+
+
+def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
+    """Return the subject of a scenario's name or file, or of a system's name; raises InputError."""
+    name, data, source, notes = _written(given, cluster)
+    shared = {key: value for key, value in data.items() if key not in (*REPLACED, *LEFT_OUT, "finding")}
+    overrides = {"duration": "8760h", **({} if seed is None else {"seed": seed})}
+    whole = parse_model(Scenario, shared | overrides, source)
+    criteria = _safety_criteria(data.get("success_criteria", {}))
+    shared |= {"workload": _steady_load(data["workload"], whole, source), "success_criteria": criteria}
+    parsed = parse_model(Scenario, shared | overrides, source)
+    parsed._source = source
+    compile_plan(name, parsed, cluster)
+    replaced = [key for key in (*data, *data["workload"]) if key in (*REPLACED, *REPLACED_IN_WORKLOAD)]
+    left_out = [key for key in whole.success_criteria if key not in criteria]
+    left_out += [key for key in LEFT_OUT if key in data]
+    notes += [f"The search replaces the scenario's {listed(replaced)}."] * bool(replaced)
+    notes += [f"Episodes are too short for {listed(left_out)}: left out."] * bool(left_out)
+    warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
+    keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
+    return Subject(name, keys, parsed, source, notes, warnings)
+
+
+def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], Source, list[str]]:
+    """Return the name, the content and the source of a scenario, and a note if it was made up."""
+    try:
+        path = find_scenario(given)
+    except InputError as error:
+        system = short_name(given)
+        if not cluster.workloads.get(system):
+            raise InputError(
+                [f"{error}; or a system of the cluster: {', '.join(cluster.workloads)}"]
+            ) from None
+        workload = {"type": cluster.workloads[system][0], "rate": RATE}
+        note = f"The load is {workload['type']}, at {RATE} operations/s; for another, search a scenario."
+        return system, {"name": system, "system": system, "workload": workload}, Source(system), [note]
+    data, source = read_source(path, path.name)
+    if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):
+        raise InputError(
+            [f"scenario: given {quoted(given)}; allowed: a scenario, not a plan or an experiment"]
+        )
+    return path.stem, data, source, []
+
+
+def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:
+    checks = {name for workload in all_workloads().values() for name in workload.criteria}
+    kept = {
+        name: value for name, value in given.items() if name in {"data_consistency", "log_errors", *checks}
+    }
+    return {"data_consistency": 1.0, **kept}
+
+
+def _steady_load(given: Mapping[str, Any], scenario: Scenario, source: Source) -> dict[str, Any]:
+    """Return a workload with the highest level of its stages; raises InputError."""
+    workload = scenario.workload
+    if workload.engine != "testbed":
+        raise source.refused(["workload.engine: given 'locust'; allowed: testbed, whose answers are checked"])
+    if workload.find_limit:
+        raise source.refused(["workload.find_limit: given for a search; allowed: a rate, or users"])
+    key, peak = "users" if workload.closed else "rate", max(level for _at_s, level in workload.levels(0))
+    if not peak:
+        raise source.refused([f"workload.{key}: given 0; allowed: above 0, as a search needs load"])
+    kept = {name: value for name, value in given.items() if name not in REPLACED_IN_WORKLOAD}
+    return kept | ({key: peak} if workload.stages else {})

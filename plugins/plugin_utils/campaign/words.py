@@ -1,0 +1,144 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The results of a campaign in words, for the terminal and the reports. Pure."""
+
+from __future__ import annotations
+
+import math
+import shlex
+from collections.abc import Iterator
+
+from ..records.results import Detection
+from ..report.words import caught, took
+from .statistics import Tally, rate_ruled_out
+from .summary import Certificate, CertifiedFault, Summary
+
+RECORDS = "records"
+Row = tuple[str, str]
+
+
+def counted(number: int, thing: str) -> str:
+    """Return a number of things, such as `1 run` or `1,200 runs`."""
+    return f"{number:,} {thing}{'' if number == 1 else 's'}"
+
+
+def headline(summary: Summary) -> str:
+    """Return the episodes, their rate and their coverage in one line."""
+    totals, variants = summary.totals, len(summary.variants)
+    further = totals.episodes - totals.searched
+    line = f"{counted(totals.searched, 'episode')} searched, {totals.void.total():,} void"
+    line += f", {further:,} more for findings" if further else ""
+    line += f"; {round(totals.episodes * 3600 / max(summary.spent_s, 1), -1):,.0f} an hour"
+    pairs = f"; {len(totals.pairs)} of {counted(variants * (variants + 1) // 2, 'pair')} of faults tried"
+    return line + (pairs if summary.max_faults > 1 else "")
+
+
+def void_words(summary: Summary) -> str:
+    """Return the void episodes by cause."""
+    return ", ".join(f"{count} {cause}" for cause, count in summary.totals.void.most_common())
+
+
+def sentence(summary: Summary) -> str:
+    """Return the verdict's reason."""
+    totals = summary.totals
+    if summary.findings:
+        return f"{counted(len(summary.findings), 'finding')}: {', '.join(each.name for each in summary.findings)}."
+    if summary.verdict == "pass":
+        return f"Nothing was found in {counted(totals.passed, 'episode')}."
+    if summary.ended_early:
+        return summary.ended_early
+    if not totals.searched:
+        return "The budget ended before the first episode did."
+    ((cause, _count),) = totals.void.most_common(1)
+    return f"{totals.void.total()} of {totals.searched} episodes were void. {totals.void_reasons[cause]}"
+
+
+def remarks(summary: Summary) -> Iterator[str]:
+    """Yield why a campaign with findings ended early, or what one without any is worth."""
+    totals = summary.totals
+    if summary.findings:
+        yield from filter(None, [summary.ended_early])
+    elif totals.passed:
+        percent = math.ceil(1000 * rate_ruled_out(totals.passed)) / 10
+        yield (
+            f"With 95 % confidence, fewer than {percent:g} % of such plans fail. That says nothing about other "
+            "faults, longer ones, or another load."
+        )
+        shares = [
+            f"{name} {caught(Detection(violation=name, planted=planted, caught=totals.caught[name]))}"
+            for name, planted in totals.planted.items()
+        ]
+        yield (
+            f"An episode would have caught: {', '.join(shares)}."
+            if shares
+            else "No violation could be planted."
+        )
+
+
+def rate_words(tally: Tally) -> str:
+    """Return a tally such as `17 of 20 runs (62 to 97 %)`."""
+    low, high = tally.interval
+    void = f", {tally.void} more void" if tally.void else ""
+    return f"{tally.failed} of {counted(tally.runs, 'run')} ({100 * low:.0f} to {100 * high:.0f} %){void}"
+
+
+def fault_words(fault: CertifiedFault) -> str:
+    """Return a fault with its times."""
+    return f"{fault.words} for {fault.for_s:.2f} s, at {fault.at_s:.2f} s"
+
+
+def plan_words(finding: Certificate) -> str:
+    """Return all faults of a finding."""
+    return "; ".join(map(fault_words, finding.faults)) or "no fault"
+
+
+def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
+    """Yield what is known about a finding; `folder` is the campaign's."""
+    times = "once" if finding.seen == 1 else f"{finding.seen:,} times"
+    seen = f"{times}, {'first ' * (finding.seen > 1)}after {took(finding.first_s)}"
+    retried = finding.retried
+    if retried.runs and not finding.rate.runs:
+        seen += f"; again in {retried.failed} of" if retried.failed else "; not reproduced in"
+        seen += f" {counted(retried.runs, 'run')}"
+    if len(finding.faults) < finding.drawn_faults:
+        seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
+    yield "seen", seen
+    for fault in finding.faults:
+        without = f"; without it, {fault.without.failed} of {fault.without.runs} fail" * bool(
+            fault.without.runs
+        )
+        yield "needs" if finding.needs(fault) else "may need", fault_words(fault) + without
+    if not finding.faults:
+        yield "needs", "no fault"
+    if finding.rate.runs:
+        yield "fails in", rate_words(finding.rate)
+        yield from _timer_rows(finding)
+    if not finding.is_complete or (retried.failed and not finding.is_shrunk):
+        what = "its certificate is not complete" if finding.is_shrunk else "its plan may shrink further"
+        yield "not done", f"{what}: go on with --resume and a larger --budget"
+    file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
+    yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
+
+
+def _timer_rows(finding: Certificate) -> Iterator[Row]:
+    if tally := finding.default_timers:
+        slower = f", with the plan {finding.stretch:.3g} times as slow" * (finding.stretch > 1)
+        result = "also fails" if tally.failed else f"not seen in {counted(tally.runs, 'run')}"
+        yield "timers", f"{result} at the defaults{slower}" if tally.runs else "not tried at the defaults"
+
+
+def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
+    """Return a finding as lines of text."""
+    lines = (f"  {label:<10}{text}" for label, text in rows(finding, summary, folder))
+    return "\n".join([f"{finding.name}: {finding.sentence.partition('. ')[0].rstrip('.')}", *lines])
+
+
+def terminal_text(summary: Summary, folder: str) -> str:
+    """Return the results for a terminal."""
+    parts = [
+        headline(summary) + (f"\nvoid: {void_words(summary)}" if summary.totals.void else ""),
+        *(finding_text(each, summary, folder) for each in summary.findings),
+        "\n".join([*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary)]),
+        f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}\nreport  {folder}/report.html",
+    ]
+    return "\n\n".join(filter(None, parts))

@@ -1,0 +1,47 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Before an episode: erase the data of every system, and start it again."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+from ..inputs.printable import printable
+from .answers import Answer, problem_of
+from .hosts import Host, Hosts
+from .run import Run
+
+
+class Taken(Exception):
+    """A host is locked, or busy with another run."""
+
+
+@dataclass(frozen=True)
+class ResetStep:
+    """One step of a system's `reset`: the command of each of its nodes."""
+
+    commands: Mapping[str, list[str]]
+    in_order: bool = False
+
+
+def reset(run: Run, hosts: Hosts, steps: Sequence[ResetStep], previous: str | None) -> list[str]:
+    """Take each step on all its nodes before the next one; returns the problems of the first that fails.
+
+    Raises Taken, and erases nothing, if a host is locked or has any run but the `previous` one.
+    """
+    answers = hosts.each(lambda _run, host: host.ask("vacant", {"run": run.name, "previous": previous}), run)
+    for name, answer in answers.items():
+        if answer.get("taken"):
+            raise Taken(f"{name}: {printable(answer['taken'])}")
+    for place, step in enumerate(steps):
+        for names in [[name] for name in step.commands] if step.in_order else [list(step.commands)]:
+            if not any(map(problem_of, answers.values())):
+                answers = hosts.each(partial(_take_first, steps[place:]), run, names)
+    return [f"{name} was not reset: {problem_of(each)}" for name, each in answers.items() if problem_of(each)]
+
+
+def _take_first(steps: Sequence[ResetStep], _run: Run, host: Host) -> Answer:
+    command, *rest = (step.commands[host.name] for step in steps if host.name in step.commands)
+    return host.ask("reset", {"command": command, "rest": rest})

@@ -1,0 +1,158 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Open a lab for a campaign: the inventory's own cluster, or a copy of it that is removed afterwards."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import json
+import os
+import shlex
+import subprocess
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from ansible import context
+from ansible.inventory.manager import InventoryManager
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.lab import copies
+from ...module_utils.lab.command import LabError
+from ..campaign.episode import Lab, LabUnusable, ScenarioData
+from ..cluster.system_options import role_variables
+from ..cluster.systems import read_system
+from ..cluster.view import cluster_view
+from ..engine.resetting import ResetStep
+from ..engine.user import User
+from ..inputs.exit_status import ExitStatus
+from ..inputs.validation import InputError, parse_model
+from ..project.settings import LAB_COPY
+from ..scenario.scenario import Scenario
+from .compiling import shared_state
+from .connections import connected
+from .provider_faults import lab_of
+from .suite import child_arguments
+
+Variables = Mapping[str, Any]
+RUNNING = "running"
+"""The folder with the current episode of each lab."""
+
+
+def require_reset(system: str) -> None:
+    """Raise InputError unless a system says how to start it again without data."""
+    if not read_system(system).reset:
+        raise InputError(
+            [
+                f"system.yml of {system}: reset: is required but missing, as every episode starts without "
+                "data; for example: [kill, 'find /var/lib/NAME -mindepth 1 -delete', 'systemctl start NAME']"
+            ]
+        )
+
+
+def reset_steps(variables: Variables, cluster: ClusterView) -> list[ResetStep]:
+    """Return the steps of all systems, one system after the other."""
+    commands: dict[tuple[str, int], dict[str, list[str]]] = {}
+    steps = {name: read_system(name).reset for name in cluster.workloads}
+    for node, systems in sorted(cluster.systems.items(), key=lambda item: -len(item[1])):
+        places = [(system, place) for system in systems for place in range(len(steps[system]))]
+        for key, command in zip(places, variables["hostvars"][node]["testbed_reset"], strict=True):
+            commands.setdefault(key, {})[node] = shlex.split(command)
+    return [
+        ResetStep(
+            {node: own[node] for node in cluster.nodes if node in own},
+            not isinstance(steps[name][place], str),
+        )
+        for (name, place), own in commands.items()
+    ]
+
+
+@contextlib.contextmanager
+def opened_lab(
+    action: Any, variables: Variables, folder: Path, scenario: ScenarioData, number: int, user: User
+) -> Iterator[Lab]:
+    """Yield the lab of this number; call this in a process of its own. Raises LabUnusable."""
+    log = folder / f"lab-{number}.log"
+    play = partial(_play, log, user.interrupted if number > 1 else lambda: False)
+    with contextlib.ExitStack() as stack:
+        if number > 1:
+            variables = stack.enter_context(_copy(action, variables, number))
+        cluster = cluster_view(variables)
+        if number > 1:
+            parsed = parse_model(Scenario, scenario, "")
+            _play(
+                log, lambda: False, "create_nodes"
+            )  # a module that is left running could outlast the removal
+            play("prepare_nodes")
+            _deploy(
+                play, cluster, parsed.system, role_variables(parsed.options, cluster.options[parsed.system])
+            )
+        hosts = stack.enter_context(connected(action, variables, [*cluster.nodes, *cluster.observers]))
+        steps, deploy = reset_steps(variables, cluster), partial(_deploy, play, cluster)
+        lab = Lab(hosts, cluster, user, folder / RUNNING / str(number), shared_state(cluster), steps, deploy)
+        yield lab
+        if number == 1:
+            lab.restore()
+
+
+@contextlib.contextmanager
+def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]:
+    """Yield the variables of a copy, which the playbooks of this process then work on."""
+    original = lab_of(variables["testbed_id"], variables)
+    try:
+        copies.remove_copy(original, number)
+        own = {
+            "testbed_id": copies.copy_of(original, number).testbed_id,
+            "subnet": copies.free_subnet(original, number),
+        }
+    except LabError as error:
+        raise LabUnusable(str(error)) from None
+    os.environ[LAB_COPY] = json.dumps(own)
+    inventory = InventoryManager(action._loader, list(variables["ansible_inventory_sources"]))
+    hostvars = HostVars(inventory, VariableManager(action._loader, inventory), action._loader)
+    groups = inventory.get_groups_dict()
+    addresses = set(map(str, ipaddress.ip_network(own["subnet"])))
+    for host in (hostvars[name] for name in (*groups["nodes"], *groups["observers"])):
+        if (
+            host["testbed_id"] != own["testbed_id"]
+            or {host["ansible_host"], host["testbed_address"]} - addresses
+        ):
+            raise LabUnusable("the inventory sets testbed_id or addresses outside cluster.yml")
+    try:
+        yield {**variables, "testbed_id": own["testbed_id"], "groups": groups, "hostvars": hostvars}
+    finally:
+        copies.remove_copy(original, number)
+
+
+def _deploy(play: Callable[..., None], cluster: ClusterView, system: str, options: Variables) -> None:
+    by_node = {node: options for node, systems in cluster.systems.items() if system in systems}
+    play("deploy", {**options, "testbed_campaign_options": by_node})
+
+
+def _play(
+    log: Path, interrupted: Callable[[], bool], playbook: str, variables: Variables | None = None
+) -> None:
+    """Run a playbook with the options of this one; raises LabUnusable."""
+    arguments = child_arguments(
+        sys.argv, context.CLIARGS["args"], f"foundation.testbed.{playbook}", variables or {}
+    )
+    with (
+        log.open("w", encoding="utf-8") as output,
+        subprocess.Popen(
+            [sys.executable, *arguments], stdin=subprocess.DEVNULL, stdout=output, stderr=output
+        ) as child,
+    ):
+        while child.returncode is None and not interrupted():
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                child.wait(0.2)
+        child.terminate()
+    if child.returncode and not interrupted():
+        raise LabUnusable(f"{playbook}.yml failed; see {os.path.relpath(log)}", ExitStatus.TESTBED_FAILED)
+    log.unlink()
+    if child.returncode:
+        raise LabUnusable("it was interrupted")

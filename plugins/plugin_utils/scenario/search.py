@@ -1,0 +1,85 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The sections of a scenario that `testbed search` and `testbed regress` read."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Annotated, Any, Literal
+
+from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
+
+from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.values import not_allowed
+from ..inputs.fields import Duration
+from ..inputs.hand_written import HandWritten
+from ..inputs.validation import Mistakes, as_duration, problems_of
+from .conditions import Condition, shared_keys
+
+SHORTEST_EPISODE_S, LONGEST_EPISODE_S = 1.0, 3600.0
+
+
+def fault_names() -> list[str]:
+    """Return the fault types that a search can draw, and their variants."""
+    variants = {kind: [each.name for each in fault_class(kind).variants] for kind in fault_kinds()}
+    return [name for kind, names in variants.items() if names for name in (kind, *names)]
+
+
+def _fault(given: Any) -> str | dict[str, Any]:
+    if not isinstance(given, Mapping):
+        if given not in fault_names():
+            raise ValueError(
+                f"{not_allowed(given, fault_names())}; or a mapping of a type and its parameters"
+            )
+        return str(given)
+    for key in (key for key in given if key != "type" and key in shared_keys()):
+        raise ValueError(
+            f"{key}: given, but the search draws nodes and times; allowed: the fault's parameters"
+        )
+    try:
+        Condition.model_validate({**given, "at": 0, "for": "1s"})
+    except ValidationError as error:
+        raise Mistakes(problems_of(Condition, error)) from None
+    return dict(given)
+
+
+SearchedFault = Annotated[
+    str | dict[str, Any],
+    PlainValidator(_fault),
+    WithJsonSchema({"anyOf": [{"enum": fault_names()}, {"type": "object", "required": ["type"]}]}),
+]
+
+
+class Search(HandWritten):
+    """What a search may draw."""
+
+    faults: Annotated[
+        list[SearchedFault],
+        Field(min_length=1, max_length=40, description="Fault types, their variants, or exact faults."),
+    ] = Field(default=[])
+    max_faults: Annotated[int, Field(ge=1, le=20, description="Most faults in one episode.")] = 7
+    strength: Annotated[
+        Literal["low", "medium", "high"], Field(description="Limit for delays, losses and the like.")
+    ] = "high"
+    longest_fault: Duration | None = Field(default=None, description="By default half of the episode.")
+    episode: Duration | None = Field(default=None, description="Duration of the load; by default 3, 6 or 12 s.")
+
+    @model_validator(mode="after")
+    def _sound(self) -> Search:
+        if self.episode and not SHORTEST_EPISODE_S <= self.episode <= LONGEST_EPISODE_S:
+            raise ValueError(f"episode: given {as_duration(self.episode)}; allowed: from 1s to 1h")
+        return self
+
+
+class Certified(HandWritten):
+    """The kind of failure that a scenario showed, and in how many of its runs."""
+
+    kind: Annotated[str, Field(min_length=1)]
+    failed: Annotated[int, Field(ge=1)]
+    runs: Annotated[int, Field(ge=1, le=1000)]
+
+    @model_validator(mode="after")
+    def _sound(self) -> Certified:
+        if self.failed > self.runs:
+            raise ValueError(f"failed: given {self.failed}; allowed: at most runs, {self.runs}")
+        return self
