@@ -11,7 +11,6 @@ from ..plugin_utils.campaign import regress
 from ..plugin_utils.campaign.episode import LabUnusable
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.run.campaign_action import CampaignAction
-from ..plugin_utils.run.campaign_lab import require_reset
 from ..plugin_utils.run.outcome import VERDICTS
 
 
@@ -24,10 +23,9 @@ class ActionModule(CampaignAction):
     }
 
     def carry_out(self) -> dict[str, Any]:
-        names, miss = self.options["findings"], regress.parse_miss(self.options["miss"])
+        names, miss = self.options["findings"], self.options["miss"]
         chosen, left_out = regress.choose(names, Path(self.options["findings_dir"]), self.cluster, miss)
         for each in chosen:
-            require_reset(each.parsed.system)
             self.live.say(
                 f"{each.name}: up to {each.runs} runs, as at least {100 * each.least_rate:.2g} % failed"
             )

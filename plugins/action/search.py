@@ -19,7 +19,6 @@ from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
 from ..plugin_utils.run.agent_archive import role_checksums
 from ..plugin_utils.run.campaign_action import CampaignAction
-from ..plugin_utils.run.campaign_lab import require_reset
 
 
 class ActionModule(CampaignAction):
@@ -55,7 +54,7 @@ class ActionModule(CampaignAction):
         """Check all input; returns the folder only of a campaign that is resumed."""
         seed, shard = self.whole_number("seed", 0, 2**63), beginning.parse_shard(self.options["shard"])
         subject, folder, earlier = read_subject(self.options["scenario"], self.cluster, seed), None, None
-        require_reset(subject.parsed.system)
+        beginning.require_reset(subject.parsed.system)
         if self.options["resume"]:
             folder, earlier = beginning.find_earlier(self.runs_dir, subject.name, shard)
             subject.parsed.seed = earlier.seed if seed is None else seed

@@ -141,6 +141,8 @@ class Fault:
     # relies on, `disables` what this fault takes away from the probes of other faults: NODE, NETWORK or UNIT.
     probe_needs: ClassVar[str] = NODE
     disables: ClassVar[Collection[str]] = ()
+    # Whether a node that it takes down counts as up from its end, and not only some seconds later.
+    back_at_once: ClassVar[bool] = False
     # Whether only `revert` ends it: nothing of it expires at the planned end.
     lasts_until_reverted: ClassVar[bool] = False
     # Whether it can start and end only at whole seconds.

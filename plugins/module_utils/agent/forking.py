@@ -34,9 +34,9 @@ CGROUPS = Path("/sys/fs/cgroup")
 def preload(program: Program) -> None:
     """Import the clients and workloads of a program into the standing agent."""
     for part in program["load"]:
-        with contextlib.suppress(Exception):  # the generator reports it
-            system.client_module(part["system"])
+        with contextlib.suppress(Exception):  # the generator reports errors, and needs no policy
             workload_class(part["workload"], part["system"])
+            system.client_module(part["system"]).event_loop_policy()
 
 
 def start_forked(program: Program) -> None:

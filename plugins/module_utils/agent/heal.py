@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import subprocess
 import time
+from pathlib import Path
 from typing import Any, Optional
 
 from ..fault import fault_class, fault_kinds
@@ -19,10 +20,14 @@ from .unit import TAKE_BACK_S
 
 # Seconds for a unit to stop its agent and revert all its faults.
 STOP_S = TAKE_BACK_S + 60
+# Has a file for each unit of `systemd-run`, which is much quicker to look for than to ask systemd.
+TRANSIENT_UNITS = Path("/run/systemd/transient")
 
 
 def active_units(run: str = "*") -> list[str]:
     """Return the active units of one run, or of all, on this node."""
+    if TRANSIENT_UNITS.is_dir() and not any(TRANSIENT_UNITS.glob(unit_name(run))):
+        return []
     done = subprocess.run(
         ["systemctl", "list-units", "--all", "--plain", "--no-legend", "--output=json", unit_name(run)],
         capture_output=True,
@@ -38,9 +43,9 @@ def busy_with(run: str) -> str:
     return f"the run {run} is active on this node; wait until it ends, or run `testbed heal`"
 
 
-def to_heal(run: Optional[str] = None) -> dict[str, Any]:
+def to_heal(run: Optional[str] = None, with_traces: bool = True) -> dict[str, Any]:
     """Return what `heal` would do, without changing anything."""
-    kinds, entries = fault_kinds() if run is None else [], UndoJournal().entries(run)
+    kinds, entries = fault_kinds() if run is None and with_traces else [], UndoJournal().entries(run)
     recorded = [entry["undo"].get("trace") for entry in entries]
     traces = [undo["trace"] for kind in kinds for undo in fault_class(kind).leftovers()]
     return {

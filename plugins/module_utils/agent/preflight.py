@@ -19,15 +19,17 @@ from . import heal, lock, system
 MINIMUM_FREE_BYTES = 64 * 2**20
 
 
-def preflight(systems: list[str], faults: list[dict[str, Any]], patience_s: float) -> dict[str, Any]:
+def preflight(
+    systems: list[str], faults: list[dict[str, Any]], patience_s: float, with_traces: bool = True
+) -> dict[str, Any]:
     """Return the reasons not to run on this node, and the health and versions of its systems.
 
     `faults` are the plan's faults on this node: `{"id", "type", "node"}`. A system may take `patience_s`
-    to become healthy.
+    to become healthy. Without `with_traces`, only the undo journal is searched for leftovers.
     """
     health = {name: _healthy_soon(name, patience_s) for name in systems}
     return {
-        "blockers": [*_lock(), *_leftovers(), *_disk()],
+        "blockers": [*_lock(), *_leftovers(with_traces), *_disk()],
         "incapable": [
             f"{fault['id']} ({fault['type']}): {reason}"
             for fault in faults
@@ -72,8 +74,8 @@ def _lock() -> list[str]:
     return []
 
 
-def _leftovers() -> list[str]:
-    left = heal.to_heal()
+def _leftovers(with_traces: bool) -> list[str]:
+    left = heal.to_heal(with_traces=with_traces)
     if left["stopped"]:
         return [heal.busy_with(run_of_unit(unit)) for unit in left["stopped"]]
     return [f"the fault {fault} was not reverted; run `testbed heal` first" for fault in left["reverted"]] + [

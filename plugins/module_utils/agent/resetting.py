@@ -9,17 +9,15 @@ import os
 import subprocess
 from typing import Optional
 
-from ..linux.files import read_json, write_json
-from ..paths import VOLATILE_UNDO
 from .claim import NodeBusy, claimed
 from .heal import heal
 from .problems import TaskFailed
 
-# The commands that are left of a reset, and the standing agent that began it.
-LEFT = VOLATILE_UNDO.with_name("reset.json")
 COMMAND_S = 300.0
 
 Command = list[str]
+_LEFT: list[Command] = []
+"""The commands that are left of a reset, in the standing agent that began it."""
 
 
 def require_free(run: str, previous: Optional[str]) -> None:
@@ -34,19 +32,16 @@ def require_free(run: str, previous: Optional[str]) -> None:
 
 def take_step(command: Command, rest: list[Command]) -> None:
     """Run one command, and remember the rest; raises TaskFailed."""
-    LEFT.unlink(missing_ok=True)
-    if rest:
-        write_json(LEFT, {"agent": os.getppid(), "commands": rest})
+    _LEFT.clear()
     _run(command)
+    _LEFT.extend(rest)
 
 
 def finish() -> None:
-    """Run what is left of a reset that this standing agent began, so that no server stays stopped."""
-    with contextlib.suppress(OSError, TaskFailed):
-        if (left := read_json(LEFT)) and left["agent"] == os.getpid():
-            LEFT.unlink()
-            for command in left["commands"]:
-                _run(command)
+    """Run what is left of a reset, so that no server stays stopped."""
+    with contextlib.suppress(TaskFailed):
+        while _LEFT:
+            _run(_LEFT.pop(0))
 
 
 def _run(command: Command) -> None:

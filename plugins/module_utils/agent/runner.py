@@ -71,6 +71,8 @@ class Agent:
         self.ledger = Ledger(folder / "ledger.jsonl", program["node"], self.clock)
         self.samples = Lines(folder / "samples.jsonl")
         self.sample_every_s: float = program.get("sample_every_s", 1.0)
+        self.durable: bool = program.get("durable", True)
+        """Whether the records must survive a power cut; an episode that plans none is void after one."""
 
     async def run(self) -> int:
         """Arm, carry out the plan and record its end; returns the exit status."""
@@ -93,7 +95,7 @@ class Agent:
             self.ledger.write("error", message=STOPPED_EARLY, lock=read_lock())
         self.ledger.write("end")
         self._flush()
-        write_json(self.folder / "done.json", {"t_s": self.clock.now_s()}, durable=True)
+        write_json(self.folder / "done.json", {"t_s": self.clock.now_s()}, durable=self.durable)
         return 0
 
     def _arm(self) -> bool:
@@ -102,11 +104,15 @@ class Agent:
         if ahead_s < 0:
             self.ledger.write("error", message=TOO_LATE)
             write_json(
-                self.folder / "armed.json", {"armed": False, "late_s": round(-ahead_s, 3)}, durable=True
+                self.folder / "armed.json",
+                {"armed": False, "late_s": round(-ahead_s, 3)},
+                durable=self.durable,
             )
             return False
         self.ledger.write("armed")
-        write_json(self.folder / "armed.json", {"armed": True, "ahead_s": round(ahead_s, 3)}, durable=True)
+        write_json(
+            self.folder / "armed.json", {"armed": True, "ahead_s": round(ahead_s, 3)}, durable=self.durable
+        )
         return True
 
     def _after_a_boot(self, faults: list[FaultRun]) -> list[FaultRun]:
@@ -196,7 +202,7 @@ class Agent:
 
     async def _sync_records(self) -> None:
         """Sync the records to disk at regular intervals; disk errors are ignored."""
-        while True:
+        while self.durable:
             await asyncio.sleep(SYNC_EVERY_S)
             for path in (self.folder, self.ledger.path, self.samples.path):
                 with contextlib.suppress(OSError):

@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The standing agent: answers a controller's requests, one JSON line each, until the connection is gone.
 
-The process imports everything once and forks for each request, so no request changes what the next one sees.
+The process imports everything once and forks for most requests, so that none changes what the next one sees.
 It applies no fault and holds no lease: a run has its own unit, which does not depend on this process.
 """
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import select
@@ -23,6 +24,8 @@ from . import resetting, system, tasks
 
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.
 IDLE_S = 600.0
+# Tasks that only use files and commands, and would cost less than their fork.
+WITHOUT_FORK = ("vacant", "reset", "arm", "progress", "fetch", "collected")
 
 
 def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:
@@ -43,11 +46,13 @@ def _serve(checksum: Path, idle_s: float) -> None:
         request = json.loads(line)
         if request["module"] == "clock":  # a fork would add to the reading's error
             _send(answers, {"wall_ns": time.time_ns()})
-        elif _read(checksum) == own:
+        elif _read(checksum) != own:
+            return
+        elif request["module"] in WITHOUT_FORK:
+            _send(answers, _answer(request))
+        else:
             _import_ahead(request["arguments"])
             _answer_in_child(request, answers)
-        else:
-            return
 
 
 def _read(checksum: Path) -> Optional[bytes]:
@@ -76,6 +81,7 @@ def _import_ahead(arguments: dict[str, Any]) -> None:
 def _answer_in_child(request: dict[str, Any], answers: BinaryIO) -> None:
     child = os.fork()
     if child == 0:
+        gc.freeze()  # a collection would copy all memory that is shared with the parent
         status = 1
         try:
             _send(answers, _answer(request))

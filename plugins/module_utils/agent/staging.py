@@ -53,6 +53,7 @@ def await_program(folder: Path, *process: str) -> Program:
 
 def set_start(folder: Path, start_wall_ns: int) -> None:
     """Give the waiting processes their start instant. They need not wait for the disk."""
-    write_json(folder / PROGRAM, {**read_staged(folder), "start_wall_ns": start_wall_ns})
-    for path in (folder / PROGRAM, folder):
+    program = {**read_staged(folder), "start_wall_ns": start_wall_ns}
+    write_json(folder / PROGRAM, program)
+    for path in (folder / PROGRAM, folder) if program.get("durable", True) else ():
         sync(path)

@@ -50,6 +50,7 @@ def preflight(
     locustfile: Optional[dict[str, Any]] = None,
     load_packages: Optional[list[str]] = None,
     patience_s: float = 0.0,
+    with_traces: bool = True,
 ) -> Answer:
     """Check whether this node is ready for a run; old code is not asked about its health."""
     here = deployed.present()
@@ -59,7 +60,7 @@ def preflight(
     }
     if answer["outdated"]:
         return answer | checks.preflight([], [], 0.0)
-    answer |= checks.preflight(systems, faults, patience_s)
+    answer |= checks.preflight(systems, faults, patience_s, with_traces)
     answer["blockers"] += checks.missing_for_load(load_packages or [])
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}

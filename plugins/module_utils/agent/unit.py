@@ -62,11 +62,11 @@ def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = 
 
 def start_unit(program: dict[str, Any], forked: bool = False) -> None:
     """Stage a host's part of a run and start its unit; raises TaskFailed."""
-    folder = run_dir(program["run"])
+    folder, durable = run_dir(program["run"]), program.get("durable", True)
     folder.mkdir(parents=True, exist_ok=forked)
-    write_json(folder / (PROGRAM if "start_wall_ns" in program else STAGED), program, durable=True)
-    # A power cut during the run must not lose data that was written before it.
-    subprocess.run(["sync", "-f", str(folder)], check=False)
+    write_json(folder / (PROGRAM if "start_wall_ns" in program else STAGED), program, durable=durable)
+    if durable:  # a power cut during the run must not lose data that was written before it
+        subprocess.run(["sync", "-f", str(folder)], check=False)
     done = subprocess.run(unit_command(program, forked=forked), capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise TaskFailed(f"the agent cannot be started: {done.stderr.strip()}")

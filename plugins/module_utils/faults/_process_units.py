@@ -27,8 +27,7 @@ def must_run(undo: Undo, others: Iterable[Undo]) -> list[str]:
 
 def start_again(undo: Undo, others: Iterable[Undo]) -> None:
     """Start the units that must run, even if systemd has given up on them."""
-    down = [state for state in service_units.show(must_run(undo, others)) if not state.up]
-    failed = [state.name for state in down if state.active == "failed"]
-    if failed:
-        service_units.systemctl("reset-failed", "--", *failed)
-    service_units.start([state.name for state in down])
+    down = [state.name for state in service_units.show(must_run(undo, others)) if not state.up]
+    if down:  # also resets the count of starts, of which systemd allows only five in ten seconds by default
+        service_units.systemctl("reset-failed", "--", *down)
+    service_units.start(down)

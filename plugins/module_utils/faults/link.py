@@ -98,15 +98,15 @@ class Link(Fault):
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
             "delay", "packets of {nodes} delayed by {delay}", levels("delay", "20ms", "100ms", "300ms"),
-            chance=SOMETIMES, shortest_s=1.2, hidden_by=[NETWORK], fewest_members=2,
+            chance=SOMETIMES, shortest_s=2, hidden_by=[NETWORK], fewest_members=2,
         ),
         Variant(
             "loss", "{loss} % of the packets of {nodes} lost", levels("loss", 10, 30, 60), chance=RARELY,
-            shortest_s=1.2, hidden_by=[NETWORK], fewest_members=2,
+            shortest_s=2, hidden_by=[NETWORK], fewest_members=2,
         ),
         Variant(
             "duplicate", "{duplicate} % of the packets of {nodes} duplicated", levels("duplicate", 20, 80),
-            chance=RARELY, shortest_s=1.2, hidden_by=[NETWORK], fewest_members=2,
+            chance=RARELY, shortest_s=2, hidden_by=[NETWORK], fewest_members=2,
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

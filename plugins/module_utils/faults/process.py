@@ -77,6 +77,7 @@ class ProcessFault(Fault):
         "hold": Parameter(flag, "keep a killed or terminated service down until the end", False),
         "interval": Parameter(interval, "time between two kills in a crash loop; 1s by default"),
     }
+    back_at_once: ClassVar[bool] = True
     lasts_until_reverted: ClassVar[bool] = True
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
@@ -135,6 +136,7 @@ class ProcessFault(Fault):
         self.hits = Hits(self._targets)
         self.began_s = 0.0
         self.keeper: Optional[Keeper] = None
+        self._told_to_stop = threading.Event()
         self._undo: Optional[dict[str, Any]] = None
 
     @staticmethod
@@ -255,7 +257,8 @@ class ProcessFault(Fault):
         if self.action == "crash_loop":
             self._keep(self.hits.kill_all, float(self.program["interval_s"]))
         if self.hold:
-            self._keep_down()
+            # The processes are dead already; a busy systemd must not postpone the start in the ledger.
+            threading.Thread(target=self._keep_down, daemon=True).start()
 
     def _keep(self, step: Callable[[], None], interval_s: float) -> None:
         self.keeper = Keeper(self.marker, step, interval_s)
@@ -269,13 +272,13 @@ class ProcessFault(Fault):
             raise RuntimeError(f"systemctl restart: {done.stderr.strip()}")
 
     def _keep_down(self) -> None:
-        """Stop the units through systemd, so that it does not restart them, and prevent any other start."""
-        service_units.systemctl("stop", "--no-block", "--", *self.before)
-        threading.Thread(target=self._forbid_start, daemon=True).start()
-
-    def _forbid_start(self) -> None:
-        """Prevent the units from starting; a revert waits until systemd has loaded that."""
+        """Stop the units, so that systemd does not restart them, and ban any start; a revert waits for it."""
         with held(self.marker) as there:
+            try:
+                if there:
+                    service_units.systemctl("stop", "--no-block", "--", *self.before)
+            finally:
+                self._told_to_stop.set()
             if not there:
                 return
             if self.bans:
@@ -286,6 +289,8 @@ class ProcessFault(Fault):
 
     def evidence(self) -> dict[str, Any]:
         """Return what happened to the processes and their units."""
+        if self.hold:
+            self._told_to_stop.wait(RECOVERY_S)
         now = {state.name: state for state in service_units.show(list(self.before))}
         hit, alive = self.hits.latest(), self.hits.alive()
         evidence: dict[str, Any] = {

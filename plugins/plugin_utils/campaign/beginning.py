@@ -10,11 +10,23 @@ from pathlib import Path
 
 from ...module_utils.values import parse_duration, quoted
 from ...module_utils.words import duration, listed
+from ..cluster.systems import read_system
 from ..inputs.validation import InputError
 from .space import Space
 from .summary import NAME, Summary, checksum, slug
 
 BUDGET_S, MOST_SHARDS = 600.0, 1000
+
+
+def require_reset(system: str) -> None:
+    """Raise InputError unless a system says how to start it again without data."""
+    if not read_system(system).reset:
+        raise InputError(
+            [
+                f"system.yml of {system}: reset: is required but missing, as every episode starts without "
+                "data; for example: [kill, 'find /var/lib/NAME -mindepth 1 -delete', 'systemctl start NAME']"
+            ]
+        )
 
 
 def parse_budget(given: str | None, space: Space) -> float | None:

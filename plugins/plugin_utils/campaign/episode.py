@@ -87,7 +87,7 @@ class Lab:
                 end_faults(Run(folder), self.hosts, self.user, early=True)
         plans = {name: self._create("check", each).plan for name, each in samples.items()}
         run = self._create("check", scenario)
-        answers = self.hosts.each(partial(preflight, with_health=False), run)
+        answers = self.hosts.each(partial(preflight, before_reset=True), run)
         if can_update(run, answers):  # the first episode does that
             answers = {name: answer | {"outdated": {}} for name, answer in answers.items()}
         admission = admit(answers, self.hosts.provider.kind)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import multiprocessing
 import os
 import signal
@@ -45,6 +46,7 @@ class LabProcess:
         if self._pid == 0:
             try:
                 os.setsid()
+                gc.freeze()
                 for each in (self, *others):
                     each.pipe.close()
                 _serve(far, number, open_lab)

@@ -24,6 +24,7 @@ from ..report import junit
 from ..report.markdown import MARKS, table
 from ..run.conclude import write_summary
 from ..scenario.scenario import Scenario, load_scenario
+from .beginning import require_reset
 from .labs import Job
 from .live import Live
 from .outcome import NO_ANSWER, Outcome, title_of
@@ -84,7 +85,7 @@ class Regression:
         )
 
 
-def parse_miss(given: str) -> float:
+def _parse_miss(given: str) -> float:
     """Return the accepted chance of missing a bug; raises InputError."""
     try:
         if 1e-9 <= (miss := share(given)) <= 0.5:
@@ -97,13 +98,13 @@ def parse_miss(given: str) -> float:
 
 
 def choose(
-    names: Sequence[str], folder: Path, cluster: ClusterView, miss: float
+    names: Sequence[str], folder: Path, cluster: ClusterView, miss: str
 ) -> tuple[list[Regression], list[str]]:
     """Return the named findings, or all for the cluster's systems and those left out; raises InputError."""
     files = {path.stem: path for path in sorted(folder.glob("*")) if path.suffix in (".yml", ".yaml")}
     for name in (name for name in names if name not in files and not Path(name).is_file()):
         raise InputError([f"finding: {not_allowed(name, files)}; or the path of a finding"])
-    every = [_read(files.get(name, Path(name)), miss) for name in dict.fromkeys(names or files)]
+    every = [_read(files.get(name, Path(name)), _parse_miss(miss)) for name in dict.fromkeys(names or files)]
     chosen = [each for each in every if names or each.parsed.system in cluster.workloads]
     if not chosen:
         systems = " or ".join(cluster.workloads)
@@ -112,6 +113,7 @@ def choose(
         )
     for each in chosen:
         compile_plan(each.name, each.parsed, cluster)
+        require_reset(each.parsed.system)
     return chosen, [each.name for each in every if each not in chosen]
 
 

@@ -85,7 +85,7 @@ class Pass:
 
 
 # Removing comes twice: a fault may be needed only beside others, and a test may err.
-PASSES = (Pass(fewer, 0.2), Pass(fewer, 0.2), Pass(by_role, 1.0, 2.5), Pass(milder, 0.35))
+PASSES = (Pass(fewer, 0.2), Pass(fewer, 0.1, 0.6), Pass(by_role, 1.0, 2.5), Pass(milder, 0.35))
 
 
 class Shrinker:

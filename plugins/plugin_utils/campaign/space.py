@@ -67,6 +67,10 @@ class Space:
         fewest, shortest_ms = self.choices[name].variant.fewest_members, self.shortest_ms(name)
         if len(self.members) < fewest:
             return f"it needs {fewest} members"
+        for provider in {self.cluster.provider[member] for member in self.members}:
+            refusals = [row.refused.get(provider, "") for row in self.choices[name].kind.catalogue]
+            if refusals and all(refusals):
+                return f"the provider {provider} lacks it: {refusals[0]}"
         if shortest_ms > self.longest_ms(name, max(self.durations_ms)):
             return f"it takes {duration(shortest_ms / 1000)}, more than episode and longest_fault allow"
         problem = self._compile_problem(self.sample(name))

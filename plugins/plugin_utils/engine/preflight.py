@@ -21,9 +21,17 @@ from .user import User
 PATIENCE_S, TIMEOUTS, LONGEST_PATIENCE_S = 5.0, 6, 60.0
 
 
-def preflight(run: Run, host: Host, with_health: bool = True) -> Answer:
+def preflight(run: Run, host: Host, before_reset: bool = False) -> Answer:
     """Run the preflight checks on a host, read its steady state, and measure its clock offset."""
-    answer = host.ask("preflight", _questions(run, host) | ({} if with_health else {"systems": []}))
+    questions = _questions(run, host)
+    if before_reset:
+        questions["systems"] = []
+    elif (
+        run.state.episode
+    ):  # the system has just been started, and the slow checks came before the first reset
+        patience_s = max(questions["patience_s"], run.plan.recovery_wait_s)
+        questions |= {"patience_s": patience_s, "faults": [], "with_traces": False}
+    answer = host.ask("preflight", questions)
     if problem_of(answer):
         return answer
     answer["state"] = ask_state(run, host, wait_s=0.0) if run.plan.steady_state else {}
@@ -40,13 +48,11 @@ def _questions(run: Run, host: Host) -> dict[str, Any]:
     locustfiles = (part.locustfile for part in plan.load if part.host == host.name and part.locustfile)
     generates = any(part.host == host.name and not part.locustfile for part in plan.active_load)
     timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
-    patience_s = min(max(PATIENCE_S, TIMEOUTS * timeout_s), LONGEST_PATIENCE_S)
-    episode = run.state.episode  # the system has just been started, and the campaign has checked its faults
     return {
         "wanted": _deployment(run, host),
         "systems": settings.systems,
-        "patience_s": max(patience_s, plan.recovery_wait_s) if episode else patience_s,
-        "faults": [] if episode else faults_to_check(plan, host.name),
+        "patience_s": min(max(PATIENCE_S, TIMEOUTS * timeout_s), LONGEST_PATIENCE_S),
+        "faults": faults_to_check(plan, host.name),
         "prometheus": plan.monitor.prometheus,
         "queries": queries_of(plan) if host.name == plan.observers[0].name else {},
         "locustfile": next(map(as_written, locustfiles), None),

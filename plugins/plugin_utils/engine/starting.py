@@ -22,6 +22,8 @@ from .user import User
 # Seconds from arming to the start instant, which also cover the error of the clocks; to the first fault,
 # whose rules a node loads ahead; and to the start if Locust or the provider's program have yet to start.
 AHEAD_S, FAULT_AHEAD_S, SLOW_AHEAD_S = 0.3, 2.0, 3.0
+# A run also waits for this share of its duration, up to `SLOW_AHEAD_S`: a busy machine may stall for a moment.
+AHEAD_SHARE = 0.08
 
 
 def start(run: Run, hosts: Hosts, user: User) -> bool:
@@ -49,7 +51,8 @@ def ahead_s(plan: Plan, arming_s: float, episode: bool = False) -> float:
         return SLOW_AHEAD_S + arming_s
     if episode:  # a late start costs only this episode
         return AHEAD_S + arming_s / 2
-    return max([AHEAD_S, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + arming_s
+    spare_s = min(AHEAD_SHARE * plan.duration_s, SLOW_AHEAD_S)
+    return max([AHEAD_S, spare_s, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + arming_s
 
 
 def set_start(run: Run, earliest_wall_ns: int) -> None:
@@ -71,7 +74,7 @@ def stage(run: Run, host: Host) -> Answer:
     program = program_of(run.plan, host.name, run.name, state.start_wall_ns, host.settings.systems)
     if state.episode:
         program.pop("monitor", None)
-        program["episode"] = True
+        program |= {"episode": True, "durable": bool(provider_faults(run.plan))}
     return host.ask("stage", {"program": program})
 
 

@@ -10,12 +10,18 @@ from pathlib import Path
 from ...module_utils.fault import ClusterView
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.words import duration
+from ..campaign import regress
+from ..campaign.beginning import parse_budget, require_reset
+from ..campaign.space import Space
+from ..campaign.subject import read_subject
 from ..contracts.file import contract_files
 from ..inputs.validation import InputError, Source
 from ..plan.importing import Importing
 from ..run.suite import choose
 from ..scenario.scenario import ALL
 from .file import Pipeline, Stage
+from .job import Step
+from .plan import campaign_steps
 
 # Reads the cluster of an inventory; raises InputError.
 ReadCluster = Callable[[Path], ClusterView]
@@ -68,11 +74,17 @@ class References:
             if name not in contracts:
                 self._refuse(f"{key}.contracts[{place}]", not_allowed(name, contracts))
         self._choose(key, stage, view)
+        for step in campaign_steps(stage, self._home):
+            try:
+                _check_campaign(step, view)
+            except InputError as error:
+                for problem in error.problems:
+                    self._refuse(f"{key}.{'searches' if step.kind == 'search' else step.kind}", problem)
 
     def _choose(self, key: str, stage: Stage, view: ClusterView) -> None:
         """Compile the stage's scenarios for its cluster."""
         overrides = {key: value for key, value in stage.variables.items() if key in ("seed", "time_scale")}
-        total_s = 0.0
+        total_s = sum(search.budget for search in stage.searches)
         for place, name in enumerate(stage.scenarios):
             near = self._home / name
             try:
@@ -91,3 +103,14 @@ class References:
         if total_s >= stage.time_limit:
             given = f"given {duration(stage.time_limit)} for scenarios of {duration(total_s)}"
             self._refuse(f"{key}.time_limit", f"{given}; allowed: more than that")
+
+
+def _check_campaign(step: Step, view: ClusterView) -> None:
+    """Raise InputError if a search, or the run of findings, would be refused."""
+    given = step.variables
+    if step.kind == "search":
+        subject = read_subject(given["scenario"], view, None)
+        require_reset(subject.parsed.system)
+        parse_budget(given["budget"], Space(subject, view))
+    else:
+        regress.choose(given["findings"], Path(given["testbed_findings_dir"]), view, regress.MISS)

@@ -53,6 +53,13 @@ Text = Annotated[str, Field(min_length=1)]
 Command = Annotated[str, Field(min_length=1), AfterValidator(_command)]
 
 
+class StageSearch(Strict):
+    """A search for failures."""
+
+    scenario: Annotated[Text, Field(description="A scenario, or the name of a system.")]
+    budget: Annotated[Duration, Field(description="For searching, shrinking and certifying.")]
+
+
 class Stage(Strict):
     """A stage, and what it runs."""
 
@@ -76,6 +83,8 @@ class Stage(Strict):
     ] = None
     contracts: Annotated[list[Text], Field(description="Contracts to check, or `all`.")] = Field(default=[])
     scenarios: Annotated[list[Text], Field(description="Scenarios to run, or `all`.")] = Field(default=[])
+    regress: Annotated[list[Text], Field(description="Findings to run again, or `all`.")] = Field(default=[])
+    searches: Annotated[list[StageSearch], Field(description="Searches for failures.")] = Field(default=[])
     tests: Annotated[list[Text], Field(description="Files or folders for pytest.")] = Field(default=[])
     commands: Annotated[list[Command], Field(description="Other commands, without a shell.")] = Field(
         default=[]
@@ -117,10 +126,14 @@ def _repeated(stages: list[Stage]) -> Iterator[str]:
 
 def _incomplete(stages: list[Stage]) -> Iterator[str]:
     for number, stage in enumerate(stages):
-        if not (stage.contracts or stage.scenarios or stage.tests or stage.commands):
-            yield f"stages[{number}]: given nothing to run; allowed: contracts, scenarios, tests or commands"
+        has_episodes = stage.regress or stage.searches
+        if not (stage.contracts or stage.scenarios or stage.tests or stage.commands or has_episodes):
+            allowed = "contracts, scenarios, regress, searches, tests or commands"
+            yield f"stages[{number}]: given nothing to run; allowed: {allowed}"
         if (stage.contracts or stage.scenarios) and not stage.cluster:
             yield f"stages[{number}].cluster: is required for contracts and scenarios but missing"
+        elif has_episodes and not stage.cluster:
+            yield f"stages[{number}].cluster: is required for regress and searches but missing"
 
 
 def unused_parts(stages: list[Stage]) -> Iterator[str]:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.words import duration
-from ..inputs.validation import InputError
+from ..inputs.validation import InputError, as_duration
 from ..scenario.scenario import ALL
 from .file import CONTEXTS, Stage
 from .job import Job, Step
@@ -44,7 +44,7 @@ def job(
         name=stage.name, folder=f"{number}-{stage.slug}", home=str(home), time_limit_s=stage.time_limit,
         parallel=stage.parallel, required=context in stage.required, variables=stage.variables,
         cluster=str(home / stage.cluster) if stage.cluster else "", testbed_id=testbed_id,
-        steps=list(steps(stage, scenarios)),
+        steps=[*steps(stage, scenarios), *campaign_steps(stage, home)],
     )  # fmt: skip
 
 
@@ -61,6 +61,22 @@ def steps(stage: Stage, scenarios: Sequence[Path]) -> Iterator[Step]:
         yield Step(kind="tests", name=" ".join(stage.tests), command=pytest)
     for command in stage.commands:
         yield Step(kind="command", name=command, command=shlex.split(command))
+
+
+def campaign_steps(stage: Stage, home: Path) -> Iterator[Step]:
+    """Yield the steps that come last, because they erase the cluster's data."""
+    if stage.regress:
+        names = [] if ALL in stage.regress else [_near(home, name) for name in stage.regress]
+        variables = {"findings": names, "testbed_findings_dir": str(home / "findings")}
+        yield Step(kind="regress", name=", ".join(stage.regress), playbook="regress", variables=variables)
+    for search in stage.searches:
+        variables = {"scenario": _near(home, search.scenario), "budget": as_duration(search.budget)}
+        yield Step(kind="search", name=search.scenario, playbook="search", variables=variables)
+
+
+def _near(home: Path, name: str) -> str:
+    """Return the path of a file from the pipeline's folder, and a plain name unchanged."""
+    return str(home / name) if Path(name).suffix in (".yml", ".yaml", ".json") else name
 
 
 def groups(jobs: Sequence[Job]) -> list[list[Job]]:

@@ -15,6 +15,8 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from ..campaign.summary import Summary
+from ..campaign.words import sentence
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..records.results import Results, Verdict
@@ -29,7 +31,7 @@ from .results import Ended, StageResult, StepResult, judged, not_run
 JOB, RESULT, LOG = "job.json", "result.json", "log.txt"
 LINES_OF_FAILED = 30
 # The exit status of a step that failed. With any other, it could not run; a command fails with any status.
-FAILED = {"contracts": int(ExitStatus.VERDICT_FAIL), "tests": 1}
+FAILED = {**dict.fromkeys(("contracts", "regress", "search"), int(ExitStatus.VERDICT_FAIL)), "tests": 1}
 
 
 class Clock:
@@ -97,7 +99,8 @@ class StageRun:
             print(f"\n==== {step.kind}: {step.name}", flush=True)
             began_s, log = time.monotonic(), self.folder / LOG
             before = log.stat().st_size if log.exists() else 0
-            result = self._run_scenario(step) if step.kind == "scenario" else self._run_other(step)
+            special = {"scenario": self._run_scenario, "search": self._run_search}
+            result = special.get(step.kind, self._run_other)(step)
             result.wall_s = round(time.monotonic() - began_s, 1)
             if result.verdict != "pass" and not result.report:
                 result.output = last_lines(log, before)
@@ -116,6 +119,16 @@ class StageRun:
         verdict = verdict_of(step.kind, status, bool(ended))
         reason = "" if verdict == "pass" or ended else f"It ended with status {status}."
         return StepResult(kind=step.kind, name=step.name, verdict=verdict, reason=reason)
+
+    def _run_search(self, step: Step) -> StepResult:
+        before = set(self.folder.glob("*/report.html"))
+        step.variables["testbed_findings_dir"] = str(self.folder / "findings")
+        result = self._run_other(step)
+        for report in set(self.folder.glob("*/report.html")) - before:
+            summary = Summary.read(report.parent)
+            result.verdict, result.reason = summary.verdict, printable(sentence(summary), 1000)
+            result.report = str(report.relative_to(self.folder))
+        return result
 
     def _run_scenario(self, step: Step) -> StepResult:
         before = all_runs(self.folder)

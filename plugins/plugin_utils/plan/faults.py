@@ -20,7 +20,7 @@ from ..scenario.schedule import Span, own_id, spans
 from ..scenario.selection import choose
 
 Entry = dict[str, Any]
-# Seconds after a fault in which no other one draws its nodes at random; after a boot they also count as down.
+# Seconds after a fault in which its nodes may still boot: they count as down, and are not drawn at random.
 BOOT_S = 5.0
 
 
@@ -90,7 +90,7 @@ def _fault(
     if takes_down:
         allowed = cluster.max_down if condition.max_down is None else condition.max_down
         taken = _taken({"targets": chosen, "start_s": span_s[0], **states})
-        end_s = span_s[1] + BOOT_S * condition.kind.boots(condition.params)
+        end_s = span_s[1] + (0.0 if condition.kind.back_at_once else BOOT_S)
         at_most(allowed, _most_down(beside, (span_s[0], end_s), taken), "nodes")
     return {
         "id": fault_id,
@@ -165,7 +165,7 @@ def _down_between(faults: Sequence[Entry], start_s: float, end_s: float) -> list
 def _up_again_s(fault: Entry, as_if_booting: bool = False) -> float:
     """Return the time from which the nodes of a fault no longer count as down."""
     kind, params = fault_class(fault["type"]), fault["params"]
-    boots = as_if_booting or kind.boots(params)
+    boots = as_if_booting or not kind.back_at_once
     return math.inf if kind.damage_may_last(params) else float(fault["end_s"] + BOOT_S * boots)
 
 

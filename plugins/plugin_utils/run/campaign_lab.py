@@ -31,7 +31,7 @@ from ..cluster.view import cluster_view
 from ..engine.resetting import ResetStep
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
-from ..inputs.validation import InputError, parse_model
+from ..inputs.validation import parse_model
 from ..project.settings import LAB_COPY
 from ..scenario.scenario import Scenario
 from .compiling import shared_state
@@ -42,17 +42,6 @@ from .suite import child_arguments
 Variables = Mapping[str, Any]
 RUNNING = "running"
 """The folder with the current episode of each lab."""
-
-
-def require_reset(system: str) -> None:
-    """Raise InputError unless a system says how to start it again without data."""
-    if not read_system(system).reset:
-        raise InputError(
-            [
-                f"system.yml of {system}: reset: is required but missing, as every episode starts without "
-                "data; for example: [kill, 'find /var/lib/NAME -mindepth 1 -delete', 'systemctl start NAME']"
-            ]
-        )
 
 
 def reset_steps(variables: Variables, cluster: ClusterView) -> list[ResetStep]:

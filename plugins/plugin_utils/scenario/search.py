@@ -62,7 +62,9 @@ class Search(HandWritten):
         Literal["low", "medium", "high"], Field(description="Limit for delays, losses and the like.")
     ] = "high"
     longest_fault: Duration | None = Field(default=None, description="By default half of the episode.")
-    episode: Duration | None = Field(default=None, description="Duration of the load; by default 3, 6 or 12 s.")
+    episode: Duration | None = Field(
+        default=None, description="Duration of the load; by default 3, 6 or 12 s."
+    )
 
     @model_validator(mode="after")
     def _sound(self) -> Search:

@@ -216,7 +216,11 @@ def test_a_controller_that_is_killed_leaves_a_run_that_is_judged_unknown(tmp_pat
     ("faults", "expected_s"), [([], 1.3), ([{"start_s": 9}], 1.3), ([{"start_s": 0.5}], 2.5), ([POWER], 4)]
 )
 def test_the_start_leaves_time_for_the_first_fault_and_for_the_provider(faults, expected_s):
-    assert ahead_s(plan(faults=faults), arming_s=1) == pytest.approx(expected_s)
+    assert ahead_s(plan(faults=faults, duration_s=3), arming_s=1) == pytest.approx(expected_s)
+
+
+def test_a_long_run_leaves_time_for_a_machine_that_stalls():
+    assert [ahead_s(plan(duration_s=each), arming_s=0) for each in (25, 3600)] == [2, 3]
 
 
 @pytest.mark.parametrize(("fault", "step_ns"), [("partition", 10**6), ("link", 10**9)])

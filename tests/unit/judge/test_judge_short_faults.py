@@ -105,3 +105,25 @@ def test_a_fault_on_a_leader_that_answered_late_counts_from_its_real_start(delay
 def test_the_ledger_of_an_earlier_release_is_judged_as_before():
     assert pause(5.3, 5.31, check={"short": None}).proved
     assert not partition(check={"short": None, "evidence_kind": "seen"}).proved
+
+
+@pytest.mark.parametrize(
+    ("other_end_s", "peer", "proved"), [(9, "n2", True), (9, "n3", False), (5.1, "n2", False)]
+)
+def test_only_a_partition_from_the_same_peer_explains_an_end_that_was_not_felt(other_end_s, peer, proved):
+    counted = {"present": True, "packets": 30}
+    events = {
+        "check": {"t_s": 3.0, "short": True, "lapses": True, "feels": True, "evidence_kind": "count"},
+        "load": {"t_s": 3.1},
+        "apply": felt(5.001),
+        "masked": felt(6.3),
+        "gone": {"t_s": 6.4, "traces": [], "probe_passed": True},
+        "record": {"t_s": 6.4, **counted},
+    }
+    ledger = [{"node": "n1", "fault": "f", "event": event, **fields} for event, fields in events.items()]
+    ledger.append({"node": "n1", "fault": "g", "event": "apply", **felt(5.05)})
+    faults = [
+        {"start_s": 5, "end_s": 5.2, "for_s": 0.2, "nodes": {"n1": {"blocked": {"n2": "a"}}}},
+        {"id": "g", "start_s": 5.05, "end_s": other_end_s, "nodes": {"n1": {"blocked": {peer: "a"}}}},
+    ]
+    assert fault_results(plan(faults=faults), ledger, START_WALL_NS)[0].proved is proved

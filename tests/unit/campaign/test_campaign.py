@@ -1,0 +1,161 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A campaign spends its budget, resumes, merges, and says what its result is worth."""
+
+from __future__ import annotations
+
+from xml.etree import ElementTree
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    beginning,
+    journal,
+    regress,
+    words,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
+    scenario_text,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge, merged
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
+    Outcome,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publish import (
+    junit_xml,
+    markdown,
+    page,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
+    InputError,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
+from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
+    cluster_of,
+    simulate,
+    space_of,
+    summary_of,
+    system_with,
+)
+from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
+
+SPACE = space_of(search={"max_faults": 3})
+
+
+def having(variant):
+    return lambda plan: any(fault.variant == variant for fault in plan.faults)
+
+
+def campaign_after(runs, system, shard=(1, 1)):
+    campaign = Campaign(SPACE, shard)
+    return campaign, simulate(campaign, system, runs)
+
+
+def test_two_kinds_of_failure_are_both_certified_within_the_budget():
+    campaign, _episodes = campaign_after(150, system_with(lost=having("kill"), stale=having("isolate")))
+    summary = summary_of(campaign)
+    needed = {each.kind: [one.id[:-2] for one in each.faults if each.needs(one)] for each in summary.findings}
+    assert (needed, summary.status) == ({"lost": ["kill"], "stale": ["isolate"]}, 10)
+
+
+def test_a_small_budget_still_gives_a_rate_and_says_what_is_not_done():
+    summary = summary_of(campaign_after(20, system_with(lost=having("isolate")))[0])
+    assert summary.findings[0].rate.runs and "go on with --resume" in words.terminal_text(summary, "f")
+
+
+def test_a_campaign_that_finds_nothing_says_what_that_is_worth():
+    passed = Outcome(caught=[{"violation": "one lost write", "planted": 2, "caught": 1}])
+    summary = summary_of(campaign_after(59, lambda _episode: passed)[0])
+    text = words.terminal_text(summary, "f")
+    assert summary.status == 0 and "of 55 pairs" in text
+    assert "fewer than 5 % of such plans fail" in text and "one lost write 50 %" in text
+
+
+def test_a_campaign_that_is_mostly_void_empty_or_interrupted_is_unknown():
+    void = Outcome(void="unproved fault", reason="Why.")
+    summary = summary_of(campaign_after(12, lambda each: void if each.number % 3 else Outcome())[0])
+    assert summary.status == 11 and words.sentence(summary).endswith("of 12 episodes were void. Why.")
+    assert summary_of(Campaign(SPACE)).status == 11
+    assert summary_of(campaign_after(3, system_with())[0], ended_early="Interrupted.").status == 11
+
+
+def stored(folder, episodes, shard=(1, 1), records=None):
+    campaign, records = Campaign(SPACE, shard), records or folder / "episode"
+    records.mkdir(parents=True, exist_ok=True)
+    folder.mkdir(parents=True, exist_ok=True)
+    for episode in episodes:
+        (records / "scenario.yml").write_text(scenario_text(campaign.scenario(episode)))
+        campaign.record(episode)
+        journal.store(folder, campaign, episode, records)
+        assert all((folder / "records" / each.records).exists() for each in certificates(campaign))
+    return campaign
+
+
+@pytest.mark.parametrize("runs", [5, 30, 80])
+def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, runs):
+    _campaign, episodes = campaign_after(runs, system_with(lost=lambda plan: 0.6 * having("isolate")(plan)))
+    before, after = stored(tmp_path, episodes), Campaign(SPACE)
+    with (tmp_path / journal.EPISODES).open("a") as file:
+        file.write('{"number": 9')
+    for episode in journal.read_episodes(tmp_path):
+        after.record(episode)
+    assert summary_of(after) == summary_of(before) and after.next_episode([], 99) == before.next_episode(
+        [], 99
+    )
+    assert len(list(tmp_path.glob("records/*"))) <= 4
+
+
+def test_resuming_needs_the_same_scenario_and_some_budget():
+    earlier = summary_of(Campaign(SPACE))
+    with pytest.raises(InputError, match="resume: given another scenario than r had"):
+        beginning.resumed(summary_of(Campaign(space_of())), earlier, 900)
+    with pytest.raises(InputError, match="budget: given 10 min; allowed: more than"):
+        beginning.resumed(earlier, earlier, None)
+    renamed = summary_of(Campaign(space_of(name="other", search={"max_faults": "3"})))
+    assert beginning.resumed(renamed, earlier, 900).budget_s == 900
+
+
+def test_shards_share_out_the_episodes_of_one_campaign():
+    def plans(shard, runs):
+        return [each.plan for each in simulate(Campaign(SPACE, shard), system_with(), runs, labs=1)]
+
+    whole = plans((1, 1), 8)
+    assert (plans((1, 2), 4), plans((2, 2), 4)) == (whole[::2], whole[1::2])
+
+
+def test_merged_shards_pass_only_if_each_is_there_once():
+    one, two = (summary_of(campaign_after(4, system_with(), (k, 2))[0], (k, 2)) for k in (1, 2))
+    assert (merged({"a": one, "b": two}).totals.passed, merged({"a": one, "b": two}).status) == (8, 0)
+    assert (merged({"a": one}).status, words.sentence(merged({"a": one}))) == (11, "Shard 2 is missing.")
+    with pytest.raises(InputError, match="each shard once"):
+        merged({"a": one, "b": one})
+    with pytest.raises(InputError, match="given another seed"):
+        merged({"a": one, "b": two.model_copy(update={"inputs": two.inputs | {"seed": "x"}})})
+
+
+def test_a_merge_writes_the_finding_for_regress_and_replaces_no_other_file(tmp_path):
+    records, findings = (
+        write_run(tmp_path / "run", Shape(duration_s=6, cut_s=1, heal_s=4)),
+        tmp_path / "findings",
+    )
+    judge(records, plant=False)
+    for k, system in enumerate([system_with(), system_with(lost=having("isolate"))], 1):
+        folder = tmp_path / f"shards/{k}"
+        summary_of(stored(folder, campaign_after(50, system, (k, 2))[1], (k, 2), records), (k, 2)).write(
+            folder
+        )
+    findings.mkdir()
+    (findings / "s-data-loss.yml").write_text("mine")
+    assert merge([str(tmp_path / "shards")], tmp_path / "runs", findings, print)["testbed_exit"] == 10
+    (regression,), _left_out = regress.choose(["s-data-loss-2"], findings, cluster_of(3), "1%")
+    assert regression.kind == "lost" and len(regression.parsed.conditions) == 1
+    assert (findings / "s-data-loss.yml").read_text() == "mine" and (findings / "s-data-loss-2.html").exists()
+
+
+def test_text_of_users_and_nodes_stays_text_in_every_report(tmp_path):
+    text = "<script>|`x`"
+    outcome = Outcome(failures={f"log error {text}": text}, void="undecided", reason=text)
+    summary = summary_of(campaign_after(3, lambda _episode: outcome)[0], title=text, notes=[text])
+    assert "<script" not in page(summary, tmp_path) and text not in markdown(summary, "f")
+    assert text in ElementTree.fromstring(junit_xml(summary, "f")).find(".//failure").text

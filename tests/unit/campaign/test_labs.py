@@ -1,0 +1,98 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Labs work side by side, survive crashes, and are closed whatever happens."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
+    LabUnusable,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job, Labs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
+    CRASHED,
+    UNHEALTHY,
+    Outcome,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import labs_for
+
+
+def give_up():
+    raise LabUnusable("locked")
+
+
+EPISODES = {
+    "passes": Outcome,
+    "is unhealthy": lambda: Outcome(void=UNHEALTHY),
+    "raises": lambda: 1 / 0,
+    "is killed": lambda: os.kill(os.getpid(), signal.SIGKILL),
+    "is locked out": give_up,
+}
+
+
+class Script:
+    """Work that consists of the named episodes, in fake labs; it goes on until `is_done`."""
+
+    def __init__(self, folder, *names, is_done=lambda _script: True, unusable=()):
+        self.folder, self.names, self.count, self.is_done = folder, list(names), len(names), is_done
+        self.causes, self.labs, self.warnings, self.unusable = [], set(), [], unusable
+
+    @contextlib.contextmanager
+    def open_lab(self, number, _user):
+        if number in self.unusable:
+            raise LabUnusable("no room")
+        yield SimpleNamespace(check=lambda *_: {}, run=lambda name, *_: (EPISODES[name](), number))
+        (self.folder / str(number)).touch()
+
+    def run(self, count=1):
+        with Labs(self.open_lab, {}, count, count, self.warnings.append) as labs:
+            labs.check({})
+            labs.carry_out(self, lambda: False)
+        return self
+
+    def left_s(self):
+        return len(self.causes) < self.count or not self.is_done(self)
+
+    def next_job(self, _running):
+        return Job(self.names.pop(0) if self.names else "passes", {}, None)
+
+    def record(self, _job, outcome, lab):
+        self.causes.append(outcome.void)
+        self.labs.add(lab)
+
+    def show(self, _labs):
+        pass
+
+
+def test_all_labs_get_episodes_and_are_closed(tmp_path):
+    Script(tmp_path, is_done=lambda script: script.labs == {1, 2, 3}).run(3)
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["1", "2", "3"]
+
+
+@pytest.mark.parametrize("crash", ["raises", "is killed"])
+def test_a_crash_costs_one_episode(tmp_path, crash):
+    assert Script(tmp_path, crash, "passes").run().causes == [CRASHED, ""]
+
+
+@pytest.mark.parametrize(("episode", "status"), [("is unhealthy", 13), ("raises", 2), ("is locked out", 11)])
+def test_a_lab_that_stays_broken_ends_the_work_and_is_still_closed(tmp_path, episode, status):
+    with pytest.raises(LabUnusable) as error:
+        Script(tmp_path, *[episode] * 5).run()
+    assert error.value.status == status and (tmp_path / "1").exists()
+
+
+def test_the_work_goes_on_without_a_copy_that_cannot_be_made(tmp_path):
+    script = Script(tmp_path, "passes", is_done=lambda script: script.warnings, unusable=[2]).run(2)
+    assert script.warnings == ["Going on without lab 2: no room"]
+
+
+@pytest.mark.parametrize(
+    ("idle_share", "labs", "wanted"), [(0.95, 1, 3), (0.6, 1, 2), (0.2, 3, 3), (0.02, 3, 2), (0.0, 1, 1)]
+)
+def test_labs_are_added_where_there_is_room_and_rest_on_a_starved_machine(idle_share, labs, wanted):
+    assert labs_for(idle_share, labs) == wanted

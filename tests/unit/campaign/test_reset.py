@@ -1,0 +1,70 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A reset erases nothing on a host that is in use, and leaves no server stopped."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import forking, resetting
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.resetting import (
+    ResetStep,
+    Taken,
+    reset,
+)
+
+STEPS = [ResetStep({"n1": ["stop"], "n2": ["stop"]}), ResetStep({"n1": ["a"], "n2": ["b"]}, in_order=True)]
+
+
+def reset_with(answers, commands):
+    def host(name):
+        def ask(task, arguments):
+            commands.extend(arguments.get("command", ()))
+            return answers.get((name, task), {})
+
+        return SimpleNamespace(name=name, ask=ask)
+
+    hosts = {name: host(name) for name in ("n1", "n2", "o1")}
+    return reset(
+        SimpleNamespace(name="r", plan=SimpleNamespace(hosts=hosts)), Hosts(hosts, None, bytes), STEPS, None
+    )
+
+
+def test_each_step_is_taken_on_all_nodes_before_the_next():
+    assert reset_with({}, commands := []) == [] and commands == ["stop", "stop", "a", "b"]
+
+
+def test_nothing_is_erased_while_any_host_is_taken_or_silent():
+    with pytest.raises(Taken, match="o1: locked"):
+        reset_with({("o1", "vacant"): {"taken": "locked"}}, commands := [])
+    assert reset_with({("o1", "vacant"): {"unreachable": True}}, commands) and commands == []
+
+
+def test_a_step_that_fails_is_the_last():
+    problems = reset_with({("n2", "reset"): {"failed": True, "msg": "no"}}, commands := [])
+    assert (problems, commands) == (["n2 was not reset: no"], ["stop", "stop"])
+
+
+def test_a_reset_is_finished_when_the_controller_is_gone(tmp_path):
+    resetting.take_step(["true"], [["touch", str(tmp_path / "started")]])
+    assert not (tmp_path / "started").exists()
+    resetting.finish()
+    assert (tmp_path / "started").exists()
+
+
+@pytest.mark.parametrize(
+    ("wanted", "only_v2", "groups"),
+    [
+        ("0::/u", True, ["u"]),
+        (
+            "3:pids:/\n2:cpu,cpuacct:/u\n1:name=systemd:/u\n0::/u",
+            False,
+            ["unified/u", "systemd/u", "cpu,cpuacct/u"],
+        ),
+    ],
+)
+def test_a_forked_agent_joins_its_unit_in_every_hierarchy(wanted, only_v2, groups):
+    joined = forking.groups_to_join("3:pids:/\n0::/ssh", wanted, only_v2)
+    assert list(joined) == [forking.CGROUPS / each for each in groups]

@@ -1,0 +1,122 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A failing plan shrinks to the faults that matter, and is certified by fresh runs."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    words,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign, Episode
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.fault_plan import (
+    LEADER,
+    Drawn,
+    FaultPlan,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.finding import Trial
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
+    NO_ANSWER,
+    Outcome,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.statistics import (
+    Tally,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
+    SEVEN,
+    cut_then_kill,
+    space_of,
+    summary_of,
+    system_with,
+)
+
+SPACE = space_of()
+
+
+def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
+    """Return the certificate of a plan that has failed once, and the episodes that it took."""
+    campaign, episodes = Campaign(space), []
+    campaign.record(
+        Episode(number=1, trial=Trial("search", plan), seed=1, outcome=Outcome(failures={kind: ""}))
+    )
+    while wanted := next(campaign.findings[kind].wanted(), None):
+        episode = Episode(number=1, trial=wanted[0], seed=1)
+        episodes.append(episode.model_copy(update={"outcome": system(episode)}))
+        campaign.record(episodes[-1])
+    return next(iter(certificates(campaign)), None), episodes
+
+
+def test_seven_faults_shrink_to_the_two_that_matter_and_these_get_short():
+    finding, _episodes = worked_out(system_with(lost=cut_then_kill))
+    assert [(each.words, each.for_s) for each in finding.faults] == [("n1 cut off", 0.8), ("n2 killed", 0.2)]
+    assert finding.is_shrunk and finding.duration_s == 3 and all(map(finding.needs, finding.faults))
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_a_bug_that_shows_in_half_of_its_runs_shrinks_too(seed):
+    finding, episodes = worked_out(system_with(seed, lost=lambda plan: cut_then_kill(plan) / 2))
+    fresh = [each for each in episodes if each.trial.purpose == "certify" and not each.trial.without]
+    assert [each.id for each in finding.faults] == ["isolate-3", "kill-5"]
+    assert finding.rate == Tally(sum(bool(each.outcome.failures) for each in fresh), len(fresh))
+
+
+def test_a_failure_that_needs_no_fault_shrinks_to_the_empty_plan():
+    finding, _episodes = worked_out(system_with(lost=lambda _plan: 1))
+    assert ("needs", "no fault") in words.rows(finding, summary_of(Campaign(SPACE)), "f")
+
+
+def test_another_kind_of_failure_does_not_lead_the_shrinker_astray():
+    finding, _episodes = worked_out(system_with(lost=cut_then_kill, stale=lambda _plan: 1))
+    assert len(finding.faults) == 2
+
+
+def test_a_fault_gets_as_weak_as_the_failure_allows():
+    plan = FaultPlan(3000, (Drawn(300, 2000, "delay", 2, ("n1",), 1), Drawn(400, 200, "kill", 0, ("n2",), 2)))
+    finding, _episodes = worked_out(
+        system_with(lost=lambda plan: len(plan.faults) == 2 and plan.faults[0].level >= 1), plan
+    )
+    assert [each.words for each in finding.faults] == ["packets of n1 delayed by 100ms", "n2 paused"]
+
+
+def test_a_node_that_mattered_only_as_the_leader_is_named_by_its_role():
+    system = system_with(lost=lambda plan: sum(1 if each.nodes == LEADER else 0.3 for each in plan.faults))
+    finding, _episodes = worked_out(system, SEVEN.having(SEVEN.faults[:1]))
+    assert finding.faults[0].words == "the leader paused"
+
+
+def test_a_fault_is_needed_only_if_the_intervals_do_not_overlap():
+    finding, _episodes = worked_out(system_with(lost=cut_then_kill))
+    finding.rate, fault = Tally(17, 20), finding.faults[0]
+    assert [finding.needs(fault.model_copy(update={"without": Tally(k, 20)})) for k in (7, 8)] == [
+        True,
+        False,
+    ]
+
+
+def test_what_does_not_come_back_is_listed_as_seen_once():
+    finding, _episodes = worked_out(system_with())
+    rows = dict(words.rows(finding, summary_of(Campaign(SPACE)), "f"))
+    assert rows["seen"] == "once, after 0 s; not reproduced in 10 runs"
+
+
+def test_void_runs_count_for_nothing_and_do_not_go_on_forever():
+    finding, episodes = worked_out(lambda _episode: Outcome(failures={"lost": ""}, void="unproved fault"))
+    assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4)
+
+
+def test_a_system_that_stops_answering_is_a_finding_only_if_it_does_so_again():
+    stuck = Outcome(failures={NO_ANSWER: ""}, void=NO_ANSWER)
+    assert worked_out(system_with(), kind=NO_ANSWER)[0] is None
+    finding, _episodes = worked_out(
+        lambda each: stuck if cut_then_kill(each.plan) else Outcome(), kind=NO_ANSWER
+    )
+    assert len(finding.faults) == 2 and finding.rate == Tally(10, 10)
+
+
+def test_a_finding_with_short_timers_is_tried_more_slowly_at_the_defaults():
+    space = space_of(options={"election_timeout": "500ms", "snapshot_count": 100})
+    finding, episodes = worked_out(system_with(lost=cut_then_kill), space=space)
+    scenario = Campaign(space).scenario(episodes[-1])
+    assert (scenario["options"], scenario["duration"]) == ({"snapshot_count": 100}, "6s")
+    assert (finding.default_timers, finding.stretch) == (Tally(1, 1), 2)
