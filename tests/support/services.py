@@ -12,8 +12,8 @@ ROLES = Path(__file__).resolve().parents[2] / "roles"
 
 
 def on_path() -> None:
-    """Make testbed_service, foundation_service, mabeam_service, etcd_keeper and etcd_errors importable."""
-    for folder in (ROLES / f"{role}/files" for role in ("etcd", "service", "foundation", "mabeam")):
+    """Make the packages of the shipped roles importable, and etcd_errors."""
+    for folder in (ROLES / f"{role}/files" for role in ("etcd", "service", "foundation", "mabeam", "minikv")):
         if str(folder) not in sys.path:
             sys.path.insert(0, str(folder))
     if "etcd_errors" not in sys.modules:
