@@ -145,11 +145,11 @@ class Simulation:
         raft.now = self.now
         inbox, node.inbox = node.inbox, []
         for request, content in inbox:
-            if request is None:
-                raft.receive(content)
-        for request, content in inbox:
             if request is not None:
                 node.store.submit(request, content)
+        for request, content in inbox:
+            if request is None:
+                raft.receive(content)
         node.store.tick()
         self.check_invariants(raft, commit)
         if raft.records:

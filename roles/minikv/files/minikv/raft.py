@@ -56,7 +56,7 @@ class Raft:
         # The first node campaigns at once, so that a new cluster is ready quickly.
         self._election_at = now + 3 * self.me * self.timeout_s
         self._heartbeat_at = self._save_at = NEVER
-        # A leader numbers its broadcasts; a peer's answer to one confirms that it still led at that time.
+        # A peer that acknowledges a round confirms that this node still led when the round started.
         self._round = self._first_index = 0
         self._acked = dict.fromkeys(self.peers, 0)
         self._sent: dict[int, int] = {}
@@ -120,12 +120,16 @@ class Raft:
 
     def begin_read(self) -> tuple[int, int]:
         """Return the index and the round for which a read on the leader must wait."""
-        self._heartbeat_at = self.now
         return max(self.commit, self._first_index), self._round + 1
+
+    def start_round(self) -> None:
+        """Ask the peers to confirm that this node still leads."""
+        self._round += 1
+        self._heartbeat_at = self.now
 
     def may_read(self, index: int, round_: int) -> bool:
         """Whether the committed entries include every write that completed before `begin_read`."""
-        confirmed = "local_read" in self.bugs or self._of_majority(self._round, self._acked) >= round_
+        confirmed = "local_read" in self.bugs or self._of_majority(round_, self._acked) >= round_
         return confirmed and self.commit >= index
 
     def _of_majority(self, own: float, of_peers: dict[int, Any]) -> Any:
@@ -134,7 +138,6 @@ class Raft:
 
     def _broadcast(self) -> None:
         self._heartbeat_at = self.now + self.timeout_s / HEARTBEATS_PER_TIMEOUT
-        self._round += 1
         for peer in self.peers:
             if self.role == LEADER:
                 self._replicate(peer)

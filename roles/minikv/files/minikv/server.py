@@ -64,11 +64,12 @@ class Server:
         """Serve until the process is killed."""
         while True:
             ready = self._selector.select(min(self._raft.wake_at - time.monotonic(), REQUEST_TIMEOUT_S / 5))
+            ready = ready or self._selector.select(0)  # a pause ends as a timeout even if input waits
             self._raft.now = time.monotonic()
-            self._read_peers()  # always: after a pause, select reports a timeout even if heartbeats wait
             for key, _ in ready:
                 if key.data:
                     key.data(key.fileobj)
+            self._read_peers()
             self._store.tick()
             self._flush()
             self._answer_clients()
@@ -86,14 +87,19 @@ class Server:
 
     def _accept(self, listener: socket.socket) -> None:
         with suppress(OSError):
-            client, _ = listener.accept()
-            self._received[client] = b""
-            self._watch(client, self._read_client)
+            while True:
+                client, _ = listener.accept()
+                self._received[client] = b""
+                self._watch(client, self._read_client)
+                self._read_client(client)
 
     def _read_client(self, client: socket.socket) -> None:
-        data = b""
-        with suppress(OSError):
+        try:
             data = client.recv(MAX_BYTES)
+        except BlockingIOError:
+            return
+        except OSError:
+            data = b""
         self._received[client] += data
         if not data or len(self._received[client]) > MAX_BYTES:
             self._close(client)

@@ -67,10 +67,18 @@ class Store:
             return  # not refused: this may be the duplicate of a request that took effect
         self._forget_earlier_terms()
         if command[0] in READS:
-            self._reads.append((self.raft.begin_read(), origin, request, command))
+            self._read(origin, request, command)
         elif (origin, request) not in self._proposed:
             self._proposed.add((origin, request))
             self._writes[self.raft.propose(command)] = origin, request
+
+    def _read(self, origin: int, request: int, command: Command) -> None:
+        index, round_ = self.raft.begin_read()
+        if self._applied >= index and self.raft.may_read(index, round_):
+            self._answer(origin, request, *self._execute(command))
+        else:
+            self.raft.start_round()
+            self._reads.append(((index, round_), origin, request, command))
 
     def _answer(self, origin: int, request: int, status: int, value: Any) -> None:
         if origin == self.raft.me:
