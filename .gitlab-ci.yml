@@ -31,3 +31,26 @@ nightly:
   timeout: 3 hours
   script:
     - make pipeline CONTEXT=release
+
+search:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  parallel: 4
+  timeout: 1 hour
+  script:
+    - >-
+      make search INVENTORY=inventories/local SCENARIO=etcd BUDGET=30m
+      ARGS="--shard $CI_NODE_INDEX/$CI_NODE_TOTAL --seed $CI_PIPELINE_IID"
+
+merge:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+      when: always
+  needs: [search]
+  script:
+    - bin/setup run && .venv/bin/pip install -q . && .venv/bin/testbed merge runs
+  artifacts:
+    when: always
+    paths: [runs/*-merged-*, findings]
+    reports:
+      junit: runs/*-merged-*/junit.xml

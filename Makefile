@@ -4,6 +4,7 @@ SHELL := /bin/bash
 
 INVENTORY ?= inventories/local
 SCENARIO ?= etcd_majority_partition
+BUDGET ?= 4m
 CONTEXT ?= feature
 PIPELINE ?= pipeline.yml
 PYTEST_ARGS ?=
@@ -29,7 +30,7 @@ NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale link-backends setup-run setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo search run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search link-backends setup-run setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -37,6 +38,12 @@ help: ## List the targets
 demo: setup-run ## Create the lab, deploy etcd, partition it under load, judge and report
 	@$(TESTBED) up $(ARGS)
 	@$(TESTBED) run $(SCENARIO) $(ARGS)
+
+search: INVENTORY = inventories/minikv
+search: SCENARIO = minikv_early_commit
+search: setup-run ## Create a lab with a small Raft store, and find its planted bug (BUDGET=4m)
+	@$(TESTBED) up
+	@$(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)
 
 run: setup-run ## Run SCENARIO=name (or all) on the running cluster; ARGS=-v shows every task
 	@$(TESTBED) run $(SCENARIO) $(ARGS)
@@ -105,7 +112,7 @@ docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue
 	PYTHONPATH=.collections python tests/support/interface.py
 
-bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection starts runs overhead cycles faults foundation histories link load loop report scale short")
+bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation histories link load loop report scale short")
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench $(BENCH)
 
 bench-faults: setup-dev ## Try to leave every fault behind in every possible way, and run 100 random mixes (ONLY='disk: fail|mix 7$$')
@@ -113,6 +120,9 @@ bench-faults: setup-dev ## Try to leave every fault behind in every possible way
 
 bench-scale: setup-dev ## Measure and plot each step on 3 to 40 nodes, and extrapolate to 100 to 10,000
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench scale
+
+bench-search: setup-dev ## Search for each planted bug of minikv, and 1,000 episodes of the correct store (takes hours; ONLY=old_acks)
+	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench.search
 
 link-backends: setup-dev ## Run the link tests with netem and NFQUEUE on Debian's kernel, emulated (takes an hour)
 	PYTHONPATH=.collections python tests/support/debian_kernel.py bash -ec ' \

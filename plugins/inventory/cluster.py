@@ -215,6 +215,7 @@ class InventoryModule(BaseInventoryPlugin):
             Display().warning(warning)
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
+        lab["testbed_monitored"] = LAB_COPY not in os.environ
         add_checksums(hosts, lab, cluster, folder)
         for name, value in lab.items():
             inventory.set_variable("all", name, value)

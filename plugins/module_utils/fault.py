@@ -109,7 +109,7 @@ class Row:
 class Context:
     """One fault on this node; `scheduled` is False if its start depends on a state of the system.
 
-    `observe_every_s`: seconds between two calls of `observe`.
+    `observe_every_s`: seconds between two calls of `observe`. `in_episode`: the run is one of many in a search.
     """
 
     run: str
@@ -119,6 +119,7 @@ class Context:
     end_wall_ns: int
     scheduled: bool
     observe_every_s: float = 0.25
+    in_episode: bool = False
 
 
 NODE, NETWORK, UNIT = "node", "network", "unit"

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.fault import Row, fault_class, fault_kinds
+from ..module_utils.fault_variant import Variant
 from ..module_utils.faults._switches import SWITCHES, why_not
 from ..module_utils.workload import Workload, all_workloads
 from .cluster.systems import all_systems, read_system
@@ -83,6 +84,22 @@ def _switches() -> Iterator[str]:
         yield f"| `{name}` | {ability.title} | {' | '.join(cells)} |"
 
 
+def variants() -> str:
+    """Return the table of what a search can draw."""
+    rows = [_variant(kind, each) for kind in fault_kinds() for each in fault_class(kind).variants]
+    head = ["variant", "type", "what happens", "shortest", "drawn by default"]
+    return "\n".join(
+        [_line(head), "|" + "---|" * len(head), *map(_line, sorted(rows, key=lambda row: not row[-1]))]
+    )
+
+
+def _variant(kind: str, variant: Variant) -> list[str]:
+    values = {key: " or ".join(str(level[key]) for level in variant.levels) for key in variant.levels[0]}
+    words = variant.words.format(nodes="a node" if variant.count(5) == 1 else "nodes", **values)
+    default = " ".join(["yes", *(f"on a {each}" for each in variant.providers)]) if variant.chance else ""
+    return [f"`{variant.name}`", f"`{kind}`", words, f"{variant.shortest_s:g} s", default]
+
+
 def criteria() -> str:
     """Return the table of all success criteria (Markdown)."""
     rows = ["| name | unit | bound | definition |", "|---|---|---|---|"]
@@ -141,6 +158,7 @@ GENERATED: dict[str, Callable[[], str]] = {
     "meta/runtime.yml": runtime,
     "docs/faults.md": partial(_page, "faults.md", catalogue),
     "docs/providers.md": partial(_page, "providers.md", abilities),
+    "docs/search.md": partial(_page, "search.md", variants),
     "docs/criteria.md": partial(_page, "criteria.md", criteria),
     "docs/workloads.md": partial(_page, "workloads.md", workloads),
     "schemas/scenario.schema.json": partial(_schema, scenario_schema),

@@ -31,10 +31,10 @@ SCENARIO = {
 class Release:
     """A checkout with a lab of its own."""
 
-    def __init__(self, checkout: Path, number: int, work: Path):
+    def __init__(self, checkout: Path, number: int, work: Path, nodes: int = 5):
         self.checkout, self.testbed_id, self.folder = checkout, f"cost{number}", work / str(number)
         cluster = yaml.safe_load((HERE / "inventory/cluster.yml").read_text(encoding="utf-8"))
-        cluster |= {"testbed_id": self.testbed_id, "subnet": f"10.77.{80 + number}.0/24"}
+        cluster |= {"testbed_id": self.testbed_id, "subnet": f"10.77.{80 + number}.0/24", "node_count": nodes}
         (self.folder / "group_vars").mkdir(parents=True)
         # Without pre-vote, the member that returns forces an election, for which the final read must wait.
         files = {"cluster": cluster, "short": SCENARIO, "group_vars/etcd": {"etcd_pre_vote": True}}

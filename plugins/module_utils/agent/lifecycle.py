@@ -139,6 +139,7 @@ class FaultRun:
                 self.clock.wall_ns(self.end_s),
                 scheduled=not {"when", "where"} & set(self.program),
                 observe_every_s=self.observe_every_s,
+                in_episode=self.program.get("episode", False),
             )
         )
 

@@ -38,7 +38,7 @@ ONLY_FOR = {"hold": ("kill", "terminate"), "interval": ("crash_loop",)}
 DEFAULT_INTERVAL_S = 1.0
 # Seconds between two searches for new processes to stop.
 PAUSE_LOOK_S = 0.05
-# A shorter hold only stops its units: systemd could take all of that time to load a drop-in.
+# A shorter hold, or one in an episode, only stops its units: systemd could take that long to load a drop-in.
 SHORTEST_BAN_S = 1.0
 # How many processes the ledger lists; it counts all.
 NAMED = 10
@@ -129,7 +129,8 @@ class ProcessFault(Fault):
         self.action: str = self.program["action"]
         self.pattern: Optional[str] = self.program.get("pattern")
         self.hold = bool(self.program.get("hold", False))
-        self.bans = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3) >= SHORTEST_BAN_S
+        for_s = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3)
+        self.bans = for_s >= SHORTEST_BAN_S and not context.in_episode
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
         self.before: dict[str, service_units.UnitState] = {}
@@ -323,9 +324,10 @@ class ProcessFault(Fault):
 
     def _held_down(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         guarded = _start_ban.is_banned(self.name, now)
-        down = not any(state.wanted for state in now.values())
+        dead = not self._targets()  # a busy systemd may not have begun the job that stops a unit
+        down = all(not state.wanted or (state.job and dead) for state in now.values())
         present = down and (guarded or not self.bans)
-        return {"present": present, "effective": not self._targets(), "guarded": guarded}
+        return {"present": present, "effective": dead, "guarded": guarded}
 
     def _paused(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         """Check that all processes are stopped, except new ones that the keeper has not had time to stop."""

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 
 from ...module_utils.lab.command import LabError
 from ..inputs.printable import printable
-from ..plan.programs import program_of, provider_faults
+from ..plan.programs import as_episode, program_of, provider_faults
 from ..records.plan import Plan
 from ..records.run_state import Stopped
 from .admission import BEFORE_THE_START
@@ -72,10 +72,7 @@ def stage(run: Run, host: Host) -> Answer:
     """Give a host its part of the plan; that also arms the host if the start instant is already chosen."""
     state = run.state
     program = program_of(run.plan, host.name, run.name, state.start_wall_ns, host.settings.systems)
-    if state.episode:
-        program.pop("monitor", None)
-        program |= {"episode": True, "durable": bool(provider_faults(run.plan))}
-    return host.ask("stage", {"program": program})
+    return host.ask("stage", {"program": as_episode(program, run.plan) if state.episode else program})
 
 
 def arm(run: Run, host: Host) -> Answer:

@@ -39,6 +39,16 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
     return program
 
 
+def as_episode(program: Program, plan: Plan) -> Program:
+    """Return a host's part without the monitor; its records are synced only if a node may lose power."""
+    return {
+        **{key: value for key, value in program.items() if key != "monitor"},
+        "episode": True,
+        "durable": bool(provider_faults(plan)),
+        "faults": [fault | {"episode": True} for fault in program["faults"]],
+    }
+
+
 def provider_faults(plan: Plan) -> list[Program]:
     """Return the faults that the provider applies from outside, one for each fault and node."""
     return [

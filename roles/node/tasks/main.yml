@@ -26,4 +26,4 @@
 
 - name: Export metrics
   ansible.builtin.import_tasks: exporter.yml
-  when: testbed_provider is defined
+  when: testbed_provider is defined and testbed_monitored | default(true)

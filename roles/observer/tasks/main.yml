@@ -20,4 +20,4 @@
       /etc/systemd/system/foundation-testbed-prometheus.service: >-
         {{ lookup('ansible.builtin.template', 'foundation-testbed-prometheus.service.j2') }}
     started: [foundation-testbed-prometheus.service]
-  when: inventory_hostname == groups['observers'][0]
+  when: inventory_hostname == groups['observers'][0] and testbed_monitored | default(true)

@@ -1,0 +1,81 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A short campaign finds a failure, and leaves no fault whatever is killed."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import copy_of
+from power_lab import paths_of
+from searching import Searching, is_clean
+from support import NODES, PLAYBOOK_TIMEOUT_S, kill_tree, left_on_machine, traces_on_machine, wait_until
+
+pytestmark = pytest.mark.lab
+STALE = {
+    "workload": {"rate": 80, "keys": 3, "clients": [{"to": "each", "options": {"serializable_reads": True}}]},
+    "search": {"faults": ["isolate"], "episode": "4s"},
+}
+# At this rate, no fault is shorter than 80 s.
+LONG_PAUSE = {"workload": {"rate": 0.1}, "search": {"faults": ["pause"], "max_faults": 1, "episode": "82s"}}
+
+
+def paused(lab):
+    return [node for node in NODES if lab.on(node, "ps -o state= -C etcd", check=False).strip() == "T"]
+
+
+def test_a_search_finds_stale_reads_and_resumes_after_a_kill(whole, tmp_path):
+    with Searching(whole, tmp_path, **STALE) as search:
+        search.wait_for(
+            lambda: any("stale" in each.get("outcome", {}).get("failures", ()) for each in search.episodes()),
+            "a failure",
+        )
+        kill_tree(search.process)
+    before = search.episodes()
+    wait_until(lambda: is_clean(whole), "the end of the last episode", 120)
+
+    with Searching(whole, tmp_path, "resume=true", **STALE) as search:
+        search.wait_for(lambda: len(search.episodes()) > len(before), "a further episode")
+    assert search.process.returncode == 10, search.output
+    assert search.episodes()[: len(before)] == before and "The search was interrupted" in search.output
+    assert list(tmp_path.glob("*/records/stale-reads-*/report.html"))
+    assert is_clean(whole) and whole.playbook("healthy").status == 0
+
+
+@pytest.mark.safety
+def test_the_death_of_an_episodes_agent_ends_its_fault(whole, tmp_path):
+    with Searching(whole, tmp_path, **LONG_PAUSE) as search:
+        (node,) = search.wait_for(lambda: paused(whole), "a pause")
+        processes = map(str.split, whole.on(node, "ps -o pid=,unit:200= -C python3").splitlines())
+        (agent,) = (pid for pid, unit in processes if unit.startswith("foundation-testbed-run-"))
+        whole.on(node, f"kill -KILL {agent}")
+        wait_until(lambda: not paused(whole), "the end of the pause", 40)
+    assert search.process.returncode == 11, search.output
+    assert is_clean(whole) and whole.playbook("healthy").status == 0
+
+
+@pytest.mark.slow
+@pytest.mark.safety
+@pytest.mark.parametrize("playbook", ["lock", "heal"])
+def test_an_operator_ends_a_search(whole, tmp_path, playbook):
+    with Searching(whole, tmp_path, **LONG_PAUSE) as search:
+        search.wait_for(lambda: paused(whole), "a pause")
+        try:
+            assert whole.playbook(playbook).status == 0
+            assert search.process.wait(PLAYBOOK_TIMEOUT_S) == 11, search.output
+        finally:
+            whole.playbook("unlock")
+    assert "The search ended early" in search.output and list(tmp_path.glob("*/report.html"))
+    assert is_clean(whole) and whole.playbook("healthy").status == 0
+
+
+@pytest.mark.slow
+@pytest.mark.safety
+def test_a_copy_of_the_lab_is_removed_when_ansible_is_killed(whole, tmp_path):
+    copy = copy_of(paths_of(whole, "n1"), 2)
+    before = traces_on_machine(copy.testbed_id)
+    with Searching(whole, tmp_path, "labs=2", search=STALE["search"]) as search:
+        search.wait_for(lambda: list(tmp_path.glob("*/running/2/*-s-*")), "an episode in the copy")
+        search.process.kill()
+    assert left_on_machine(before, copy.testbed_id) == []
+    wait_until(lambda: is_clean(whole), "the end of the last episode")
+    assert whole.playbook("healthy").status == 0
