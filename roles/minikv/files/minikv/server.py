@@ -19,6 +19,7 @@ from .store import ARGUMENTS, OK, Command, Store
 
 BAD_REQUEST, TIMED_OUT = 400, 504
 REQUEST_TIMEOUT_S = 0.5
+IP_FREEBIND = 15
 MAX_BYTES = 65536
 MAX_COMMAND_BYTES = 1000  # a batch of entries must fit in a datagram
 CONTENT_LENGTH = re.compile(rb"(?im)^content-length: *(\d{1,9})")
@@ -56,6 +57,7 @@ class Server:
         self._received: dict[socket.socket, bytes] = {}
         self._selector = selectors.DefaultSelector()
         self._udp = socket.socket(type=socket.SOCK_DGRAM)
+        self._udp.setsockopt(socket.IPPROTO_IP, IP_FREEBIND, 1)  # at boot, the address may come later
         self._udp.bind(addresses[settings.me])
         self._watch(self._udp, None)
         self._watch(socket.create_server(("", addresses[settings.me][1]), backlog=1024), self._accept)
