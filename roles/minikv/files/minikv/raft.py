@@ -9,7 +9,7 @@ sends `outbox`. Messages may be lost, duplicated or reordered. Nodes count from 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple, Optional, TypeVar
 
 BUGS = ("local_read", "early_commit", "short_log", "old_votes", "old_acks", "late_term")
 FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER = range(4)
@@ -18,6 +18,7 @@ BATCH = 32
 LATE_SAVE_S = 0.15
 NEVER = float("inf")
 
+Number = TypeVar("Number", bound=float)
 Message = Sequence[Any]
 """Type, sender, the sender's term, and the arguments of the type's handler."""
 Record = Sequence[Any]
@@ -132,9 +133,9 @@ class Raft:
         confirmed = "local_read" in self.bugs or self._of_majority(round_, self._acked) >= round_
         return confirmed and self.commit >= index
 
-    def _of_majority(self, own: float, of_peers: dict[int, Any]) -> Any:
+    def _of_majority(self, own: Number, of_peers: dict[int, Number]) -> Number:
         """Return the highest value that a majority has reached."""
-        return sorted((own, *of_peers.values()), reverse=True)[self.size // 2]
+        return sorted([own, *of_peers.values()], reverse=True)[self.size // 2]
 
     def _broadcast(self) -> None:
         self._heartbeat_at = self.now + self.timeout_s / HEARTBEATS_PER_TIMEOUT
