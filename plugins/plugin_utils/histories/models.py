@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from .calls import Call, step_of
 from .edn import LineError
 from .jepsen import OPERATIONS, operations_of
 from .key_value import KeyValue
+from .source import RUN_FOLDER
 
 MODELS: Mapping[str, type[Workload]] = {**all_workloads(), "key_value": KeyValue}
 """The workloads, and what only histories of other tools need."""
@@ -52,7 +52,7 @@ def maelstrom_name(path: Path, calls: Sequence[Call]) -> str:
     """Return Maelstrom's eventual workload that a history shows by its folder or operations, if any."""
     folder = path.resolve().parent
     name = folder.parent.name.replace("-", "_")
-    if name in EVENTUAL and re.match(r"\d{8}T\d{6}", folder.name):
+    if name in EVENTUAL and RUN_FOLDER.match(folder.name):
         return name
     if any(call.f == "broadcast" for call in calls):
         return "broadcast"

@@ -27,7 +27,10 @@ else:
 MAX_BYTES = 1 << 30
 NAMES = ("history.edn", "history.jsonl", "history.json", "history.txt", "jepsen.log")
 """The files in the folder of a run that contain its history, the most complete first."""
+RUN_FOLDER = re.compile(r"\d{8}T\d{6}")
+"""How the name of a run's folder starts."""
 _ENDINGS = ("", ".gz", ".zst", ".xz", ".bz2")
+_RUN_FILES = (*(name + end for name in NAMES for end in _ENDINGS), "test.jepsen", "test.fressian")
 _OPENERS: dict[bytes, Callable[[Path], Any]] = {
     b"\x1f\x8b": gzip.open, b"\x28\xb5\x2f\xfd": zstd.open, b"\xfd7zXZ\0": lzma.open, b"BZh": bz2.open,
 }  # fmt: skip
@@ -42,14 +45,16 @@ def histories_in(path: Path) -> list[Path]:
     """Return a file itself, or the history of each run in a folder, such as Jepsen's `store`."""
     if not path.is_dir():
         return [path]
-    histories = []
-    for folder, below, files in os.walk(path):  # it follows no links, such as `latest`
-        if name := next((one + end for one in NAMES for end in _ENDINGS if one + end in files), None):
-            histories.append(Path(folder, name))
-            below.clear()  # `independent` repeats the history key by key
+    histories: dict[Path, str] = {}
+    for place, _, files in os.walk(path):  # it follows no links, such as `latest`
+        folder = Path(place)
+        if not RUN_FOLDER.match(folder.name) and any(one in histories for one in folder.parents):
+            continue  # a part of a run: `independent` repeats its history key by key
+        if name := next((one for one in _RUN_FILES if one in files), None):
+            histories[folder] = name
     if not histories:
         raise HistoryError(f"{path}: contains none of the files {listed(NAMES)}")
-    return sorted(histories)
+    return sorted(folder / name for folder, name in histories.items())
 
 
 def text_of(path: Path) -> str:

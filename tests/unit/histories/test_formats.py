@@ -137,3 +137,19 @@ def test_every_run_of_a_store_is_checked_once(tmp_path: Path) -> None:
 def test_a_folder_without_a_history_is_refused(tmp_path: Path) -> None:
     with pytest.raises(InputError, match="contains none of the files history"):
         check_history(str(tmp_path), "", str(tmp_path / "runs"))
+
+
+@pytest.mark.parametrize(
+    ("other", "text", "totals"),
+    [
+        ("etcd/20260102T100000/test.jepsen", "JEPSEN\0", {"1 pass", "1 unknown"}),
+        ("etcd/20260102T100000/test.fressian", "", {"1 pass", "1 unknown"}),
+        ("history.edn", EDN, {"2 pass"}),
+    ],
+)
+def test_no_run_of_a_store_is_left_out(tmp_path: Path, other: str, text: str, totals: set[str]) -> None:
+    for name, content in {"etcd/20260101T100000/history.edn": EDN, other: text}.items():
+        (tmp_path / "store" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "store" / name).write_text(content)
+    result = check_history(str(tmp_path / "store"), "", str(tmp_path / "runs"))
+    assert set(result["msg"].removeprefix("Of 2 histories: ").rstrip(".").split(", ")) == totals
