@@ -16,6 +16,7 @@ from .remarks import Remarks
 
 _JSON = re.compile(r'\s*+\[?\s*+\{\s*+"[^"]*+"\s*+:')
 _EDN = re.compile(r"\s*+(?:;.*+\s*+)*(?:[\[(]\s*+(?:;.*+\s*+)*)?(?:#[^\s{]++\s*+)?\{")
+_LOG = re.compile(r".{0,80}\b(?:INFO|WARN)\s.{0,80}\bjepsen\.")
 _BETWEEN = re.compile(r"[\s,]*+")
 
 
@@ -23,7 +24,7 @@ def read_events(text: str, remarks: Remarks) -> Iterator[Event]:
     """Yield the events of a text in any of the formats; raises LineError."""
     if _JSON.match(text):
         return _json_events(text)
-    if not _EDN.match(text) and log.EVENT.search(text):
+    if not _EDN.match(text) and (_LOG.match(text) or log.EVENT.search(text)):
         return log.read_events(text, remarks)
     return edn_events(text)
 

@@ -14,13 +14,16 @@ from .remarks import Remarks
 
 _START = r"(?<!\S)(\w[\w.-]*+|:(?!type\b)[\w.-]++)[ \t]++:(invoke|ok|fail|info)"
 EVENT = re.compile(rf"{_START}[ \t]++:(\S++)[ \t]++(\S.*)", re.IGNORECASE)
-_BROKEN = re.compile(r"(?<!\S)[0-9]+\s+:(?:invoke|ok|fail|info)\b", re.IGNORECASE)
+_BROKEN = re.compile(r"(?<!\S)[0-9]+\s+:(?:invoke|ok|fail|info)(?![\w-])", re.IGNORECASE)
+_LIKE_EVENT = re.compile(r"(?<!\S)(\S++)[ \t]++:(?!f\b)\w++[ \t]++:(\S++)")
+_COLOUR = re.compile(r"\x1b\[[0-9;]*+[mK]")
 
 
 def read_events(text: str, remarks: Remarks) -> Iterator[Event]:
     """Yield the events of a log with their lines, and count the other lines; raises LineError."""
-    lines = text.split("\n")
+    lines = _COLOUR.sub("", text).split("\n")
     sent: dict[str, str] = {}
+    running: dict[str, str | None] = {}
     for number, line in enumerate(lines, 1):
         match = EVENT.search(line)
         if number == len(lines) and _may_be_cut(line, match, sent):
@@ -28,11 +31,14 @@ def read_events(text: str, remarks: Remarks) -> Iterator[Event]:
             remarks.doubt = f"line {number} has no line end and may be cut off; if it is complete, add one"
         elif match:
             sent[match[1]] = match[4]
+            running[match[1]] = match[3] if match[2].lower() == "invoke" else None
             yield event_of(number, _fields(number, *match.groups()))
         elif _BROKEN.search(line):
             raise LineError(number, "is not an operation: process, :type, :function and value")
         elif line.strip():
             remarks.skipped["lines without an operation"] += 1
+            if (similar := _LIKE_EVENT.search(line)) and running.get(similar[1]) == similar[2]:
+                remarks.doubt = f"line {number} may be an answer, but has a wrong :type or no value"
 
 
 def _may_be_cut(line: str, match: re.Match[str] | None, sent: dict[str, str]) -> bool:

@@ -153,3 +153,23 @@ def test_no_run_of_a_store_is_left_out(tmp_path: Path, other: str, text: str, to
         (tmp_path / "store" / name).write_text(content)
     result = check_history(str(tmp_path / "store"), "", str(tmp_path / "runs"))
     assert set(result["msg"].removeprefix("Of 2 histories: ").rstrip(".").split(", ")) == totals
+
+
+@pytest.mark.parametrize(
+    ("lines", "verdict"),
+    [
+        ("1 :invoke :read nil\n\x1b[1;31m1 :ok :read 9\x1b[0m", "fail"),
+        ("1 :invoke :read nil\n\x1b[32mINFO 1 :ok :read 17\x1b[0m", "pass"),
+        ("1 :invoke :read nil\n1 :okay :read 9", "unknown"),
+        ("c1 :invoke :read nil\nc1 :ok :read", "unknown"),
+        ("{:count 2 :ok-count 2 :fail-count 0}", "pass"),
+        ("1 :invoke :read nil\nWARN {:process 1 :f :read :value nil}", "pass"),
+    ],
+)
+def test_an_answer_in_a_log_is_not_taken_for_prose(tmp_path: Path, lines: str, verdict: str) -> None:
+    assert judged(tmp_path, f"{LOG}{lines}\n").verdict == verdict
+
+
+def test_a_log_without_operations_is_still_a_log(tmp_path: Path) -> None:
+    with pytest.raises(InputError, match="contains no operation"):
+        read(tmp_path, "2026-01-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.core: Running test\n")
