@@ -13,7 +13,7 @@ from typing import Any
 from ...module_utils.values import not_allowed
 from ..records.history import Outcome
 from ..records.run_records import FaultPeriod
-from .clock import Clock, is_time
+from .clock import Clock, is_time, moment_of
 from .edn import LineError, as_text, comparable
 from .event import Event, word
 from .nemesis import fault_periods
@@ -93,6 +93,7 @@ def paired(
                 call.sent = value  # it repeats the steps, which take most of the memory
         else:
             raise LineError(line, _unpaired(kind, process, call))
+    remarks.doubt = remarks.doubt or clock.doubt
     if clock.gone_back:
         remarks.assumed.append(f"the order of the lines holds where times go back ({clock.gone_back})")
     return _with_keys(calls), clock.timed, fault_periods(nemesis if clock.timed else [])
@@ -112,8 +113,8 @@ def _by_time(events: Iterable[Event]) -> list[Event]:
     """Sort events by time. At equal times invocations come first, but each process keeps its order."""
     placed, counts = [], Counter[tuple[str | None, float]]()
     for event in events:
-        line, kind, _, process, _, time, *_ = event
-        if not is_time(time):
+        line, kind, _, process, _, given, *_ = event
+        if (time := moment_of(given)) is None:
             raise LineError(line, "has no :time, which --order-by time needs")
         moment = as_text(process), time
         counts[moment] = max(counts[moment], kind != "invoke") + 1

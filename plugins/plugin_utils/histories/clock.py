@@ -5,8 +5,11 @@
 from __future__ import annotations
 
 import math
+import re
+from datetime import UTC, datetime
 from typing import Any
 
+from ...module_utils.quantities import as_number
 from .edn import LineError
 
 SECOND = 1_000_000_000
@@ -16,6 +19,20 @@ MAX_NS = 1 << 62
 def is_time(value: Any) -> bool:
     """Whether a value is a time. Jepsen writes -1 if there is none."""
     return type(value) in (int, float) and 0 <= value < MAX_NS
+
+
+def moment_of(time: Any) -> float | None:
+    """Return a number that orders a time, which may be text: a number or an ISO 8601 date. Else None."""
+    number: Any = as_number(time) if isinstance(time, str) else time
+    if not isinstance(number, str):
+        return number if is_time(number) else None
+    try:
+        date = datetime.fromisoformat(time)
+    except ValueError:
+        return None
+    seconds = int(date.replace(microsecond=0, tzinfo=date.tzinfo or UTC).timestamp())
+    fraction = re.search(r"[.,]([0-9]{1,9})", time)  # datetime drops nanoseconds
+    return seconds * SECOND + (int(fraction[1].ljust(9, "0")) if fraction else 0)
 
 
 class Clock:
@@ -35,6 +52,8 @@ class Clock:
         self.timed = False
         """Whether the file has times in nanoseconds; otherwise each line is a second."""
         self.gone_back = 0
+        self.doubt = ""
+        """The first contradiction between the file and times that are text."""
 
     def tick(self, line: int, time: Any, since: float | None = None) -> int:
         """Return the time of the next event. For a completion, `since` is `latest` after its invocation."""
@@ -48,20 +67,24 @@ class Clock:
             if self._has_times is not None:
                 raise LineError(line, "must have a :time in nanoseconds, as must all events or none")
             self._has_times, self.timed = has_time, has_time and type(time) is int
-        if has_time:
-            if since is None and time > self._invoked:
-                self._invoked = time
-            if time >= self.latest:
-                self.latest = time
-            elif since is None or self._trusted or time >= max(since, self._invoked):
-                self.gone_back += 1
-            else:
+        if time is not None and (moment := moment_of(time)) is not None and not self._advance(moment, since):
+            advice = "say which is right with --order-by time or --order-by line"
+            if has_time:
                 problem = f"completes an operation at {time}, before an earlier line's {self.latest}"
-                raise LineError(
-                    line, f"{problem}; say which is right with --order-by time or --order-by line"
-                )
+                raise LineError(line, f"{problem}; {advice}")
+            self.doubt = self.doubt or f"the time of line {line} is before that of an earlier line; {advice}"
         if not self.timed:
             self._last_ns = max(line * SECOND, self._last_ns + SECOND)
         else:
             self._last_ns = int(time) if time >= self._last_ns + 1 else self._last_ns + 1
         return self._last_ns
+
+    def _advance(self, moment: float, since: float | None) -> bool:
+        """Note the time of an event, and return whether it agrees with the order of the file."""
+        if since is None and moment > self._invoked:
+            self._invoked = moment
+        if moment >= self.latest:
+            self.latest = moment
+            return True
+        self.gone_back += 1
+        return since is None or self._trusted or moment >= max(since, self._invoked)

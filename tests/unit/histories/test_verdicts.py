@@ -225,3 +225,13 @@ def test_what_cannot_be_checked_is_refused_by_name(
     with pytest.raises(InputError) as caught:
         read(tmp_path, edn(*events), **options)
     assert problem in str(caught.value)
+
+
+@pytest.mark.parametrize(
+    "form", ['"%d"', '"0.%d"', '"2026-01-01T10:00:0%dZ"', '"2026-01-01 10:00:00.00000000%d"']
+)
+def test_times_that_are_text_are_compared_with_the_lines(tmp_path: Path, form: str) -> None:
+    events = {5: "1 invoke read nil", 6: "1 ok read nil", 1: "0 invoke write 7", 2: "0 ok write 7"}
+    text = edn(*(f"{event}, :time {form % time}" for time, event in events.items()))
+    verdicts = [judged(tmp_path, text, order_by=order).verdict for order in (None, "line", "time")]
+    assert verdicts == ["unknown", "pass", "fail"]
