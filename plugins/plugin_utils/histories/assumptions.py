@@ -23,6 +23,7 @@ from .remarks import Remarks
 INITIAL = "initial"
 """The process that sets the initial value, before time 0."""
 _SETTERS = {"register": "write", "key_value": "put", "counter": "add"}
+_WRITES = frozenset({"write", "cas", "put", "append", "add", "broadcast", "enqueue"})
 _DEFAULTS = {
     "register": "registers start as nil", "rw_register": "registers start as nil",
     "key_value": "keys start empty", "counter": "counters start at 0",
@@ -33,6 +34,7 @@ def completed(
     calls: Sequence[Call], model: str, workload: type[Workload], options: Options, remarks: Remarks
 ) -> list[Operation]:
     """Return the operations of the calls, starting from the initial value; raises InputError or LineError."""
+    _note_ambiguous_values(calls, model, remarks)
     initial = options.initial
     if initial is None and model in _DEFAULTS:
         remarks.assumed.append(f"{_DEFAULTS[model]} (--initial)")
@@ -53,6 +55,24 @@ def completed(
     if any(one.f == "cas" and one.outcome == "fail" and not one.refused for one in operations):
         remarks.assumed.append("a failed cas only had no effect, unless its error is a mismatch")
     return operations
+
+
+def _note_ambiguous_values(calls: Sequence[Call], model: str, remarks: Remarks) -> None:
+    """Record how values are understood that their harness may have meant differently."""
+    writes = [call for call in calls if call.f in _WRITES]
+    if writes and all(call.sent is None and call.answer is None for call in calls):
+        remarks.doubt = "no event has a :value, so no answer could have shown a violation"
+    changed = [
+        one for one in writes if one.answer != one.sent and one.answer is not None and one.outcome == "ok"
+    ]
+    if count := sum(call.sent is not None for call in changed):
+        remarks.assumed.append(f"the invocation's value holds where the completion has another ({count})")
+    if model == "counter" and len(changed) > count and all(call.sent in (None, 1) for call in writes):
+        remarks.assumed.append("an add that is invoked without an amount adds 1")
+    if texts := {call.answer for call in calls if type(call.answer) is str}:
+        numbers = (call.sent for call in writes if type(call.sent) is int and str(call.sent) in texts)
+        if (number := next(numbers, None)) is not None:
+            remarks.assumed.append(f'the text "{number}" is not the number {number}')
 
 
 def _writes_blindly(one: Operation) -> bool:

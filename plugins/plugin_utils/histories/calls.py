@@ -71,6 +71,7 @@ def paired(
         events = _by_time(events)
     clock, rename = Clock(trusted=options.order_by == "line"), options.rename
     calls, nemesis, running = list[Call](), list[tuple[int, str]](), dict[int | str, tuple[Call, float]]()
+    late_keys = list[tuple[Call, Any]]()
     for line, kind, name, named, value, time, key, node, error, final in events:
         f = rename.get(name, name) if rename else name
         process = named if type(named) is int else as_text(named) or ""
@@ -89,14 +90,39 @@ def paired(
         elif kind in OUTCOMES and call is not None and call.f == f:
             call.outcome, call.answer, call.complete_ns = OUTCOMES[kind], value, clock.tick(line, time, since)
             call.error = None if error is None else as_text(error)
+            if key is not None and key != call.key:
+                late_keys.append((call, key))
             if kind == "ok" and f == "txn":
+                if type(value) is type(call.sent) is list and len(value) < len(call.sent):
+                    remarks.doubt = f"line {line} has fewer steps than its invocation"
                 call.sent = value  # it repeats the steps, which take most of the memory
         else:
             raise LineError(line, _unpaired(kind, process, call))
+    _add_late_keys(calls, late_keys, remarks)
     remarks.doubt = remarks.doubt or clock.doubt
     if clock.gone_back:
         remarks.assumed.append(f"the order of the lines holds where times go back ({clock.gone_back})")
     return _with_keys(calls), clock.timed, fault_periods(nemesis if clock.timed else [])
+
+
+def _add_late_keys(calls: list[Call], late_keys: list[tuple[Call, Any]], remarks: Remarks) -> None:
+    """Use the keys that only completions have, unless that leaves a possible effect without its key."""
+    if not late_keys:
+        return
+    late = {id(call) for call, _ in late_keys}
+    effective = (
+        call for call in calls if call.outcome == "ok" or (call.outcome == "info" and call.sent is not None)
+    )
+    usable = all(call.key is not None or id(call) in late for call in effective) and not all(
+        map(_has_key, calls)
+    )
+    for call, key in late_keys:
+        if call.key is not None:
+            remarks.doubt = f"the operation of line {call.line} completes with another :key"
+        elif usable:
+            call.key = key
+        else:
+            remarks.skipped["keys that only a completion has"] += 1
 
 
 def _unpaired(kind: str, process: int | str, running: Call | None) -> str:

@@ -14,7 +14,7 @@ from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import OVERDUE, Workload
 from ..records.history import Operation
 from .calls import Call, Names, step_of
-from .edn import LineError, as_text, comparable
+from .edn import Keyword, LineError, as_text, comparable
 from .holders import with_holders
 
 OPERATIONS: Mapping[str, Mapping[str, str]] = {
@@ -74,6 +74,8 @@ class _Translation:
         if outcome == "ok":
             if value is None or f in self._workload.returns_value:
                 value = call.answer
+        elif outcome == "info" and value is None and f in ("write", "add", "enqueue"):
+            value = None if isinstance(call.answer, Keyword) else call.answer  # a keyword is an error
         elif outcome == "fail" and error:
             error = "mismatch" if f == "cas" and MISMATCH.match(error) else error
             refused = error in self._workload.refusals
