@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
@@ -111,6 +112,9 @@ def bank_with_terms(
             total = first_total(operations) if len({one.key for one in operations}) == 1 else None
             amount = "" if total is None else f"{total}, "
             remarks.assumed.append(f"the total is {amount}as in the first read (--total)")
+            reads = Counter(one.key for one in operations if one.f == "balances" and one.outcome == "ok")
+            if set(reads.values()) == {1} and any(one.f == "transfer" for one in operations):
+                remarks.doubt = "one read cannot show that the total stayed the same; give --total"
         if terms.accounts is None:
             remarks.assumed.append("the accounts are those of the first read and of transfers (--accounts)")
     if not terms.overdrafts:

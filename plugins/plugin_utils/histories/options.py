@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -55,9 +56,16 @@ def parse_options(
         raise InputError([f"rename: given {quoted(rename)}; allowed: pairs such as get=read,set=write"])
     return Options(
         None if initial is None else _one_value(initial), total,
-        frozenset(name.removeprefix(":") for name in _split(accounts)) if accounts else None,
+        _accounts(accounts) if accounts else None,
         negative_balances or None, dict(pairs), order_by,
     )  # fmt: skip
+
+
+def _accounts(text: str) -> frozenset[str]:
+    """Return the names in `0,1` or `0 1`, which may be in brackets."""
+    inside = text.strip()[1:-1] if re.fullmatch(r"\s*\[[^\[\]]*\]\s*", text) else text
+    names = _split(inside) if "," in inside else inside.split()
+    return frozenset(name.removeprefix(":").strip('"') for name in names)
 
 
 def _split(text: str) -> list[str]:

@@ -235,3 +235,14 @@ def test_times_that_are_text_are_compared_with_the_lines(tmp_path: Path, form: s
     text = edn(*(f"{event}, :time {form % time}" for time, event in events.items()))
     verdicts = [judged(tmp_path, text, order_by=order).verdict for order in (None, "line", "time")]
     assert verdicts == ["unknown", "pass", "fail"]
+
+
+def test_the_only_read_of_a_bank_cannot_confirm_its_own_total(tmp_path: Path) -> None:
+    text = edn(*OPENING[2:], *reads("{0 7, 1 10}"))
+    verdicts = [judged(tmp_path, text, total=total).verdict for total in (None, 17, 20)]
+    assert verdicts == ["unknown", "pass", "fail"]
+
+
+@pytest.mark.parametrize("accounts", ["0 1", "[0 1]", "[0, 1]", '["0", "1"]'])
+def test_accounts_may_be_written_as_in_a_test(tmp_path: Path, accounts: str) -> None:
+    assert judged(tmp_path, edn(*OPENING, *reads("{0 7, 1 13}")), accounts=accounts).verdict == "pass"
