@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -11,12 +12,16 @@ from typing import Any
 
 from .calls import Call
 
+_NUMBER = re.compile(r"0|[1-9][0-9]{0,8}")
+
 
 def with_holders(calls: Sequence[Call]) -> Iterator[Call]:
     """Name each holder after its process and the line on which it acquired the lock.
 
     A thread releases the lock for a holder that certainly has it, else for the last one that may have it.
     """
+    if all(isinstance(call.process, str) and _NUMBER.fullmatch(call.process) for call in calls):
+        calls = [replace(call, process=int(call.process)) for call in calls]
     threads = thread_count(calls)
     certain: dict[Any, str] = {}
     possible: defaultdict[Any, list[str]] = defaultdict(list)

@@ -246,3 +246,8 @@ def test_the_only_read_of_a_bank_cannot_confirm_its_own_total(tmp_path: Path) ->
 @pytest.mark.parametrize("accounts", ["0 1", "[0 1]", "[0, 1]", '["0", "1"]'])
 def test_accounts_may_be_written_as_in_a_test(tmp_path: Path, accounts: str) -> None:
     assert judged(tmp_path, edn(*OPENING, *reads("{0 7, 1 13}")), accounts=accounts).verdict == "pass"
+
+
+def test_a_thread_keeps_its_lock_if_process_numbers_are_text(tmp_path: Path) -> None:
+    events = lock('"0" acquire info', '"5" release ok', '"1" acquire ok', '"1" release ok')
+    assert judged(tmp_path, edn(*events)).verdict == "pass"
