@@ -72,9 +72,9 @@ def iptables(words: list[str], nodes: list[str], around: Surroundings) -> Activi
     if rule.get("j") != "DROP" or side not in rule or {"s", "d"} <= set(rule):
         raise no_counterpart(words)
     peer = around.node(rule[side].removesuffix("/32"), "provider.arguments")
-    undo = ("iptables", words[1], peer, rule.get("p", ""), rule.get("port", ""))
+    undo = ("iptables", words[1], peer, rule.get("p", "all").lower(), rule.get("port", ""))
     if words[0] == "-D":
-        return End(undo, nodes)
+        return End(undo, nodes, only_first=True)
     groups = {"from": [peer], "to": nodes} if side == "s" else {"from": nodes, "to": [peer]}
     match: Params = {} if rule.get("p", "all") == "all" else {"protocol": rule["p"].lower()}
     if "port" in rule:

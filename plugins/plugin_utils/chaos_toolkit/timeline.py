@@ -43,7 +43,7 @@ class Timeline:
         self.unmapped: list[str] = []
         self.warnings: list[str] = []
         for event in sorted(events, key=lambda event: event.at_s):
-            if begin := self._end(event.done, event.at_s) if isinstance(event.done, End) else event.done:
+            if begin := self._end(event.done, event) if isinstance(event.done, End) else event.done:
                 self._begin(begin, event)
         for span in self.spans:
             if span.end_s == span.at_s:
@@ -68,15 +68,22 @@ class Timeline:
         if begin.differs:
             self.warnings.append(event.origin.line("", begin.differs))
 
-    def _end(self, end: End, at_s: float) -> Begin | None:
+    def _end(self, end: End, event: Event) -> Begin | None:
         """End faults, and split those that go on on other nodes; returns what starts on unaffected nodes."""
-        untouched = list(end.nodes)
-        for span in self._active(end.undo, end.nodes):
+        untouched, spans = list(end.nodes), self._active(end.undo, end.nodes)
+        if not spans and not end.otherwise and self._active(end.undo[:1], end.nodes):
+            self.warnings.append(
+                event.origin.line("", "it ends no fault, as no active one has the same target")
+            )
+        for span in spans:
+            nodes = untouched if end.only_first else end.nodes
+            if end.only_first and set(nodes).isdisjoint(span.begin.nodes):
+                continue
             untouched = [node for node in untouched if node not in span.begin.nodes]
-            if rest := [node for node in span.begin.nodes if end.nodes and node not in end.nodes]:
+            if rest := [node for node in span.begin.nodes if nodes and node not in nodes]:
                 self.spans.append(replace(span, begin=span.begin.on(rest)))
-                span.begin = span.begin.on([node for node in span.begin.nodes if node in end.nodes])
-            span.end_s = at_s
+                span.begin = span.begin.on([node for node in span.begin.nodes if node in nodes])
+            span.end_s = event.at_s
         return end.otherwise.on(untouched) if end.otherwise and untouched else None
 
     def conditions(self) -> Iterator[Params]:

@@ -69,6 +69,8 @@ class End:
     nodes: Sequence[str] = ()
     # What starts on those of the nodes that have no such fault.
     otherwise: Begin | None = None
+    # Whether it ends only one of several such faults on each node.
+    only_first: bool = False
 
 
 @dataclass
