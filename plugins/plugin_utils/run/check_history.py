@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import json
 import re
 import shlex
@@ -43,6 +45,7 @@ def check_history(
     An empty `model` is derived from the operations. `export` is the file to which the history is written as
     EDN. `given` are the arguments of `parse_options`. Raises InputError.
     """
+    atexit.register(gc.freeze)  # collecting garbage at exit takes a sixth of a short check's time
     if not history:
         raise InputError(["history: is required but missing; give a file with -e history=FILE"])
     options = parse_options(**given)
