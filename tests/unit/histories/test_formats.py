@@ -137,3 +137,39 @@ def test_every_run_of_a_store_is_checked_once(tmp_path: Path) -> None:
 def test_a_folder_without_a_history_is_refused(tmp_path: Path) -> None:
     with pytest.raises(InputError, match="contains none of the files history"):
         check_history(str(tmp_path), "", str(tmp_path / "runs"))
+
+
+@pytest.mark.parametrize(
+    ("other", "text", "totals"),
+    [
+        ("etcd/20260102T100000/test.jepsen", "JEPSEN\0", {"1 pass", "1 unknown"}),
+        ("etcd/20260102T100000/test.fressian", "", {"1 pass", "1 unknown"}),
+        ("history.edn", EDN, {"2 pass"}),
+    ],
+)
+def test_no_run_of_a_store_is_left_out(tmp_path: Path, other: str, text: str, totals: set[str]) -> None:
+    for name, content in {"etcd/20260101T100000/history.edn": EDN, other: text}.items():
+        (tmp_path / "store" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "store" / name).write_text(content)
+    result = check_history(str(tmp_path / "store"), "", str(tmp_path / "runs"))
+    assert set(result["msg"].removeprefix("Of 2 histories: ").rstrip(".").split(", ")) == totals
+
+
+@pytest.mark.parametrize(
+    ("lines", "verdict"),
+    [
+        ("1 :invoke :read nil\n\x1b[1;31m1 :ok :read 9\x1b[0m", "fail"),
+        ("1 :invoke :read nil\n\x1b[32mINFO 1 :ok :read 17\x1b[0m", "pass"),
+        ("1 :invoke :read nil\n1 :okay :read 9", "unknown"),
+        ("c1 :invoke :read nil\nc1 :ok :read", "unknown"),
+        ("{:count 2 :ok-count 2 :fail-count 0}", "pass"),
+        ("1 :invoke :read nil\nWARN {:process 1 :f :read :value nil}", "pass"),
+    ],
+)
+def test_an_answer_in_a_log_is_not_taken_for_prose(tmp_path: Path, lines: str, verdict: str) -> None:
+    assert judged(tmp_path, f"{LOG}{lines}\n").verdict == verdict
+
+
+def test_a_log_without_operations_is_still_a_log(tmp_path: Path) -> None:
+    with pytest.raises(InputError, match="contains no operation"):
+        read(tmp_path, "2026-01-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.core: Running test\n")

@@ -225,3 +225,29 @@ def test_what_cannot_be_checked_is_refused_by_name(
     with pytest.raises(InputError) as caught:
         read(tmp_path, edn(*events), **options)
     assert problem in str(caught.value)
+
+
+@pytest.mark.parametrize(
+    "form", ['"%d"', '"0.%d"', '"2026-01-01T10:00:0%dZ"', '"2026-01-01 10:00:00.00000000%d"']
+)
+def test_times_that_are_text_are_compared_with_the_lines(tmp_path: Path, form: str) -> None:
+    events = {5: "1 invoke read nil", 6: "1 ok read nil", 1: "0 invoke write 7", 2: "0 ok write 7"}
+    text = edn(*(f"{event}, :time {form % time}" for time, event in events.items()))
+    verdicts = [judged(tmp_path, text, order_by=order).verdict for order in (None, "line", "time")]
+    assert verdicts == ["unknown", "pass", "fail"]
+
+
+def test_the_only_read_of_a_bank_cannot_confirm_its_own_total(tmp_path: Path) -> None:
+    text = edn(*OPENING[2:], *reads("{0 7, 1 10}"))
+    verdicts = [judged(tmp_path, text, total=total).verdict for total in (None, 17, 20)]
+    assert verdicts == ["unknown", "pass", "fail"]
+
+
+@pytest.mark.parametrize("accounts", ["0 1", "[0 1]", "[0, 1]", '["0", "1"]'])
+def test_accounts_may_be_written_as_in_a_test(tmp_path: Path, accounts: str) -> None:
+    assert judged(tmp_path, edn(*OPENING, *reads("{0 7, 1 13}")), accounts=accounts).verdict == "pass"
+
+
+def test_a_thread_keeps_its_lock_if_process_numbers_are_text(tmp_path: Path) -> None:
+    events = lock('"0" acquire info', '"5" release ok', '"1" acquire ok', '"1" release ok')
+    assert judged(tmp_path, edn(*events)).verdict == "pass"
