@@ -21,7 +21,7 @@ export MOLECULE_GLOB ?= molecule/*/molecule.yml
 # Tests start Python thousands of times.
 unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
-TESTBED := TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
+TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
 MACHINES = $(PYTEST) --timeout=1800
