@@ -109,7 +109,7 @@ class Row:
 class Context:
     """One fault on this node; `scheduled` is False if its start depends on a state of the system.
 
-    `observe_every_s`: seconds between two calls of `observe`. `in_episode`: the run is one of many in a search.
+    `observe_every_s`: seconds between two calls of `observe`. `in_episode`: the run is part of a search.
     """
 
     run: str

@@ -96,9 +96,7 @@ def main() -> None:
     ):
         void = Counter(each.outcome.void for each in part if each.outcome.void)
         rate = (len(part) - void.total()) * 3600 / seconds
-        print(
-            f"{what}: {rate:.0f} judged episodes an hour; {EARLIER}: {earlier:.0f}; ratio {rate / earlier:.1f}"
-        )
+        print(f"{what}: {rate:.0f} judged an hour; {EARLIER}: {earlier:.0f}; ratio {rate / earlier:.1f}")
         print(f"  void: {void.total()} of {len(part)} {dict(void)}")
     etcd_s, rest_s = (used_s[part] / len(settled) for part in ("etcd", "rest"))
     print(

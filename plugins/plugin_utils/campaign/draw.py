@@ -3,8 +3,8 @@
 """Draw the plan of an episode from a seed. Pure.
 
 Each round draws from its own random subset of the variants (swarm testing): with all of them at once, a long
-series of one kind would be rare. Most faults start a random gap away from an edge of the previous one, because
-bugs live in the time that a system needs to react.
+series of one kind would be rare. Most faults start a random gap away from an edge of the previous one,
+because bugs live in the time that a system needs to react.
 """
 
 from __future__ import annotations

@@ -30,6 +30,7 @@ from ..engine.run import Run
 from ..engine.updating import can_update
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
+from ..inputs.hand_written import as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import InputError, parse_model
 from ..judge.verdict import judge
@@ -55,15 +56,14 @@ class LabUnusable(Exception):
 
 
 def scenario_text(scenario: ScenarioData) -> str:
-    """Return a scenario as YAML."""
-    return "---\n" + yaml.dump(
-        scenario,
-        Dumper=yaml.CSafeDumper,
-        sort_keys=False,
-        default_flow_style=None,
-        width=160,
-        allow_unicode=True,
-    )
+    """Return a scenario as YAML, with one line for each condition."""
+    dump = partial(yaml.dump, Dumper=yaml.CSafeDumper, sort_keys=False, width=10**6, allow_unicode=True)
+    lines = [
+        f"  - {dump(each, default_flow_style=True)}"
+        for each in as_declared(scenario.get("conditions", []), list[Any])
+    ]
+    rest = {key: value for key, value in scenario.items() if key != "conditions"}
+    return "".join(["---\n", dump(rest, default_flow_style=None), "conditions:\n" * bool(lines), *lines])
 
 
 @dataclass

@@ -17,7 +17,7 @@ from .statistics import Tally
 ENOUGH_FAILURES, CONFIRMING_RUNS = 3, 10
 # The most plans that wait to be confirmed, and the most that are ever tried.
 WAITING_PLANS, MOST_PLANS = 3, 12
-# By the least estimated rate: so many runs of a certificate are likely to tell a plan from one that never fails.
+# By the least estimated rate: so many runs are likely to tell a plan from one that never fails.
 CERTIFYING_RUNS = ((0.88, 10), (0.45, 20), (0.0, 40))
 DEFAULT_TIMER_RUNS = 5
 
@@ -84,7 +84,9 @@ class Finding:
         """Note that a plan has shown the failure."""
         self.seen += 1
         has_room = len(self._waiting()) < WAITING_PLANS and len(self.witnesses) < MOST_PLANS
-        if self.shrinker is None and has_room and plan not in self.witnesses:
+        if self.shrinker:
+            self.shrinker.suggest(plan)
+        elif has_room and plan not in self.witnesses:
             self.witnesses.append(plan)
 
     def record(self, trial: Trial, failed: bool | None) -> None:

@@ -33,7 +33,7 @@ def read_episodes(folder: Path) -> Iterator[Episode]:
 
 
 def store(folder: Path, campaign: Campaign, episode: Episode, records: Path | None) -> None:
-    """Store an episode that the campaign has taken. In this order, a kill leaves no line without its records."""
+    """Store an episode that the campaign has taken. A kill leaves no line without its records."""
     outcome, wanted = episode.outcome, set(_wanted_records(campaign))
     names = {records_name(kind, episode.plan) for kind in (*outcome.failures, *outcome.also)}
     for name in wanted & {*names, f"void-{slug(outcome.void)}"}:

@@ -15,7 +15,7 @@ from ..inputs.printable import printable
 from .episode import LabUnusable, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
 from .outcome import CRASHED, REFUSED, UNHEALTHY, Outcome
-from .room import Room, labs_for
+from .room import Room, labs_at_first, labs_for
 
 BROKEN = {
     UNHEALTHY: ExitStatus.CLUSTER_NOT_HEALTHY, REFUSED: ExitStatus.TESTBED_FAILED,
@@ -62,7 +62,7 @@ class _Slot:
 
 
 class Labs:
-    """Lab 1 is the user's own cluster. `first` labs are created at once, and up to `most` if there is room."""
+    """Lab 1 is the user's own cluster. There are `first` labs, and up to `most` if there is room."""
 
     def __init__(
         self, open_lab: OpenLab, scenario: ScenarioData, first: int, most: int, warn: Callable[[str], None]
@@ -95,6 +95,8 @@ class Labs:
 
     def carry_out(self, work: Work, interrupted: Callable[[], bool]) -> None:
         """Run jobs until the work ends; raises LabUnusable if lab 1 is."""
+        if self._wanted < self._most and work.left_s() > WORTH_A_LAB_S:
+            self._wanted = min(labs_at_first(), self._most)
         while work.left_s() > 0 and not interrupted():
             self._adapt(work)
             working = [slot for _number, slot in sorted(self._slots.items()) if slot.is_ready][: self._wanted]

@@ -19,7 +19,7 @@ from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 
 SERVER_DOWN, NO_ANSWER, LOG_ERROR = "server down", "no answer", "log error"
-"""Kinds of failures besides those of anomalies. `NO_ANSWER` is also a cause, and a failure only if it recurs."""
+"""Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
 UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the testbed"
 """Causes of void episodes that have nothing to do with their plans."""
 

@@ -108,7 +108,8 @@ def markdown(summary: Summary, folder: str) -> str:
 
 
 def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
-    yield f"## {MARKS[summary.verdict].split()[0]} {VERDICT_WORDS[summary.verdict]}: search of {plain(summary.title)}"
+    mark = MARKS[summary.verdict].split()[0]
+    yield f"## {mark} {VERDICT_WORDS[summary.verdict]}: search of {plain(summary.title)}"
     yield f"**{plain(words.sentence(summary))}**"
     void = [f"void: {words.void_words(summary)}"] * bool(summary.totals.void)
     yield bullets([words.headline(summary), *void, *words.remarks(summary), *summary.notes])

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import re
+import time
 from pathlib import Path
 
 from ...module_utils.linux.cpu_time import machine_cpu
@@ -24,6 +25,14 @@ def labs_for(idle_share: float, labs: int) -> int:
     return labs + min(int((idle_share - STARVED_SHARE) / share_of_one + 0.2), 2 * labs)
 
 
+def labs_at_first() -> int:
+    """Return how many labs to begin with: one, and one more for each processor that is idle right now."""
+    room = Room(0.3)
+    while (idle_share := room.idle_share()) is None:
+        time.sleep(0.1)
+    return 1 + round(idle_share * len(os.sched_getaffinity(0)))
+
+
 def labs_in_memory(lab_bytes: int) -> int:
     """Return how many labs fit into the memory, counting one that is already running."""
     available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
@@ -33,14 +42,14 @@ def labs_in_memory(lab_bytes: int) -> int:
 class Room:
     """Measures the idle CPU time, window by window."""
 
-    def __init__(self) -> None:
-        self._before = machine_cpu()
+    def __init__(self, window_s: float = WINDOW_S):
+        self._window_s, self._before = window_s, machine_cpu()
 
     def idle_share(self) -> float | None:
         """Return the idle share of a window that has ended, and start the next; None during a window."""
         now = machine_cpu()
         spent = {name: now[name] - self._before[name] for name in now}
-        if spent["total_s"] < WINDOW_S * (os.cpu_count() or 1):
+        if spent["total_s"] < self._window_s * (os.cpu_count() or 1):
             return None
         self._before = now
         return 1 - (spent["busy_s"] + spent["steal_s"]) / spent["total_s"]

@@ -115,7 +115,7 @@ class Search:
 
 def notes_of(space: Space) -> list[str]:
     """Return what a search changes in its scenario, and what it draws."""
-    durations = " or ".join(f"{each / 1000:g}" for each in space.durations_ms)
+    durations = " to ".join(dict.fromkeys(f"{end(space.durations_ms) / 1000:g}" for end in (min, max)))
     most = words.counted(space.subject.search.max_faults, "fault")
     drawn = f"An episode has {durations} s of load and up to {most}: {', '.join(space.choices)}."
     return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
+from itertools import combinations
 
 from .fault_plan import LEADER, Drawn, FaultPlan
 from .space import BEFORE_MS, Space
@@ -22,14 +23,30 @@ Steps = Iterator[tuple[Hashable, FaultPlan]]
 HIGHEST_RATE = 0.85
 # Milliseconds of load that are kept after the last fault.
 TAIL_MS = 1000
+# Faults with a smaller gap may act as one.
+NEAR_MS = 200
 
 
-def fewer(plan: FaultPlan, _space: Space) -> Steps:
-    """Remove all faults, or one."""
+def fewer(plan: FaultPlan, space: Space) -> Steps:
+    """Remove all faults or one, or replace two that follow each other closely on a node with one."""
     if len(plan.faults) > 1:
         yield "all", plan.having(())
     for fault in reversed(plan.faults):
         yield fault.number, plan.without(fault.number)
+    for one, other in combinations(plan.faults, 2):
+        if other.at_ms < one.end_ms + NEAR_MS and (joint := _joined(one, other, space)):
+            yield (one.number, other.number), plan.without(other.number).with_fault(joint)
+
+
+def _joined(one: Drawn, other: Drawn, space: Space) -> Drawn | None:
+    """Return a fault that covers two of one type: a longer one, or the type's first variant on their node."""
+    kind, shared = space.choices[one.variant].kind, tuple(set(one.nodes) & set(other.nodes))
+    joint = one._replace(for_ms=max(one.end_ms, other.end_ms) - one.at_ms)
+    if (one.variant, one.nodes) == (other.variant, other.nodes):
+        return joint
+    name = next((each.name for each in kind.variants), "")
+    fits = kind is space.choices[other.variant].kind and name in space.choices and len(shared) == 1
+    return joint._replace(variant=name, level=0, nodes=shared) if fits else None
 
 
 def by_role(plan: FaultPlan, space: Space) -> Steps:
@@ -93,6 +110,7 @@ class Shrinker:
 
     def __init__(self, space: Space, plan: FaultPlan, tally: Tally):
         self.plan, self._space, self._taken = plan, space, [tally]
+        self._suggested = plan
         self._tallies = defaultdict(Tally, {plan: tally})
         self._passes, self._rejected = list(PASSES), set[Hashable]()
         self.wanted: dict[FaultPlan, int] = {}
@@ -114,6 +132,17 @@ class Shrinker:
         self._tallies[plan].add(failed)
         self._advance()
 
+    def suggest(self, plan: FaultPlan) -> None:
+        """Try another plan that has failed in this way, if it has fewer faults."""
+        if self.is_removing and len(plan.faults) < len(self.plan.faults):
+            self._suggested = plan
+            self._advance()
+
+    def _steps(self, current: Pass) -> Steps:
+        if self.is_removing and len(self._suggested.faults) < len(self.plan.faults):
+            yield self._suggested, self._suggested
+        yield from current.steps(self.plan, self._space)
+
     def _advance(self) -> None:
         while self._passes:
             if self._take_a_step(self._passes[0]):
@@ -127,7 +156,7 @@ class Shrinker:
         """Take the first step that its test accepts, or else list the runs that the tests need."""
         rate, self.wanted = min(self.rate, HIGHEST_RATE), {}
         test = SequentialTest(rate * current.low, min(rate * current.high, 0.95))
-        for change, plan in current.steps(self.plan, self._space) if test.high > 1.4 * test.low else ():
+        for change, plan in self._steps(current) if test.high > 1.4 * test.low else ():
             if change in self._rejected or not self._space.fits(plan):
                 continue
             tally = self._tallies[plan]
@@ -135,6 +164,8 @@ class Shrinker:
                 self.wanted[plan] = test.runs_to_go(tally)
             elif accepted:
                 self.plan, self._taken = plan, [tally] if current.high > 1 else [*self._taken, tally]
+                if change == self._suggested:  # the numbers of its faults mean other ones
+                    self._passes, self._rejected = list(PASSES), set()
                 return True
             else:
                 self._rejected.add(change)

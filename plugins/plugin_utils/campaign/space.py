@@ -20,8 +20,8 @@ from .fault_plan import LEADER, Drawn, FaultPlan
 from .subject import Subject
 
 DURATIONS_MS = {3000: 0.65, 6000: 0.28, 12000: 0.07}
-"""The share of each duration of an episode by default: most bugs need little time, some need long timeouts."""
-# Milliseconds of load before the first fault and after the last, and between faults that would hide each other.
+"""The default durations of episodes, with their shares: most bugs need little time, some more."""
+# Milliseconds of load before the first fault and after the last, and between faults that hide each other.
 BEFORE_MS, AFTER_MS, APART_MS = 300, 200, 150
 # So many operations are due during the shortest fault: one during which none was sent is not proved.
 OPERATIONS_PER_FAULT = 8
@@ -123,9 +123,13 @@ class Space:
 
     def fits(self, plan: FaultPlan) -> bool:
         """Return whether every fault of a plan can be proved, and the compiler accepts them together."""
+        longest_ms = round(1000 * (self.subject.search.longest_fault or 0)) or plan.duration_ms
         return (
             all(
-                each.at_ms >= BEFORE_MS and each.end_ms <= plan.duration_ms - AFTER_MS for each in plan.faults
+                each.at_ms >= BEFORE_MS
+                and each.end_ms <= plan.duration_ms - AFTER_MS
+                and each.for_ms <= longest_ms
+                for each in plan.faults
             )
             and not any(self._hides(one, other) for one, other in permutations(plan.faults, 2))
             and not self._compile_problem(plan)

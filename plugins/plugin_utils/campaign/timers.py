@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Shortened timers find failures that a system does not have as it is shipped, so findings are tried without."""
+"""Try a finding at the system's default timers: shortened ones cause failures of their own."""
 
 from __future__ import annotations
 

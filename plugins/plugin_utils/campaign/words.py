@@ -42,7 +42,8 @@ def sentence(summary: Summary) -> str:
     """Return the verdict's reason."""
     totals = summary.totals
     if summary.findings:
-        return f"{counted(len(summary.findings), 'finding')}: {', '.join(each.name for each in summary.findings)}."
+        names = [each.name for each in summary.findings]
+        return f"{counted(len(names), 'finding')}: {', '.join(names)}."
     if summary.verdict == "pass":
         return f"Nothing was found in {counted(totals.passed, 'episode')}."
     if summary.ended_early:
@@ -61,8 +62,8 @@ def remarks(summary: Summary) -> Iterator[str]:
     elif totals.passed:
         percent = math.ceil(1000 * rate_ruled_out(totals.passed)) / 10
         yield (
-            f"With 95 % confidence, fewer than {percent:g} % of such plans fail. That says nothing about other "
-            "faults, longer ones, or another load."
+            f"With 95 % confidence, fewer than {percent:g} % of such plans fail. That says nothing about "
+            "other faults, longer ones, or another load."
         )
         shares = [
             f"{name} {caught(Detection(violation=name, planted=planted, caught=totals.caught[name]))}"
@@ -139,6 +140,7 @@ def terminal_text(summary: Summary, folder: str) -> str:
         headline(summary) + (f"\nvoid: {void_words(summary)}" if summary.totals.void else ""),
         *(finding_text(each, summary, folder) for each in summary.findings),
         "\n".join([*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary)]),
-        f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}\nreport  {folder}/report.html",
+        f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}\n"
+        f"report  {folder}/report.html",
     ]
     return "\n\n".join(filter(None, parts))

@@ -22,7 +22,7 @@ from .user import User
 # Seconds from arming to the start instant, which also cover the error of the clocks; to the first fault,
 # whose rules a node loads ahead; and to the start if Locust or the provider's program have yet to start.
 AHEAD_S, FAULT_AHEAD_S, SLOW_AHEAD_S = 0.3, 2.0, 3.0
-# A run also waits for this share of its duration, up to `SLOW_AHEAD_S`: a busy machine may stall for a moment.
+# A run also waits for this share of its duration, up to `SLOW_AHEAD_S`: a busy machine may stall.
 AHEAD_SHARE = 0.08
 
 

@@ -17,6 +17,8 @@ from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_row
 MARKS = {"pass": "✅ pass", "fail": "❌ fail", "unknown": "⚠️ unknown"}
 HELD = {True: "✅ held", False: "❌ did not hold", None: "⚠️ unknown"}
 MAX_ROWS = 20
+# Its last character needs a backslash: anywhere, at the edge of a word, at the start, or in a link.
+MARKUP = re.compile(r"[\\`*\[\]<|#~&$]|(?<![^\W_])_|_(?![^\W_])|^[>+-]|^\d+[.)](?= |$)|:(?=//)|www\.")
 
 
 def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
@@ -91,4 +93,4 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 def plain(value: str) -> str:
     """Return text on one line, with its markup escaped."""
-    return re.sub(r"([\\`*\[\]<|#])", r"\\\1", " ".join(value.split()))
+    return MARKUP.sub(lambda match: f"{match[0][:-1]}\\{match[0][-1]}", " ".join(value.split()))

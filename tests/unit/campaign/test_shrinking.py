@@ -120,3 +120,12 @@ def test_a_finding_with_short_timers_is_tried_more_slowly_at_the_defaults():
     scenario = Campaign(space).scenario(episodes[-1])
     assert (scenario["options"], scenario["duration"]) == ({"snapshot_count": 100}, "6s")
     assert (finding.default_timers, finding.stretch) == (Tally(1, 1), 2)
+
+
+def test_two_cuts_that_isolate_a_node_become_one_fault():
+    def is_alone(plan):
+        return sum({"cut": 1, "isolate": 2}[each.variant] for each in plan.faults) == 2
+
+    cuts = (Drawn(300, 900, "cut", 0, ("n1", "n2"), 1), Drawn(500, 900, "cut", 0, ("n1", "n3"), 2))
+    finding, _episodes = worked_out(system_with(lost=is_alone), FaultPlan(3000, cuts))
+    assert [each.words for each in finding.faults] == ["n1 cut off"]

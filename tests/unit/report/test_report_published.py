@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import html
 import json
 import re
 from dataclasses import replace
@@ -18,7 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.index im
     write_index,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.junit import junit_xml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.report.markdown import summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.markdown import bullets, summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.metric_charts import left_out
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.probes import (
     availability,
@@ -28,6 +29,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.run import conc
 from ansible_collections.foundation.testbed.tests.support import synthetic_metrics
 from ansible_collections.foundation.testbed.tests.support.small_run import plan, results
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
+from hypothesis import given
+from hypothesis import strategies as st
+from markdown_it import MarkdownIt
 
 FAILED = Shape(rate_per_s=50.0, stale=True)
 
@@ -165,3 +169,16 @@ def test_what_the_page_has_no_room_for_is_told():
         "S0: 6 more lines are in metrics.json.",
         "Not drawn, but in metrics.json: S24, S25.",
     ]
+
+
+MARKUP = [*"_*~&;#>-+=.)`$<[]|\\ a1", "~~", "&amp;", "---", "1. ", "a_b"]
+
+
+@given(st.lists(st.sampled_from(MARKUP), min_size=1).map("".join).filter(str.strip))
+def test_a_markdown_parser_reads_any_text_as_that_text(text):
+    page = MarkdownIt("commonmark").enable("strikethrough").render(bullets([text]))
+    assert page == f"<ul>\n<li>{html.escape(' '.join(text.split()))}</li>\n</ul>\n"
+
+
+def test_an_address_is_no_link_in_markdown():
+    assert bullets(["http://a.b www.a.b"]) == r"- http\://a.b www\.a.b"
