@@ -8,7 +8,6 @@ topology: mesh
 partition_tolerance: true
 subnet: 10.77.60.0/24
 applications: [minikv]
-scrape_interval: 10s
 resource_limits:
   memory: 512M
   cpus: 1

@@ -38,7 +38,7 @@ ONLY_FOR = {"hold": ("kill", "terminate"), "interval": ("crash_loop",)}
 DEFAULT_INTERVAL_S = 1.0
 # Seconds between two searches for new processes to stop.
 PAUSE_LOOK_S = 0.05
-# A shorter hold, or one in an episode, only stops its units: systemd is slow to load a drop-in.
+# A shorter hold, or any in a search, only stops its units: systemd is slow to load a drop-in.
 SHORTEST_BAN_S = 1.0
 # How many processes the ledger lists; it counts all.
 NAMED = 10

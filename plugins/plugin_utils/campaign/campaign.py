@@ -101,14 +101,15 @@ class Campaign:
         trial, outcome = episode.trial, episode.outcome
         if trial.kind:
             self.findings[trial.kind].record(trial, outcome.shows(trial.kind))
-        for kind, sentence in outcome.failures.items():
+        for kind in outcome.failures:
             if kind not in self.findings:
                 timers = bool(changed_timers(self.space))
-                self.findings[kind] = Finding(kind, sentence, episode.at_s, self.space, timers)
+                self.findings[kind] = Finding(kind, episode.at_s, self.space, timers)
             if kind != trial.kind:
                 self.findings[kind].witness(episode.plan)
-            elif episode.plan == self.findings[kind].plan:
-                self.findings[kind].sentence = sentence
+        for kind, sentence in (outcome.also | outcome.failures).items():
+            if kind in self.findings and episode.plan in self.findings[kind].candidates:
+                self.findings[kind].sentences.setdefault(episode.plan, sentence)
 
     def next_episode(self, running: Sequence[Episode], runs_left: float) -> Episode:
         """Return the most useful episode beside those that are running; the budget lasts for `runs_left`."""

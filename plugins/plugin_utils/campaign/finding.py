@@ -34,10 +34,12 @@ class Trial(NamedTuple):
 class Finding:
     """`tallies` are by trial, so the runs that guided shrinking never count for the certificate."""
 
-    def __init__(self, kind: str, sentence: str, first_s: float, space: Space, changed_timers: bool):
-        self.kind, self.sentence, self.first_s = kind, sentence, first_s
+    def __init__(self, kind: str, first_s: float, space: Space, changed_timers: bool):
+        self.kind, self.first_s = kind, first_s
         self._space, self._changed_timers = space, changed_timers
         self.seen = 0
+        self.sentences: dict[FaultPlan, str] = {}
+        """What went wrong in the first failing run of each of its `candidates`, whose records are kept."""
         self.witnesses: list[FaultPlan] = []
         """Plans that have shown the failure; from the start of shrinking, only the one that is shrunk."""
         self.shrinker: Shrinker | None = None
@@ -51,6 +53,11 @@ class Finding:
         if self.shrinker:
             return self.shrinker.plan
         return max(self.witnesses, key=lambda plan: self.confirmed(plan).failed)
+
+    @property
+    def candidates(self) -> list[FaultPlan]:
+        """The plans that are or may become its `plan`, and have failed."""
+        return [*self.witnesses, *(self.shrinker.failing if self.shrinker else ())]
 
     def confirmed(self, plan: FaultPlan) -> Tally:
         """Return the runs that tried to make a witness fail again."""

@@ -51,5 +51,5 @@ def _wanted_records(campaign: Campaign) -> Iterator[str]:
     """Yield the names for one run of each cause, and of each plan that may become that of a finding."""
     yield from (f"void-{slug(cause)}" for cause in campaign.totals.void)
     for finding in campaign.findings.values():
-        for plan in (finding.plan, *(finding.shrinker.wanted if finding.shrinker else finding.witnesses)):
+        for plan in finding.candidates:
             yield records_name(finding.kind, plan)

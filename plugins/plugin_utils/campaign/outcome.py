@@ -29,7 +29,7 @@ class Outcome(BaseModel):
 
     failures: dict[str, str] = {}
     """The gravest kind that each check found, with its sentence."""
-    also: list[str] = []
+    also: dict[str, str] = {}
     """The other kinds; a lost write, for one, also causes stale reads."""
     void: str = ""
     reason: str = ""
@@ -58,18 +58,18 @@ def unstarted(state: RunState) -> Outcome | None:
 
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
     """Return the outcome of a judged episode."""
-    failures, also = {}, []
+    failures, also = {}, {}
     groups = [_anomalies(check, len(results.checks) > 1) for check in results.checks]
     for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
         failures[gravest] = printable(sentence, 400)
-        also += [kind for kind, _sentence in others]
+        also |= {kind: printable(own, 400) for kind, own in others}
     if results.verdict == "fail" and not failures:  # a finding's file may have been given further criteria
         failures["missed criterion"] = printable(results.reasons[0], 400)
     void, reason = ("", "") if SERVER_DOWN in failures else next(_causes(results, records), ("", ""))
     if void == NO_ANSWER:
         failures[NO_ANSWER] = printable(f"The system stopped answering. {reason}", 400)
     return Outcome(
-        failures=failures, also=list(dict.fromkeys(also)), void=void, reason=printable(reason, 300),
+        failures=failures, also=also, void=void, reason=printable(reason, 300),
         caught=results.would_have_caught, busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
     )  # fmt: skip
 

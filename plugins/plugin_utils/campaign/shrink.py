@@ -127,6 +127,11 @@ class Shrinker:
         """Whether the plan may still lose faults."""
         return any(each.steps is fewer for each in self._passes)
 
+    @property
+    def failing(self) -> list[FaultPlan]:
+        """The plans that have failed and may still be taken; in the end only the result."""
+        return [plan for plan, tally in self._tallies.items() if tally.failed] if self.wanted else [self.plan]
+
     def record(self, plan: FaultPlan, failed: bool | None) -> None:
         """Take the result of a run; None if it was void."""
         self._tallies[plan].add(failed)

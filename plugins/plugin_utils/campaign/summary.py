@@ -152,7 +152,7 @@ def _certificate(finding: Finding, space: Space) -> Certificate:
         for fault in plan.faults
     ]  # fmt: skip
     return Certificate(
-        kind=finding.kind, sentence=finding.sentence, first_s=finding.first_s, seen=finding.seen,
+        kind=finding.kind, sentence=finding.sentences[plan], first_s=finding.first_s, seen=finding.seen,
         retried=Tally(sum(each.failed for each in retries), sum(each.runs for each in retries)),
         drawn_faults=len((finding.witnesses[0] if shrinker else plan).faults),
         is_shrunk=bool(shrinker and not shrinker.wanted), is_complete=not any(finding.wanted()),

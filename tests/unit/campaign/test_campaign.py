@@ -103,7 +103,7 @@ def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, 
     assert summary_of(after) == summary_of(before) and after.next_episode([], 99) == before.next_episode(
         [], 99
     )
-    assert len(list(tmp_path.glob("records/*"))) <= 4
+    assert len(list(tmp_path.glob("records/*"))) <= 6
 
 
 def test_resuming_needs_the_same_scenario_and_some_budget():

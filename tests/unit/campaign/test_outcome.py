@@ -48,4 +48,7 @@ def test_each_check_and_the_servers_name_their_gravest_failure():
         small_run.results("fail", checks=[check], down=[down], criteria=[errors]),
         RunRecords(plan, log_errors=[{"node": "n1", "text": "panic"}]),
     )
-    assert (list(outcome.failures), outcome.also) == (["lost", "server down"], ["stale", "log error pan.c"])
+    assert (list(outcome.failures), list(outcome.also)) == (
+        ["lost", "server down"],
+        ["stale", "log error pan.c"],
+    )
