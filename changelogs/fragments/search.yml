@@ -14,3 +14,4 @@ bugfixes:
   - A kill with ``hold`` is proved even if systemd is slow to stop the unit.
   - A long run starts up to 3 s later, so that a machine that stalls for a moment does not miss its start.
   - Underscores, tildes, entities, addresses and the marks of lists stay text in ``summary.md``.
+  - A log with an unquoted value of several words is ``unknown``; only the first word was compared.

@@ -27,7 +27,7 @@ class ActionModule(CampaignAction):
         chosen, left_out = regress.choose(names, Path(self.options["findings_dir"]), self.cluster, miss)
         for each in chosen:
             self.live.say(
-                f"{each.name}: up to {each.runs} runs, as at least {100 * each.least_rate:.2g} % failed"
+                f"{each.name}: up to {each.runs} runs, for a failure rate of {100 * each.least_rate:.2g} %"
             )
         if self._task.check_mode:
             return {"changed": False}

@@ -22,6 +22,7 @@ _LEFT: list[Command] = []
 
 def require_free(run: str, previous: Optional[str]) -> None:
     """Raise Locked, or NodeBusy if any run but the `previous` one is active; that one is ended."""
+    _LEFT.clear()  # of a reset that has failed on another node
     with contextlib.suppress(NodeBusy), claimed(run):
         return
     if previous:

@@ -97,7 +97,7 @@ class Link(Fault):
     disables: ClassVar[Collection[str]] = (NETWORK,)
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
-            "delay", "packets of {nodes} delayed by {delay}", levels("delay", "20ms", "100ms", "300ms"),
+            "delay", "packets of {nodes} delayed by {delay}", levels("delay", "100ms", "200ms", "400ms"),
             chance=SOMETIMES, shortest_s=2, hidden_by=[NETWORK], fewest_members=2,
         ),
         Variant(

@@ -86,7 +86,7 @@ def resumed(fresh: Summary, earlier: Summary, budget_s: float | None) -> Summary
     """Return the summary with which an earlier campaign goes on; raises InputError."""
     if changed := differences(fresh.inputs, earlier.inputs):
         raise InputError(
-            [f"resume: given another {changed} than {earlier.run} had; allowed: the same, or a new search"]
+            [f"resume: the {changed} changed since {earlier.run}; allowed: no change, or a new search"]
         )
     if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not earlier.ended_early:
         allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"

@@ -20,7 +20,6 @@ from .fault_plan import FaultPlan
 from .finding import Finding, Trial
 from .outcome import Outcome
 from .space import Space
-from .timers import at_default_timers, changed_timers, stretch_of
 
 # While findings are worked on, every so many episodes one still searches.
 SEARCH_EVERY = 5
@@ -28,6 +27,8 @@ SEARCH_EVERY = 5
 REMOVING_RUNS = 40
 # The runs that take as long as one deployment of the system.
 DEPLOYING_RUNS = 10
+# The factor on the runs that are set aside for certificates.
+MARGIN = 1.2
 
 
 class Episode(BaseModel):
@@ -56,6 +57,7 @@ class Totals(BaseModel):
     void: Counter[str] = Counter()
     void_reasons: dict[str, str] = {}
     """The first reason of each cause."""
+    proved: Counter[str] = Counter()
     pairs: Counter[str] = Counter()
     """The episodes in which faults of two variants were proved, by `a b`."""
     planted: Counter[str] = Counter()
@@ -75,6 +77,7 @@ class Totals(BaseModel):
             return
         self.passed += not outcome.failures
         names = sorted(fault.variant for fault in episode.plan.faults)
+        self.proved.update(set(names))
         self.pairs.update(set(map(" ".join, combinations(names, 2))))
         self.planted.update({each.violation: each.planted for each in outcome.caught})
         self.caught.update({each.violation: each.caught for each in outcome.caught})
@@ -103,8 +106,7 @@ class Campaign:
             self.findings[trial.kind].record(trial, outcome.shows(trial.kind))
         for kind in outcome.failures:
             if kind not in self.findings:
-                timers = bool(changed_timers(self.space))
-                self.findings[kind] = Finding(kind, episode.at_s, self.space, timers)
+                self.findings[kind] = Finding(kind, episode.at_s, self.space)
             if kind != trial.kind:
                 self.findings[kind].witness(episode.plan)
         for kind, sentence in (outcome.also | outcome.failures).items():
@@ -127,29 +129,31 @@ class Campaign:
 
     def scenario(self, episode: Episode) -> dict[str, Any]:
         """Return the scenario of an episode."""
-        if episode.trial.purpose == "timers":
-            return at_default_timers(self.space, episode.plan, episode.seed)
         return self.space.scenario(episode.plan, episode.seed)
 
     def _wanted(self, running: Counter[Trial], runs_left: float) -> Trial | None:
         """Return a finding's trial; those that fail most often come first, as they take the fewest runs."""
         findings = [each for each in self.findings.values() if any(each.wanted())]
         findings.sort(key=lambda each: -each.shrinker.rate if each.shrinker else -1.0)
-        is_tight = runs_left < 1.2 * sum(map(self._runs_needed, findings))
+        spare = runs_left - MARGIN * sum(map(self._runs_needed, findings))
         rates_due = sum(each.certifying_runs for each in findings if not each.certified().runs)
-        for each in findings:
-            if each.shrinker and (runs_left < 1.2 * rates_due if each.shrinker.is_removing else is_tight):
-                each.is_hurried = True
+        for each in self.findings.values():
+            if each.stage == "certified" and spare > 2 * self._runs_needed(each):
+                each.shrink()
+            elif each.shrinker and each.stage == "shrinking":
+                is_first = each.shrinker.is_removing and not each.certified().runs
+                if runs_left < MARGIN * rates_due if is_first else spare < 0:
+                    each.certify(each.shrinker.plan)
         trials = [trial for each in findings for trial, runs in each.wanted() if running[trial] < runs]
-        if runs_left < 1.2 * rates_due:  # a rate for every finding is worth more than the rest of one
+        if runs_left < MARGIN * rates_due:  # a rate for every finding is worth more than the rest of one
             trials.sort(key=lambda trial: trial.purpose != "certify" or bool(trial.without))
-        if trials and (is_tight or self._number % SEARCH_EVERY or trials[0].purpose == "timers"):
+        if trials and (spare < 0 or self._number % SEARCH_EVERY or trials[0].purpose == "timers"):
             return trials[0]
         return None
 
     def _runs_needed(self, finding: Finding) -> float:
         """Estimate the runs until a finding is certified, if its faults are not made milder."""
-        timers = DEPLOYING_RUNS + 3 * stretch_of(self.space, finding.plan) if finding.at_default_timers else 0
+        timers = DEPLOYING_RUNS + 3 * self.space.stretch(finding.plan) if finding.at_default_timers else 0
         if finding.stage == "certifying":
             return timers + sum(runs for _trial, runs in finding.wanted())
         if finding.shrinker and not finding.shrinker.is_removing:

@@ -79,6 +79,7 @@ class Lab:
     deploy: Callable[[str, Mapping[str, Any]], None]
     """Deploys all roles, with role variables for one system; raises LabUnusable."""
     _last: Run | None = None
+    _is_outdated: bool = False
 
     def check(self, scenario: ScenarioData, samples: Mapping[str, ScenarioData]) -> dict[str, str]:
         """Return why hosts cannot apply the faults of a sample; raises LabUnusable if they refuse any run."""
@@ -88,7 +89,8 @@ class Lab:
         plans = {name: self._create("check", each).plan for name, each in samples.items()}
         run = self._create("check", scenario)
         answers = self.hosts.each(partial(preflight, before_reset=True), run)
-        if can_update(run, answers):  # the first episode does that
+        self._is_outdated = can_update(run, answers)
+        if self._is_outdated:  # the first episode updates the hosts
             answers = {name: answer | {"outdated": {}} for name, answer in answers.items()}
         admission = admit(answers, self.hosts.provider.kind)
         self.hosts.provider.check(run, admission)
@@ -104,8 +106,11 @@ class Lab:
     def run(self, name: str, scenario: ScenarioData, plant: bool) -> tuple[Outcome, Path]:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable."""
         run = self._create(name, scenario)
-        while not (problems := self._reset(run)) and not carry_out(run, self.hosts, self.user):
-            self.deploy(run.plan.scenario.system, run.plan.role_variables)
+        problems = self._reset(run)
+        if problems and self._is_outdated:  # the reset may need the new role
+            problems = self._deploy_and_reset(run)
+        while not problems and not carry_out(run, self.hosts, self.user):
+            problems = self._deploy_and_reset(run)
         if problems:
             return Outcome(void=UNHEALTHY, reason=printable(problems[0])), run.folder
         return unstarted(run.state) or _judge(run, plant), run.folder
@@ -116,6 +121,11 @@ class Lab:
             self._reset(self._last)
             if self._last.plan.role_variables:
                 self.deploy(self._last.plan.scenario.system, {})
+
+    def _deploy_and_reset(self, run: Run) -> list[str]:
+        self._is_outdated = False
+        self.deploy(run.plan.scenario.system, run.plan.role_variables)
+        return self._reset(run)
 
     def _reset(self, run: Run) -> list[str]:
         previous, self._last = self._last.name if self._last else None, run

@@ -33,14 +33,15 @@ class Drawn(NamedTuple):
 
 
 class FaultPlan(NamedTuple):
-    """Faults in the order of their starts."""
+    """Faults in the order of their starts; with `default_timers`, the scenario's own timers are left out."""
 
     duration_ms: int
     faults: tuple[Drawn, ...] = ()
+    default_timers: bool = False
 
     def having(self, faults: Iterable[Drawn]) -> FaultPlan:
         """Return the plan with other faults."""
-        return FaultPlan(self.duration_ms, tuple(sorted(faults)))
+        return self._replace(faults=tuple(sorted(faults)))
 
     def without(self, number: int) -> FaultPlan:
         """Return the plan without a fault."""
@@ -50,10 +51,10 @@ class FaultPlan(NamedTuple):
         """Return the plan with this fault, instead of any with the same number."""
         return self.having([*self.without(fault.number).faults, fault])
 
-    def stretched(self, factor: float) -> FaultPlan:
-        """Return the plan with all its times multiplied."""
+    def at_default_timers(self, factor: float) -> FaultPlan:
+        """Return the plan for the system's own timers, with all its times multiplied."""
         faults = (
             fault._replace(at_ms=round(fault.at_ms * factor), for_ms=int(fault.for_ms * factor))
             for fault in self.faults
         )
-        return FaultPlan(round(self.duration_ms * factor), tuple(faults))
+        return FaultPlan(round(self.duration_ms * factor), tuple(faults), default_timers=True)

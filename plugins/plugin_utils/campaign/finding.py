@@ -34,9 +34,9 @@ class Trial(NamedTuple):
 class Finding:
     """`tallies` are by trial, so the runs that guided shrinking never count for the certificate."""
 
-    def __init__(self, kind: str, first_s: float, space: Space, changed_timers: bool):
+    def __init__(self, kind: str, first_s: float, space: Space):
         self.kind, self.first_s = kind, first_s
-        self._space, self._changed_timers = space, changed_timers
+        self._space = space
         self.seen = 0
         self.sentences: dict[FaultPlan, str] = {}
         """What went wrong in the first failing run of each of its `candidates`, whose records are kept."""
@@ -44,20 +44,35 @@ class Finding:
         """Plans that have shown the failure; from the start of shrinking, only the one that is shrunk."""
         self.shrinker: Shrinker | None = None
         self.tallies: defaultdict[Trial, Tally] = defaultdict(Tally)
-        self.is_hurried = False
-        """Whether the plan is certified as it is, because the budget is running out."""
+        self.is_certifying = False
+        self._certified: FaultPlan | None = None
 
     @property
     def plan(self) -> FaultPlan:
-        """The simplest plan so far."""
+        """The plan of the latest certificate, or else the simplest one so far."""
         if self.shrinker:
-            return self.shrinker.plan
+            return self._certified or self.shrinker.plan
         return max(self.witnesses, key=lambda plan: self.confirmed(plan).failed)
+
+    @property
+    def is_shrunk(self) -> bool:
+        """Whether its `plan` cannot be made simpler."""
+        return bool(self.shrinker and not self.shrinker.wanted and self.plan == self.shrinker.plan)
+
+    def certify(self, plan: FaultPlan) -> None:
+        """Stop shrinking, and measure a plan."""
+        self.is_certifying, self._certified = True, plan
+
+    def shrink(self) -> None:
+        """Go on with shrinking if there is any left; the certificate so far stays until then."""
+        self.is_certifying = False
+        if self.shrinker and not self.shrinker.wanted:
+            self.certify(self.shrinker.plan)
 
     @property
     def candidates(self) -> list[FaultPlan]:
         """The plans that are or may become its `plan`, and have failed."""
-        return [*self.witnesses, *(self.shrinker.failing if self.shrinker else ())]
+        return [self.plan, *self.witnesses, *(self.shrinker.failing if self.shrinker else ())]
 
     def confirmed(self, plan: FaultPlan) -> Tally:
         """Return the runs that tried to make a witness fail again."""
@@ -70,7 +85,15 @@ class Finding:
     @property
     def at_default_timers(self) -> Tally | None:
         """The runs with the system's own timers; None if the scenario changes none."""
-        return self.tallies[Trial("timers", self.plan, self.kind)] if self._changed_timers else None
+        return (
+            self.tallies[self._timers]
+            if self._space.changed_timers and not self.plan.default_timers
+            else None
+        )
+
+    @property
+    def _timers(self) -> Trial:
+        return Trial("timers", self.plan.at_default_timers(self._space.stretch(self.plan)), self.kind)
 
     @property
     def certifying_runs(self) -> int:
@@ -83,7 +106,7 @@ class Finding:
         """What is being done."""
         if self.shrinker is None:
             return "confirming" if self._waiting() else "not reproduced"
-        if self.shrinker.wanted and not self.is_hurried:
+        if not self.is_certifying:
             return "shrinking"
         return "certifying" if any(self.wanted()) else "certified"
 
@@ -93,6 +116,8 @@ class Finding:
         has_room = len(self._waiting()) < WAITING_PLANS and len(self.witnesses) < MOST_PLANS
         if self.shrinker:
             self.shrinker.suggest(plan)
+            if not self.is_certifying:
+                self.shrink()
         elif has_room and plan not in self.witnesses:
             self.witnesses.append(plan)
 
@@ -100,13 +125,17 @@ class Finding:
         """Take the result of one of its trials; None if it was void."""
         if trial.purpose == "shrink" and self.shrinker:
             self.shrinker.record(trial.plan, failed)
-            return
-        self.tallies[trial].add(failed)
+        else:
+            self.tallies[trial].add(failed)
+        if trial.purpose == "certify":  # a resumed campaign learns it only here
+            self.certify(trial.plan)
         failures = self.confirmed(self.plan).failed
         has_tried = len(self.witnesses) - len(self._waiting()) >= WAITING_PLANS or not self._waiting()
         if self.shrinker is None and (failures >= ENOUGH_FAILURES or (failures and has_tried)):
             self.witnesses = [self.plan]
             self.shrinker = Shrinker(self._space, self.plan, self.confirmed(self.plan))
+        if not self.is_certifying:
+            self.shrink()
 
     def wanted(self) -> Iterator[tuple[Trial, int]]:
         """Yield the trials that are of use now, each with a number of runs, the most useful first."""
@@ -115,7 +144,7 @@ class Finding:
                 tally = self.confirmed(plan)
                 runs = min(ENOUGH_FAILURES - tally.failed, CONFIRMING_RUNS - tally.runs)
                 yield Trial("confirm", plan, self.kind), runs
-        elif self.shrinker.wanted and not self.is_hurried:
+        elif not self.is_certifying:
             yield from (
                 (Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items()
             )
@@ -140,4 +169,4 @@ class Finding:
                 yield Trial("certify", self.plan, self.kind, without), self.certifying_runs - tally.runs
         timers = self.at_default_timers
         if timers and not (timers.failed or timers.is_mostly_void) and timers.runs < DEFAULT_TIMER_RUNS:
-            yield Trial("timers", self.plan, self.kind), 1  # one at a time: its lab has to be deployed again
+            yield self._timers, 1  # one at a time: its lab has to be deployed again

@@ -26,6 +26,10 @@ def merge(
 ) -> dict[str, Any]:
     """Merge the shards in or below some folders; returns the task's result. Raises InputError."""
     shards = {folder: Summary.read(folder) for each in given for folder in _shard_folders(each)}
+    for shard, each in shards.items():
+        for records in (shard / RECORDS / finding.records for finding in each.findings):
+            if not (records / "results.json").exists():
+                raise InputError([f"{records}: is missing; copy the whole folder of the shard"])
     summary = merged(shards)
     folder = run_folder.free_folder(
         runs_dir, run_folder.run_name(f"merged-{summary.scenario}", datetime.now(UTC))
@@ -57,7 +61,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
             )
         if (other := seen.setdefault(shard.shards[0], folder)) != folder:
             raise InputError(
-                [f"{folder}: given shard {shard.shards[0]}, as {other} is; allowed: each shard once"]
+                [f"{folder}: given shard {shard.shards[0]}, also in {other}; allowed: each shard once"]
             )
     shards = sorted(by_folder.values(), key=lambda shard: shard.shards)
     problems = [

@@ -12,11 +12,13 @@ from pydantic import BaseModel
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.checks import as_sentence
+from ..judge.comeback import may_not_have_ended
 from ..judge.load_proof import overloaded
 from ..records.anomaly_kinds import KINDS, UNNAMED
 from ..records.results import Detection, JudgedCheck, Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
+from .room import STARVED_SHARE
 
 SERVER_DOWN, NO_ANSWER, LOG_ERROR = "server down", "no answer", "log error"
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
@@ -38,8 +40,8 @@ class Outcome(BaseModel):
     """The share of the machine's CPU time that was in use."""
 
     def shows(self, kind: str) -> bool | None:
-        """Return whether it failed in this way; None if it must not count for the rate of its plan."""
-        return None if self.void not in ("", kind) else kind in self.failures or kind in self.also
+        """Return whether it failed in this way; None if it did not, but was void."""
+        return kind in self.failures or kind in self.also or (None if self.void else False)
 
 
 def title_of(kind: str) -> str:
@@ -62,7 +64,9 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
     groups = [_anomalies(check, len(results.checks) > 1) for check in results.checks]
     for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
         failures[gravest] = printable(sentence, 400)
-        also |= {kind: printable(own, 400) for kind, own in others}
+        also |= {
+            kind: printable(f"Seen together with {title_of(gravest)}. {own}", 400) for kind, own in others
+        }
     if results.verdict == "fail" and not failures:  # a finding's file may have been given further criteria
         failures["missed criterion"] = printable(results.reasons[0], 400)
     void, reason = ("", "") if SERVER_DOWN in failures else next(_causes(results, records), ("", ""))
@@ -89,9 +93,10 @@ def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]
 
 def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
     """Yield why an episode says nothing about its plan, the root causes first."""
-    if results.verdict == "unknown" and results.load.ok:
-        yield from ((NO_ANSWER, each) for each in results.reasons if each.startswith("The final read is"))
-        yield from ((NO_ANSWER, each.reason) for each in results.down if each.verdict == "unknown")
+    if results.verdict == "unknown" and results.load.ok and not any(map(may_not_have_ended, results.faults)):
+        cause = "starved machine" if results.machine and results.machine.idle < STARVED_SHARE else NO_ANSWER
+        yield from ((cause, each) for each in results.reasons if each.startswith("The final read is"))
+        yield from ((cause, each.reason) for each in results.down if each.verdict == "unknown")
     for fault in results.faults:
         if not fault.proved:
             idle = fault.evidence.idle and not fault.evidence.nodes

@@ -25,6 +25,7 @@ from ..report.markdown import MARKS, table
 from ..run.conclude import write_summary
 from ..scenario.scenario import Scenario, load_scenario
 from .beginning import require_reset
+from .finding import ENOUGH_FAILURES
 from .labs import Job
 from .live import Live
 from .outcome import NO_ANSWER, Outcome, title_of
@@ -48,6 +49,7 @@ class Regression:
     runs: int
     tally: Tally = field(default_factory=Tally)
     started: int = 0
+    unanswered: int = 0
     reason: str = ""
 
     @property
@@ -61,8 +63,10 @@ class Regression:
         return "fail" if self.tally.failed else "pass" if self.tally.runs >= self.runs else "unknown"
 
     def record(self, outcome: Outcome) -> None:
-        """Count a run. A system that stops answering fails only a finding of that kind."""
-        kinds = [kind for kind in outcome.failures if kind != NO_ANSWER or kind == self.kind]
+        """Count a run. As in a search, a system that stops answering fails only if it does so again."""
+        self.unanswered += NO_ANSWER in outcome.failures
+        is_stuck = self.kind == NO_ANSWER or self.unanswered >= ENOUGH_FAILURES
+        kinds = [kind for kind in outcome.failures if kind != NO_ANSWER or is_stuck]
         self.tally.add(True if kinds else None if outcome.void else False)
         if kinds:
             what = "seen again" if self.kind in (*kinds, *outcome.also) else f"{title_of(kinds[0])} instead"

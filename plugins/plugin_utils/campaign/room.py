@@ -14,7 +14,7 @@ from ...module_utils.linux.cpu_time import machine_cpu
 # Seconds over which the machine's load is measured.
 WINDOW_S = 12.0
 # A machine is starved with less than this share of idle CPU time.
-STARVED_SHARE = 0.06
+STARVED_SHARE = 0.02
 
 
 def labs_for(idle_share: float, labs: int) -> int:
@@ -22,7 +22,7 @@ def labs_for(idle_share: float, labs: int) -> int:
     if idle_share < STARVED_SHARE:
         return max(1, labs - 1)
     share_of_one = max(1 - idle_share, 0.01) / labs
-    return labs + min(int((idle_share - STARVED_SHARE) / share_of_one + 0.2), 2 * labs)
+    return labs + min(int((idle_share - STARVED_SHARE) / share_of_one + 0.65), 2 * labs)
 
 
 def labs_at_first() -> int:

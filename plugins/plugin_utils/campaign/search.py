@@ -10,7 +10,6 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from ..inputs.exit_status import ExitStatus
 from ..report.words import took
 from . import journal, words
 from .campaign import Campaign
@@ -36,23 +35,25 @@ class Search:
         self._summary, self._folder, self._live = summary, folder, live
         self._campaign = Campaign(space, (summary.shards[0], summary.of_shards))
         self._began_s, self._ends_s = time.monotonic(), deque[float](maxlen=RECENT)
+        self._void_in_a_row = 0
 
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
         """Search, and complete the summary. Raises InputError or LabUnusable if nothing can be started."""
         space, summary = self._campaign.space, self._summary
         space.leave_out(labs.check({name: space.scenario(space.sample(name), 1) for name in space.choices}))
         self._begin()
-        summary.ended_early, summary.early_status = "", ExitStatus.VERDICT_UNKNOWN
         try:
             labs.carry_out(self, interrupted)
+            summary.ended_early = "The search was interrupted; --resume continues it." * interrupted()
         except LabUnusable as error:
-            summary.ended_early, summary.early_status = (
-                f"The search ended early. {error.reason}",
-                error.status,
-            )
-        if interrupted():
-            summary.ended_early = "The search was interrupted; --resume continues it."
-        summary.spent_s, summary.findings = self._spent_s(), certificates(self._campaign)
+            summary.ended_early = f"The search ended early. {error.reason}"
+            summary.early_status = error.status
+        self._save()
+
+    def _save(self) -> None:
+        """Write the summary, so that even a search that is killed can be merged."""
+        self._summary.spent_s, self._summary.findings = self._spent_s(), certificates(self._campaign)
+        self._summary.write(self._folder)
 
     def _begin(self) -> None:
         space, summary = self._campaign.space, self._summary
@@ -61,11 +62,11 @@ class Search:
             raise space.subject.source.refused([f"resume: {given}; allowed: {', '.join(summary.variants)}"])
         for episode in journal.read_episodes(self._folder):
             self._campaign.record(episode)
-            summary.spent_s = episode.at_s
-        self._began_s -= summary.spent_s
+            self._ends_s.append(episode.at_s)
+        self._began_s -= max(self._ends_s, default=0.0)
         summary.variants, summary.notes = list(space.choices), notes_of(space)
         summary.totals = self._campaign.totals
-        summary.write(self._folder)
+        self._save()
         start = (
             f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. Every episode erases the data."
         )
@@ -76,14 +77,15 @@ class Search:
 
     def left_s(self) -> float:
         """Return what is left of the budget."""
-        totals = self._campaign.totals
-        is_hopeless = self._ends_s and totals.void.total() == totals.episodes >= HOPELESS
+        is_hopeless = self._void_in_a_row >= HOPELESS and not self._campaign.totals.passed
         return 0.0 if is_hopeless else self._summary.budget_s - self._spent_s()
 
     def next_job(self, running: Sequence[Job]) -> Job:
         """Return the episode that the campaign wants next."""
         campaign, ends_s = self._campaign, self._ends_s
-        per_s = (len(ends_s) - 1) / (self._spent_s() - ends_s[0]) if len(ends_s) > RECENT // 2 else math.inf
+        # The first episodes are slow, as labs are being created.
+        is_known = len(ends_s) > (RECENT // 2 if self.left_s() > self._spent_s() else 2)
+        per_s = (len(ends_s) - 1) / max(self._spent_s() - ends_s[0], 1.0) if is_known else math.inf
         episode = campaign.next_episode([job.about for job in running], per_s * self.left_s())
         plant = not campaign.findings and (
             campaign.totals.passed < PLANT_FIRST or episode.number % PLANT_EVERY == 0
@@ -96,6 +98,8 @@ class Search:
         self._ends_s.append(episode.at_s)
         self._campaign.record(episode)
         journal.store(self._folder, self._campaign, episode, records)
+        self._save()
+        self._void_in_a_row = self._void_in_a_row + 1 if outcome.void and not outcome.failures else 0
 
     def show(self, labs: int) -> None:
         """Show the time, the rate, the void episodes, the coverage and the findings."""

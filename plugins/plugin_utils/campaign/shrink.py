@@ -63,7 +63,7 @@ def milder(plan: FaultPlan, space: Space) -> Steps:
         faults = tuple(fault._replace(at_ms=fault.at_ms - shift_ms) for fault in plan.faults)
         end_ms = max([3000, *(round(fault.end_ms + TAIL_MS, -2) for fault in faults)])
         if end_ms < 0.8 * plan.duration_ms:
-            yield ("idle", bool(shift_ms)), FaultPlan(end_ms, faults)
+            yield ("idle", bool(shift_ms)), plan._replace(duration_ms=end_ms, faults=faults)
     for fault in plan.faults:
         shortest_ms = space.shortest_ms(fault.variant)
         for change, for_ms in (("shortest", shortest_ms), ("half", round(fault.for_ms // 2, -1))):

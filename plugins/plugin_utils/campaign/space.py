@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
+from functools import cached_property
 from itertools import permutations
 from typing import Any
 
@@ -16,6 +17,7 @@ from ..inputs.validation import InputError, parse_model
 from ..plan.faults import compile_faults
 from ..scenario.conditions import FaultClass
 from ..scenario.scenario import Scenario
+from ..scenario.search import LONGEST_EPISODE_S
 from .fault_plan import LEADER, Drawn, FaultPlan
 from .subject import Subject
 
@@ -25,6 +27,7 @@ DURATIONS_MS = {3000: 0.65, 6000: 0.28, 12000: 0.07}
 BEFORE_MS, AFTER_MS, APART_MS = 300, 200, 150
 # So many operations are due during the shortest fault: one during which none was sent is not proved.
 OPERATIONS_PER_FAULT = 8
+MOST_STRETCH = 20.0
 STRENGTHS = {"low": 0.0, "medium": 0.5, "high": 1.0}
 
 
@@ -50,6 +53,10 @@ class Space:
         self.members = [str(name) for name in cluster.nodes if subject.parsed.system in cluster.systems[name]]
         self.has_leader = "leader" in cluster.states[subject.parsed.system]
         self.durations_ms = {round(search.episode * 1000): 1.0} if search.episode else DURATIONS_MS
+        if 1000 * (search.longest_fault or 0) > (episode_ms := max(self.durations_ms)):
+            allowed = f"at most the episode, {duration(episode_ms / 1000)}"
+            given = duration(search.longest_fault or 0)
+            raise subject.source.refused([f"search.longest_fault: given {given}; allowed: {allowed}"])
         self.choices = {each.variant.name: each for each in (_asked(subject) or self._defaults())}
         self.left_out: dict[str, str] = {}
         self.leave_out({name: reason for name in self.choices if (reason := self._misfit(name))})
@@ -66,15 +73,19 @@ class Space:
         """Return why not even one fault of a variant fits; empty if it does."""
         fewest, shortest_ms = self.choices[name].variant.fewest_members, self.shortest_ms(name)
         if len(self.members) < fewest:
-            return f"it needs {fewest} members"
+            return f"at least {fewest} members are needed"
         for provider in {self.cluster.provider[member] for member in self.members}:
             refusals = [row.refused.get(provider, "") for row in self.choices[name].kind.catalogue]
             if refusals and all(refusals):
                 return f"the provider {provider} lacks it: {refusals[0]}"
         if shortest_ms > self.longest_ms(name, max(self.durations_ms)):
-            return f"it takes {duration(shortest_ms / 1000)}, more than episode and longest_fault allow"
+            return f"episode and longest_fault must allow {duration(shortest_ms / 1000)}"
         problem = self._compile_problem(self.sample(name))
-        return "the cluster's partition_tolerance lets no node go down" if "max_down" in problem else problem
+        return (
+            "no node may go down without `partition_tolerance: 1` in cluster.yml"
+            if "max_down" in problem
+            else problem
+        )
 
     def leave_out(self, reasons: Mapping[str, str]) -> None:
         """Remove variants; raises InputError if none is left of an entry of `faults`, or none at all."""
@@ -89,11 +100,12 @@ class Space:
 
     @property
     def left_out_words(self) -> str:
-        """One sentence for each reason why variants are not drawn."""
-        return " ".join(
-            f"No {', '.join(name for name in self.left_out if self.left_out[name] == reason)}: {reason}."
+        """A sentence about the variants that are not drawn; empty if there are none."""
+        parts = [
+            f"{', '.join(name for name in self.left_out if self.left_out[name] == reason)} ({reason})"
             for reason in dict.fromkeys(self.left_out.values())
-        )
+        ]
+        return f"Not drawn: {'; '.join(parts)}." if parts else ""
 
     def sample(self, name: str) -> FaultPlan:
         """Return a plan with one short fault of a variant."""
@@ -104,7 +116,7 @@ class Space:
 
     def shortest_ms(self, name: str) -> int:
         """Return the least length at which a variant can be proved under this load."""
-        rate = min(self.subject.parsed.workload.rate or self.cluster.max_rate, self.cluster.max_rate)
+        rate = min(self.subject.rate, self.cluster.max_rate)
         return round(1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate))
 
     def longest_ms(self, name: str, duration_ms: int) -> int:
@@ -153,7 +165,26 @@ class Space:
 
     def scenario(self, plan: FaultPlan, seed: int) -> dict[str, Any]:
         """Return the scenario of an episode, as a user would write it."""
-        return self.subject.scenario(plan.duration_ms, list(map(self._condition, plan.faults)), seed)
+        scenario = self.subject.scenario(plan.duration_ms, list(map(self._condition, plan.faults)), seed)
+        if plan.default_timers:
+            options = scenario["options"].items()
+            scenario["options"] = {name: value for name, value in options if name not in self.changed_timers}
+        return scenario
+
+    @cached_property
+    def changed_timers(self) -> dict[str, float]:
+        """The options that change a duration, each with the factor from its value to its default."""
+        declared = self.cluster.options[self.subject.parsed.system]
+        return {
+            name: declared[name].default / max(declared[name].parse(value), 1)
+            for name, value in self.subject.parsed.options.items()
+            if declared[name].type == "duration" and declared[name].parse(value) != declared[name].default
+        }
+
+    def stretch(self, plan: FaultPlan) -> float:
+        """Return the factor by which a plan must be slower to meet the default timers."""
+        factor = max([1.0, *self.changed_timers.values()])
+        return min(factor, MOST_STRETCH, 1000 * LONGEST_EPISODE_S / plan.duration_ms)
 
     def _condition(self, fault: Drawn) -> dict[str, Any]:
         choice, nodes = self.choices[fault.variant], list(fault.nodes)
@@ -180,7 +211,9 @@ def _all_choices() -> Iterator[Choice]:
 def _asked(subject: Subject) -> list[Choice]:
     """Return the choices in the scenario's `faults`; a variant that is named is drawn often."""
     choices = []
-    for place, given in enumerate(subject.search.faults):
+    for place, given in sorted(
+        enumerate(subject.search.faults), key=lambda item: item[1] not in fault_kinds()
+    ):
         key = f"search.faults[{place}]"
         if not isinstance(given, str):
             choices.append(Choice(given["type"], _exact(given, place + 1), key))
@@ -194,13 +227,17 @@ def _exact(given: Mapping[str, Any], number: int) -> Variant:
     """Return the variant of a fault whose parameters the user has written."""
     kind, params = fault_class(given["type"]), {key: given[key] for key in given if key != "type"}
     described = plain(params).replace("{", "{{").replace("}", "}}")
+    alike = [
+        each for each in kind.variants if next(iter(each.levels[0].items()), None) in list(params.items())
+    ]
+    alike = alike or list(kind.variants)
     all_members = kind.names_nodes(params) or kind.divides_nodes(params)
     return Variant(
         f"{given['type'].replace('_', '-')}{number}",
         f"{given['type']} ({described}){'' if all_members else ' on {nodes}'}",
         [params],
         chance=OFTEN,
-        shortest_s=kind.variants[0].shortest_s if kind.variants else 2.0,
-        hidden_by=kind.variants[0].hidden_by if kind.variants else kind.disables,
+        shortest_s=max((each.shortest_s for each in alike), default=2.0),
+        hidden_by=alike[0].hidden_by if alike else kind.disables,
         aim=(lambda _nodes, _others: {}) if all_members else None,
     )

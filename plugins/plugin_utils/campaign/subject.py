@@ -26,6 +26,8 @@ RATE = 150
 """Operations per second, if only a system is named."""
 # An episode in which fewer operations are answered is void: at most so many, and this share of those planned.
 ENOUGH_OPERATIONS, ENOUGH_SHARE = 30, 0.1
+# The seconds that an answer is assumed to take.
+ANSWER_S = 0.02
 REPLACED = ("conditions", "duration", "time_scale")
 LEFT_OUT = ("steady_state", "abort_conditions", "recovery_window")
 REPLACED_IN_WORKLOAD = ("stages", "minimum_operations")
@@ -47,9 +49,15 @@ class Subject:
         """The scenario's `search` section, or its defaults."""
         return self.parsed.search
 
+    @property
+    def rate(self) -> float:
+        """The operations per second; for users who wait for their answers, an estimate."""
+        workload = self.parsed.workload
+        return workload.rate or (workload.users or 1) / (workload.think_time + ANSWER_S)
+
     def scenario(self, duration_ms: int, conditions: list[dict[str, Any]], seed: int) -> dict[str, Any]:
         """Return the scenario of one episode."""
-        planned = (self.parsed.workload.rate or RATE) * duration_ms / 1000
+        planned = self.rate * duration_ms / 1000
         enough = max(1, min(ENOUGH_OPERATIONS, int(ENOUGH_SHARE * planned)))
         workload = {**self.keys["workload"], "minimum_operations": enough}
         own = {"seed": seed, "duration": f"{duration_ms / 1000:.12g}s", "conditions": conditions}

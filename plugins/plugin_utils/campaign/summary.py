@@ -23,7 +23,6 @@ from .finding import Finding
 from .outcome import NO_ANSWER, title_of
 from .space import Space
 from .statistics import Tally
-from .timers import stretch_of
 
 NAME = "campaign.json"
 Slug = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9_-]*$")]
@@ -36,7 +35,8 @@ def slug(text: str) -> str:
 
 def checksum(value: object) -> str:
     """Return a short checksum of plain data."""
-    return hashlib.sha256(json.dumps(value, default=str).encode()).hexdigest()[:8]
+    with_text_keys = json.loads(json.dumps(value, default=str))
+    return hashlib.sha256(json.dumps(with_text_keys, sort_keys=True).encode()).hexdigest()[:8]
 
 
 def records_name(kind: str, plan: FaultPlan) -> str:
@@ -155,8 +155,8 @@ def _certificate(finding: Finding, space: Space) -> Certificate:
         kind=finding.kind, sentence=finding.sentences[plan], first_s=finding.first_s, seen=finding.seen,
         retried=Tally(sum(each.failed for each in retries), sum(each.runs for each in retries)),
         drawn_faults=len((finding.witnesses[0] if shrinker else plan).faults),
-        is_shrunk=bool(shrinker and not shrinker.wanted), is_complete=not any(finding.wanted()),
+        is_shrunk=finding.is_shrunk, is_complete=not any(finding.wanted()),
         duration_s=plan.duration_ms / 1000, faults=faults, rate=finding.certified(),
-        default_timers=finding.at_default_timers, stretch=stretch_of(space, plan),
+        default_timers=finding.at_default_timers, stretch=space.stretch(plan),
         records=records_name(finding.kind, plan),
     )  # fmt: skip

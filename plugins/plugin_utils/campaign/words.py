@@ -63,8 +63,10 @@ def remarks(summary: Summary) -> Iterator[str]:
         percent = math.ceil(1000 * rate_ruled_out(totals.passed)) / 10
         yield (
             f"With 95 % confidence, fewer than {percent:g} % of such plans fail. That says nothing about "
-            "other faults, longer ones, or another load."
+            "void plans, other faults, longer ones, or another load."
         )
+        if unproved := [name for name in summary.variants if not totals.proved[name]]:
+            yield f"Not in any judged episode: {', '.join(unproved)}."
         shares = [
             f"{name} {caught(Detection(violation=name, planted=planted, caught=totals.caught[name]))}"
             for name, planted in totals.planted.items()
@@ -105,9 +107,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
     yield "seen", seen
     for fault in finding.faults:
-        without = f"; without it, {fault.without.failed} of {fault.without.runs} fail" * bool(
-            fault.without.runs
-        )
+        tally = fault.without
+        without = f"; {tally.failed} of {tally.runs} runs failed without it" if tally.runs else ""
         yield "needs" if finding.needs(fault) else "may need", fault_words(fault) + without
     if not finding.faults:
         yield "needs", "no fault"
@@ -116,7 +117,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         yield from _timer_rows(finding)
     if not finding.is_complete or (retried.failed and not finding.is_shrunk):
         what = "its certificate is not complete" if finding.is_shrunk else "its plan may shrink further"
-        yield "not done", f"{what}: go on with --resume and a larger --budget"
+        whose = "let its shard " * (len(summary.shards) > 1)
+        yield "not done", f"{what}: {whose}go on with --resume and a larger --budget"
     file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
     yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
 

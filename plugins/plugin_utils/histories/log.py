@@ -16,6 +16,7 @@ _START = r"(?<!\S)(\w[\w.-]*+|:(?!type\b)[\w.-]++)[ \t]++:(invoke|ok|fail|info)"
 EVENT = re.compile(rf"{_START}[ \t]++:(\S++)[ \t]++(\S.*)", re.IGNORECASE)
 _BROKEN = re.compile(r"(?<!\S)[0-9]+\s+:(?:invoke|ok|fail|info)(?![\w-])", re.IGNORECASE)
 _LIKE_EVENT = re.compile(r"(?<!\S)(\S++)[ \t]++:(?!f\b)\w++[ \t]++:(\S++)")
+_WORDS = re.compile(r"(?!(?:nil|true|false)\b)[^\W\d]\S*+ \w")
 _COLOUR = re.compile(r"\x1b\[[0-9;]*+[mK]")
 
 
@@ -32,6 +33,8 @@ def read_events(text: str, remarks: Remarks) -> Iterator[Event]:
         elif match:
             sent[match[1]] = match[4]
             running[match[1]] = match[3] if match[2].lower() == "invoke" else None
+            if match[2].lower() in ("invoke", "ok") and "nemesis" not in match[1] and _WORDS.match(match[4]):
+                remarks.doubt = f"line {number} has a value of several words; put it in double quotes"
             yield event_of(number, _fields(number, *match.groups()))
         elif _BROKEN.search(line):
             raise LineError(number, "is not an operation: process, :type, :function and value")

@@ -61,8 +61,7 @@ def _blame(
         if planned.kind.corrupts_data(planned.params) and (exited_on in hit or (hit and not exited_on)):
             return "pass", f" That is excused, as fault {fault.id} damaged data on purpose."
     for fault in faults:
-        nodes = fault.evidence.nodes.values()
-        if nodes and (fault.reverted_s is None or any(node.traces for node in nodes)):
+        if may_not_have_ended(fault):
             return "unknown", f" Fault {fault.id} may not have ended."
     if not exited_on and waited_s < plan.recovery_wait_s:
         return (
@@ -70,6 +69,12 @@ def _blame(
             f" The testbed waits no longer, although recovery_wait is {plan.recovery_wait_s:g} s.",
         )
     return ("unknown", f" {starvation}") if starvation and not exited_on else ("fail", "")
+
+
+def may_not_have_ended(fault: JudgedFault) -> bool:
+    """Return whether a fault was applied, but its end was not observed or it left traces."""
+    nodes = fault.evidence.nodes.values()
+    return bool(nodes) and (fault.reverted_s is None or any(node.traces for node in nodes))
 
 
 def recovery_steps(ledger: Sequence[Entry]) -> list[str]:

@@ -219,7 +219,7 @@ with_labs = click.option(
 
 @testbed.command()
 @click.argument("scenario", shell_complete=names_in("scenarios"))
-@click.option("--budget", metavar="TIME", help="For searching, shrinking and certifying. Default: 10m.")
+@click.option("--budget", metavar="TIME", help="Time to search, shrink and certify. Default: 10m.")
 @click.option("--seed", type=click.IntRange(0), help="Replace the scenario's seed.")
 @click.option("--resume", is_flag=True, help="Continue the newest search of this scenario.")
 @click.option("--shard", metavar="K/N", help="Run one part of a search that several hosts share.")
@@ -237,7 +237,7 @@ def search(**given: Any) -> None:
 
 @testbed.command()
 @click.argument("findings", metavar="[FINDING]...", nargs=-1, shell_complete=names_in("findings"))
-@click.option("--miss", metavar="CHANCE", help="Of missing a bug that is still there. Default: 1%.")
+@click.option("--miss", metavar="CHANCE", help="Accepted chance of missing a bug. Default: 1%.")
 @with_labs
 @click.option("--check", is_flag=True, help="Only show the number of runs.")
 @with_inventory

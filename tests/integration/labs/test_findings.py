@@ -33,5 +33,5 @@ def test_redis_with_snapshots_only_loses_writes_in_a_kill_until_it_gets_a_log(tm
         assert "seen again in run" in call(tmp_path, "regress", status=10)
 
         tasks.write_text(with_log)
-        assert "given another system" in call(tmp_path, "search", "redis", "--resume", status=12)
+        assert "the system changed" in call(tmp_path, "search", "redis", "--resume", status=12)
         assert "not seen in" in call(tmp_path, "regress")

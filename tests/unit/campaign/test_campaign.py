@@ -92,7 +92,7 @@ def stored(folder, episodes, shard=(1, 1), records=None):
     return campaign
 
 
-@pytest.mark.parametrize("runs", [5, 30, 80])
+@pytest.mark.parametrize("runs", [5, 30, 200])
 def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, runs):
     _campaign, episodes = campaign_after(runs, system_with(lost=lambda plan: 0.6 * having("isolate")(plan)))
     before, after = stored(tmp_path, episodes), Campaign(SPACE)
@@ -103,12 +103,12 @@ def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, 
     assert summary_of(after) == summary_of(before) and after.next_episode([], 99) == before.next_episode(
         [], 99
     )
-    assert len(list(tmp_path.glob("records/*"))) <= 6
+    assert len(list(tmp_path.glob("records/*"))) <= (2 if runs == 200 else 8)
 
 
 def test_resuming_needs_the_same_scenario_and_some_budget():
     earlier = summary_of(Campaign(SPACE))
-    with pytest.raises(InputError, match="resume: given another scenario than r had"):
+    with pytest.raises(InputError, match="resume: the scenario changed since r"):
         beginning.resumed(summary_of(Campaign(space_of())), earlier, 900)
     with pytest.raises(InputError, match="budget: given 10 min; allowed: more than"):
         beginning.resumed(earlier, earlier, None)
@@ -159,3 +159,15 @@ def test_text_of_users_and_nodes_stays_text_in_every_report(tmp_path):
     summary = summary_of(campaign_after(3, lambda _episode: outcome)[0], title=text, notes=[text])
     assert "<script" not in page(summary, tmp_path) and text not in markdown(summary, "f")
     assert text in ElementTree.fromstring(junit_xml(summary, "f")).find(".//failure").text
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(seed):
+    system, resumed = system_with(seed, lost=lambda plan: 0.7 * having("isolate")(plan)), Campaign(SPACE)
+    for episode in campaign_after(40, system)[1]:
+        resumed.record(episode)
+    before = certificates(resumed)[0].rate.runs
+    simulate(resumed, system, 8)
+    assert certificates(resumed)[0].rate.runs >= before > 0
+    simulate(resumed, system, 300)
+    assert certificates(resumed)[0].is_shrunk

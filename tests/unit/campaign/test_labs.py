@@ -92,7 +92,7 @@ def test_the_work_goes_on_without_a_copy_that_cannot_be_made(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("idle_share", "labs", "wanted"), [(0.95, 1, 3), (0.6, 1, 2), (0.2, 3, 3), (0.02, 3, 2), (0.0, 1, 1)]
+    ("idle_share", "labs", "wanted"), [(0.95, 1, 3), (0.2, 2, 3), (0.1, 3, 3), (0.01, 3, 2), (0.0, 1, 1)]
 )
 def test_labs_are_added_where_there_is_room_and_rest_on_a_starved_machine(idle_share, labs, wanted):
     assert labs_for(idle_share, labs) == wanted

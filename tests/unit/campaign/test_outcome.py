@@ -22,7 +22,7 @@ SHORT = {"duration_s": 30, "cut_s": 2, "heal_s": 14, "rate_per_s": 50}
 
 def test_an_unproved_fault_makes_an_episode_void_but_hides_no_failure(tmp_path):
     outcome = outcome_of(*judge(write_run(tmp_path, Shape(**SHORT, stale=True, proved=False)), plant=False))
-    assert outcome.void == "unproved fault" and "stale" in outcome.failures and outcome.shows("stale") is None
+    assert outcome.void == "unproved fault" and outcome.shows("stale") and outcome.shows("lost") is None
 
 
 def test_keys_that_cannot_be_read_at_the_end_mean_that_the_system_stopped_answering(tmp_path):

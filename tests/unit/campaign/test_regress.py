@@ -63,3 +63,10 @@ def test_any_failure_fails_it_and_is_named(choose, kind, start):
 def test_nothing_to_run_is_an_error_and_no_pass(choose, keys, message):
     with pytest.raises(InputError, match=message):
         choose(**keys)
+
+
+def test_a_system_that_keeps_hanging_fails_it(choose):
+    regression = choose()
+    for outcome in [Outcome(), Outcome(failures={"no answer": "Hung."}, void="no answer")] * 3:
+        regression.record(outcome)
+    assert regression.verdict == "fail"

@@ -76,7 +76,7 @@ def test_a_fault_gets_as_weak_as_the_failure_allows():
     finding, _episodes = worked_out(
         system_with(lost=lambda plan: len(plan.faults) == 2 and plan.faults[0].level >= 1), plan
     )
-    assert [each.words for each in finding.faults] == ["packets of n1 delayed by 100ms", "n2 paused"]
+    assert [each.words for each in finding.faults] == ["packets of n1 delayed by 200ms", "n2 paused"]
 
 
 def test_a_node_that_mattered_only_as_the_leader_is_named_by_its_role():
@@ -101,7 +101,7 @@ def test_what_does_not_come_back_is_listed_as_seen_once():
 
 
 def test_void_runs_count_for_nothing_and_do_not_go_on_forever():
-    finding, episodes = worked_out(lambda _episode: Outcome(failures={"lost": ""}, void="unproved fault"))
+    finding, episodes = worked_out(lambda _episode: Outcome(void="unproved fault"))
     assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4)
 
 

@@ -103,6 +103,7 @@ def test_machines_are_not_switched_off_unless_that_is_asked_for():
 
 def test_a_light_load_makes_the_shortest_fault_longer():
     assert space_of(workload={"rate": 10}).shortest_ms("pause") == 800
+    assert space_of(workload={"users": 2, "think_time": "980ms"}).shortest_ms("pause") == 4000
 
 
 def test_a_search_says_what_it_replaces_and_leaves_out():
@@ -131,14 +132,15 @@ def test_the_name_of_a_system_is_enough():
         ({"search": {"faults": ["kil"]}}, "search.faults[0]: given 'kil'"),
         ({"search": {"faults": []}}, "search.faults: given []"),
         ({"search": {"faults": ["pause", "clock"]}}, "search.faults[1]: given clock-ahead, which cannot be"),
-        ({"search": {"faults": ["split"]}}, "it needs 4 members"),
-        ({"search": {"faults": ["kill"]}, "nodes": 2}, "partition_tolerance lets no node go down"),
+        ({"search": {"faults": ["split", "partition"]}}, "at least 4 members"),
+        ({"search": {"faults": ["kill"]}, "nodes": 2}, "without `partition_tolerance: 1`"),
         (
             {"search": {"faults": [{"type": "link", "at": "1s"}]}},
             "search.faults[0].at: given, but the search",
         ),
         ({"search": {"faults": [{"type": "link", "delay": "x"}]}}, "search.faults[0].delay: given 'x'"),
         ({"search": {"longest_fault": "10ms"}}, "search: no plan fits"),
+        ({"search": {"longest_fault": "1m"}}, "allowed: at most the episode, 12 s"),
         ({"search": {"episode": "2h"}}, "search.episode: given 7200s; allowed: from 1s to 1h"),
         ({"workload": {"rate": 0}}, "workload.rate: given 0"),
         ({"workload": {"engine": "locust", "users": 3}}, "workload.engine: given 'locust'"),

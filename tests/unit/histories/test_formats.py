@@ -162,6 +162,7 @@ def test_no_run_of_a_store_is_left_out(tmp_path: Path, other: str, text: str, to
         ("1 :invoke :read nil\n\x1b[32mINFO 1 :ok :read 17\x1b[0m", "pass"),
         ("1 :invoke :read nil\n1 :okay :read 9", "unknown"),
         ("c1 :invoke :read nil\nc1 :ok :read", "unknown"),
+        ("1 :invoke :write a b\n1 :ok :write a b\n1 :invoke :read nil\n1 :ok :read a c", "unknown"),
         ("{:count 2 :ok-count 2 :fail-count 0}", "pass"),
         ("1 :invoke :read nil\nWARN {:process 1 :f :read :value nil}", "pass"),
     ],
