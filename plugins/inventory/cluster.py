@@ -176,7 +176,14 @@ from ansible.utils.display import Display
 from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
 from ..plugin_utils.cluster.description import parse_cluster
-from ..plugin_utils.cluster.hosts import expand, lab_vars, nested_groups, provider_lab_vars, provider_vars
+from ..plugin_utils.cluster.hosts import (
+    LAB_COPY,
+    expand,
+    lab_vars,
+    nested_groups,
+    provider_lab_vars,
+    provider_vars,
+)
 from ..plugin_utils.cluster.monitoring import monitoring_vars
 from ..plugin_utils.cluster.systems import System, all_systems, read_system, role_name
 from ..plugin_utils.cluster.vm import hypervisors
@@ -184,7 +191,7 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.project.settings import HOSTS_ONLY, LAB_COPY
+from ..plugin_utils.project.settings import HOSTS_ONLY
 
 
 class InventoryModule(BaseInventoryPlugin):

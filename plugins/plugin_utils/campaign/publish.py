@@ -16,10 +16,9 @@ import yaml
 from ..records.run_records import write_text
 from ..records.run_state import editing
 from ..report import junit
-from ..report.markdown import MARKS, bullets, plain
+from ..report.markdown import MARKS, bullets, plain, write_summary
 from ..report.page import environment, write_report
 from ..report.words import VERDICT_WORDS, took
-from ..run.conclude import write_summary
 from . import words
 from .episode import scenario_text
 from .outcome import title_of

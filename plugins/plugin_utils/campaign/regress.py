@@ -21,8 +21,7 @@ from ..plan.compiler import compile_plan
 from ..records.results import Verdict
 from ..records.run_records import write_text
 from ..report import junit
-from ..report.markdown import MARKS, table
-from ..run.conclude import write_summary
+from ..report.markdown import MARKS, table, write_summary
 from ..scenario.scenario import Scenario, load_scenario
 from .beginning import require_reset
 from .finding import ENOUGH_FAILURES

@@ -17,6 +17,8 @@ from .topology_inventory import group_names, host_vars, kind_group, shared_vars
 
 STATE_DIR = "/var/lib/foundation-testbed"
 
+# Set in the environment by a campaign for a copy of the lab: the keys of `cluster.yml` that differ, as JSON.
+LAB_COPY = "TESTBED_LAB_COPY"
 # The metrics exporter of every host, and the packages of an observer besides the systems' clients.
 EXPORTER_PACKAGE = "prometheus-node-exporter"
 OBSERVER_PACKAGES = ("prometheus", EXPORTER_PACKAGE)

@@ -24,8 +24,6 @@ SETTINGS = (
 ENVIRONMENT = {variable: value for _section, _key, variable, value in SETTINGS}
 # Set in the environment by commands that need the hosts, but not their systems.
 HOSTS_ONLY = "TESTBED_HOSTS_ONLY"
-# Set by a campaign for a copy of the lab: the keys of `cluster.yml` that differ, as JSON.
-LAB_COPY = "TESTBED_LAB_COPY"
 
 
 def ansible_cfg() -> str:

@@ -4,12 +4,15 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
+from ..records.run_records import write_text
 from .fault_words import as_applied, detail
 from .sentence import further_reasons, sentence
 from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
@@ -94,3 +97,12 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 def plain(value: str) -> str:
     """Return text on one line, with its markup escaped."""
     return MARKUP.sub(lambda match: f"{match[0][:-1]}\\{match[0][-1]}", " ".join(value.split()))
+
+
+def write_summary(folder: Path, text: str) -> None:
+    """Write summary.md, and append it to the CI job's summary page if there is one."""
+    write_text(folder / "summary.md", text)
+    job_page = os.environ.get("GITHUB_STEP_SUMMARY")
+    if job_page:
+        with Path(job_page).open("a", encoding="utf-8") as stream:
+            stream.write(f"{text}\n")

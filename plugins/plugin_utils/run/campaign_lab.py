@@ -25,6 +25,7 @@ from ...module_utils.fault import ClusterView
 from ...module_utils.lab import copies
 from ...module_utils.lab.command import LabError
 from ..campaign.episode import Lab, LabUnusable, ScenarioData
+from ..cluster.hosts import LAB_COPY
 from ..cluster.system_options import role_variables
 from ..cluster.systems import read_system
 from ..cluster.view import cluster_view
@@ -32,7 +33,6 @@ from ..engine.resetting import ResetStep
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import parse_model
-from ..project.settings import LAB_COPY
 from ..scenario.scenario import Scenario
 from .compiling import shared_state
 from .connections import connected

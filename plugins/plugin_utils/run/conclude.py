@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -20,7 +19,7 @@ from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState, editing
 from ..report.index import write_index
 from ..report.junit import junit_xml
-from ..report.markdown import summary
+from ..report.markdown import summary, write_summary
 from ..report.page import write_report
 from ..report.sentence import sentence
 from ..report.summary import missing_metrics, verdict_table
@@ -115,12 +114,3 @@ def publish(folder: Path, results: Results, records: RunRecords) -> list[str]:
         except Exception as error:
             problems.append(f"{name} could not be written: {type(error).__name__}: {error}")
     return problems
-
-
-def write_summary(folder: Path, text: str) -> None:
-    """Write summary.md, and append it to the CI job's summary page if there is one."""
-    write_text(folder / "summary.md", text)
-    job_page = os.environ.get("GITHUB_STEP_SUMMARY")
-    if job_page:
-        with Path(job_page).open("a", encoding="utf-8") as stream:
-            stream.write(f"{text}\n")

@@ -56,3 +56,22 @@ def test_each_stage_fails_for_its_own_reason_and_only_a_required_one_stops_the_r
     missed = [criterion["name"] for step in slow["steps"] for criterion in step["missed"]]
     assert missed == ["average_response_time", "p95_response_time"]
     assert "linearizable-registry" in stale["reason"]
+
+
+def test_a_stage_runs_the_findings_and_then_searches(tmp_path):
+    fixed = yaml.safe_load((HERE / "scenarios/minikv/early_commit.yml").read_text())
+    fixed |= {"options": {}, "finding": {"kind": "lost", "failed": 20, "runs": 20}}
+    stage = {"name": "Search", "time_limit": "9m", "cluster": "cluster", "regress": ["all"]}
+    stage["searches"] = [{"scenario": "minikv_early_commit", "budget": "110s"}]
+    (tmp_path / "findings").mkdir()
+    for name, content in {"findings/fixed": fixed, "pipeline": {"name": "p", "stages": [stage]}}.items():
+        (tmp_path / f"{name}.yml").write_text(yaml.safe_dump(content))
+    lab = Lab(own_inventory(ROOT / "inventories/minikv", 7, tmp_path / "cluster"), tmp_path / "runs")
+
+    with nothing_left_of(lab):
+        outcome = lab.playbook("pipeline", "-e", f"pipeline={tmp_path / 'pipeline.yml'}")
+    assert outcome.status == 10, outcome.output[-3000:]
+    (folder,) = lab.runs_dir.glob("*-pipeline")
+    regress, search = record(folder, "pipeline.json")["stages"][0]["steps"]
+    assert (regress["verdict"], search["verdict"]) == ("pass", "fail")
+    assert "data-loss" in search["reason"] and (folder / "1-search" / search["report"]).exists()

@@ -273,7 +273,7 @@ def _own_hook(monkeypatch):
 
 @pytest.mark.parametrize(
     ("left_s", "took_s", "expected_s"),
-    [(30, 0.04, 1), (1, 0.01, 0.1), (30, 0.5, 2), (1, 0.5, 2), (30, 20, 5)],
+    [(30, 0.04, 1), (0.6, 0.01, 0.6), (-1, 0.01, 0.1), (30, 0.5, 2), (1, 0.5, 2), (30, 20, 5)],
 )
 def test_a_host_that_answers_slowly_is_asked_less_often(left_s, took_s, expected_s):
     assert pause_s(left_s, took_s) == pytest.approx(expected_s)

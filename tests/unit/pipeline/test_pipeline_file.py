@@ -80,6 +80,10 @@ def test_a_good_file_has_no_mistakes(mistakes):
         (2, {"contracts": ["evnts"]}, "my.yml:18: stages[2].contracts[0]: given 'evnts'; allowed: all,"),
         (1, {"scenarios": ["split"]}, "my.yml:12: stages[1].scenarios[0]: given 'split'; allowed: agent"),
         (1, {"scenarios": ["node_isolation"]}, "node_isolation.yml:8: node_count: given 5; allowed: 4"),
+        (0, {"regress": ["all"]}, "my.yml:3: stages[0].cluster: is required for regress and searches"),
+        (1, {"regress": ["lost"]}, "my.yml:13: stages[1].regress: finding: given 'lost'"),
+        (1, {"searches": [{"scenario": "x", "budget": "1m"}]}, "my.yml:13: stages[1].searches: scenario"),
+        (1, {"searches": [{"scenario": "etcd", "budget": "9m"}]}, "my.yml:8: stages[1].time_limit: given"),
         (1, {"time_limit": "5s"}, "my.yml:8: stages[1].time_limit: given 5 s for scenarios of 50 s; allowed"),
     ],
 )
