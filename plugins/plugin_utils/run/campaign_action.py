@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import json
 import os
 import shlex
 import shutil
@@ -47,7 +48,8 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         """Check the arguments, and carry out the task."""
         result = super().run(tmp, task_vars)
-        _validation, self.options = self.validate_argument_spec({**SHARED_ARGUMENTS, **self.ARGUMENTS})
+        _validation, options = self.validate_argument_spec({**SHARED_ARGUMENTS, **self.ARGUMENTS})
+        self.options = json.loads(json.dumps(options))  # PyYAML cannot dump Ansible's string types
         self.variables, self.user, self._ansible = task_vars, main_process.ansible_user(), os.getppid()
         self.live, self.runs_dir = Live(self.user), Path(self.options["runs_dir"]).resolve()
         try:
