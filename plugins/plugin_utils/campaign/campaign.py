@@ -138,7 +138,7 @@ class Campaign:
         spare = runs_left - MARGIN * sum(map(self._runs_needed, findings))
         rates_due = sum(each.certifying_runs for each in findings if not each.certified().runs)
         for each in self.findings.values():
-            if each.stage == "certified" and spare > 2 * self._runs_needed(each):
+            if each.stage == "certified" and spare > MARGIN**2 * self._runs_needed(each):
                 each.shrink()
             elif each.shrinker and each.stage == "shrinking":
                 is_first = each.shrinker.is_removing and not each.certified().runs
