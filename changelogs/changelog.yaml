@@ -584,3 +584,64 @@ releases:
         name: last_up
         namespace: ''
     release_date: '2026-12-26'
+  0.5.0:
+    changes:
+      bugfixes:
+        - A bank history with transfers and only one read is unknown without ``--total``.
+          ``--accounts`` also takes ``[0 1 2]``, which made a correct history fail.
+        - A correct lock history no longer fails after an ``:info`` if its process
+          numbers are in quotes.
+        - A kill with ``hold`` is proved even if systemd is slow to stop the unit.
+        - A log with an unquoted value of several words is ``unknown``; only the first
+          word was compared.
+        - A long run starts up to 3 s later, so that a machine that stalls for a moment
+          does not miss its start.
+        - A partition that ends while another one still blocks the same peer is proved.
+        - A service comes back after more kills in ten seconds than systemd's default
+          start limit allows.
+        - In a Chaos Toolkit experiment, ``iptables -D`` deletes one rule, whatever
+          the letter case of its protocol. An undo that matches no active fault of
+          its kind gets a warning.
+        - Underscores, tildes, entities, addresses and the marks of lists stay text
+          in ``summary.md``.
+        - '``testbed check`` ignores colour codes in logs, accepts lines such as ``2
+          :ok-count 2``, and no longer passes a log in which it skipped a damaged
+          answer.'
+        - '``testbed check`` no longer passes a history whose lines contradict its
+          times, if these are quoted numbers or ISO 8601 dates. ``--order-by time``
+          accepts such times.'
+        - '``testbed check`` of a folder no longer leaves out runs below another history.
+          A run with only ``test.jepsen`` or ``test.fressian`` counts as unknown.'
+        - '``testbed check`` uses a key, or the value of a timed-out write, that only
+          the completion has. A history no longer passes if no event has a value,
+          or if a completion has another key or fewer steps than its invocation.'
+      major_changes:
+        - '``testbed search`` tries random fault plans, shrinks those that fail, and
+          writes each as a scenario with its measured failure rate. ``testbed regress``
+          runs these findings again, and ``testbed merge`` merges the shards of a
+          search.'
+      minor_changes:
+        - A stage of a pipeline can have ``searches`` and ``regress``.
+        - For ``max_down``, a node counts as up from the end of a ``process`` fault,
+          and no longer 5 s later.
+        - The controller needs ``scipy``.
+        - The new system ``minikv`` is a small Raft store with six bugs that can be
+          switched on. ``make search`` finds one.
+      release_summary: The testbed finds, shrinks and certifies failures by itself.
+    fragments:
+      - bank-histories.yml
+      - completions.yml
+      - experiment-undo.yml
+      - log-lines.yml
+      - quoted-processes.yml
+      - search.yml
+      - store-runs.yml
+      - text-times.yml
+    modules:
+      - description: Run the findings of a search again
+        name: regress
+        namespace: ''
+      - description: Find, shrink and certify the fault plans that break a system
+        name: search
+        namespace: ''
+    release_date: '2026-12-27'

@@ -156,4 +156,5 @@ def arguments(given: dict[str, Any], node: str, cluster: ClusterView) -> dict[st
 
 def chosen(given: dict[str, Any], node: str, cluster: ClusterView) -> list[str]:
     """Return the hosts for an ad hoc command: all nodes for shapes that involve all, else just the node."""
-    return list(cluster.nodes) if given.get("shape") not in (None, "alone", "one_way") else [node]
+    everyone = sorted(cluster.nodes, key=node.__eq__)  # the first one would be the bridge, which is not cut
+    return everyone if given.get("shape") not in (None, "alone", "one_way") else [node]

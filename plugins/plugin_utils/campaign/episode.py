@@ -57,13 +57,21 @@ class LabUnusable(Exception):
 
 def scenario_text(scenario: ScenarioData) -> str:
     """Return a scenario as YAML, with one line for each condition."""
-    dump = partial(yaml.dump, Dumper=yaml.CSafeDumper, sort_keys=False, width=10**6, allow_unicode=True)
-    lines = [
-        f"  - {dump(each, default_flow_style=True)}"
-        for each in as_declared(scenario.get("conditions", []), list[Any])
-    ]
-    rest = {key: value for key, value in scenario.items() if key != "conditions"}
-    return "".join(["---\n", dump(rest, default_flow_style=None), "conditions:\n" * bool(lines), *lines])
+    conditions = as_declared(scenario.get("conditions", []), list[Any])
+    rest = _yaml({key: value for key, value in scenario.items() if key != "conditions"}, flow=None)
+    lines = [f"  - {_yaml(each, flow=True)}" for each in conditions]
+    return "".join(["---\n", rest, "conditions:\n" if lines else "", *lines])
+
+
+def _yaml(data: Any, flow: bool | None) -> str:
+    return yaml.dump(
+        data,
+        Dumper=yaml.CSafeDumper,
+        default_flow_style=flow,
+        sort_keys=False,
+        width=10**6,
+        allow_unicode=True,
+    )
 
 
 @dataclass

@@ -60,7 +60,7 @@ def unstarted(state: RunState) -> Outcome | None:
 
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
     """Return the outcome of a judged episode."""
-    failures, also = {}, {}
+    failures, also = dict[str, str](), dict[str, str]()
     groups = [_anomalies(check, len(results.checks) > 1) for check in results.checks]
     for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
         failures[gravest] = printable(sentence, 400)
