@@ -604,6 +604,8 @@ releases:
           its kind gets a warning.
         - Underscores, tildes, entities, addresses and the marks of lists stay text
           in ``summary.md``.
+        - '``fault_info`` gives the name and the times of a fault that starts while
+          it looks.'
         - '``testbed check`` ignores colour codes in logs, accepts lines such as ``2
           :ok-count 2``, and no longer passes a log in which it skipped a damaged
           answer.'
@@ -632,6 +634,7 @@ releases:
       - bank-histories.yml
       - completions.yml
       - experiment-undo.yml
+      - listing.yml
       - log-lines.yml
       - quoted-processes.yml
       - search.yml

@@ -103,6 +103,8 @@ def active() -> list[dict[str, Any]]:
 
     For a trace without a journal entry, only type and trace are known.
     """
+    before = UndoJournal().entries()  # a fault may start or end during the search for traces
+    leftovers = [(kind, undo) for kind in fault_kinds() for undo in fault_class(kind).leftovers()]
     journaled = [
         {
             "fault": entry["fault"],
@@ -115,7 +117,7 @@ def active() -> list[dict[str, Any]]:
         }
         for entry in UndoJournal().entries()
     ]
-    traces = {entry["trace"] for entry in journaled}
+    traces = {entry["trace"] for entry in journaled} | {entry["undo"]["trace"] for entry in before}
     strays = [
         {
             "fault": None,
@@ -126,8 +128,7 @@ def active() -> list[dict[str, Any]]:
             "left_s": None,
             "trace": undo["trace"],
         }
-        for kind in fault_kinds()
-        for undo in fault_class(kind).leftovers()
+        for kind, undo in leftovers
         if undo["trace"] not in traces
     ]
     return journaled + strays

@@ -171,3 +171,12 @@ def test_healing_goes_on_after_whatever_goes_wrong(journal, kind, monkeypatch, t
     with pytest.raises(RuntimeError, match=r"TimeoutExpired.*; ill: OSError.*; stays: RuntimeError: busy"):
         heal.heal()
     assert kind.taken_back == ["a", "goes"]
+
+
+def test_a_fault_that_starts_during_the_listing_is_no_stray(journal, kind, monkeypatch):
+    def leftovers():
+        journal.add("r", "a", "pretended", {"trace": "a"})
+        return [{"trace": "a"}]
+
+    monkeypatch.setattr(kind, "leftovers", staticmethod(leftovers))
+    assert [entry["fault"] for entry in heal.active()] == ["a"]
