@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fault plans for the simulation. As a script, it prints the rates of docs/minikv.md: `RUNS [BUG ...]`."""
+"""Fault plans for the simulation. As a script, it prints the rates of docs/figures.md: `RUNS [BUG ...]`."""
 
 from __future__ import annotations
 
