@@ -106,9 +106,8 @@ class Staged:
         return unit_name(self.run)
 
     def kill(self) -> None:
-        """Send SIGKILL to the agent and all its helpers, if they still run; no later reboot resumes it."""
-        done = f"echo {{}} > {run_dir(self.run)}/done.json"
-        self.lab.on(self.node, f"systemctl kill --signal=SIGKILL {self.unit}; {done}", check=False)
+        """Send SIGKILL to the agent and all its helpers, if they still run."""
+        self.lab.on(self.node, f"systemctl kill --signal=SIGKILL {self.unit}", check=False)
 
     def traces(self) -> list[str]:
         """Return the traces of active faults that the node reports now."""

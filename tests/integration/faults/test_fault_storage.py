@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from fault_lab import differences, install_agent, stage, state_of
 from support import wait_until
 
@@ -95,6 +96,7 @@ def test_the_agents_death_ends_all(lab, node):
     wait_until(lambda: lab.on(node, FACTS.format(f"{FOLDER}/a.log")) == facts, "the file is back")
     end_of(lab, staged)
     assert differences(before, state_of(lab, node)) == []
+    lab.on(node, f"python3 {AGENT} heal {staged.run}")  # or a later test's reboot would resume its plan
 
 
 @pytest.mark.slow
