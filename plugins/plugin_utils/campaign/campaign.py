@@ -15,6 +15,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from ..inputs.seeds import sub_seed
+from ..records.anomaly_kinds import rank
 from .draw import draw_plan
 from .fault_plan import FaultPlan
 from .finding import Finding, Trial
@@ -29,6 +30,8 @@ REMOVING_RUNS = 40
 DEPLOYING_RUNS = 10
 # The factor on the runs that are set aside for certificates.
 MARGIN = 1.2
+# From this failure rate on, a finding is quick to shrink.
+COMMON = 0.5
 
 
 class Episode(BaseModel):
@@ -132,9 +135,11 @@ class Campaign:
         return self.space.scenario(episode.plan, episode.seed)
 
     def _wanted(self, running: Counter[Trial], runs_left: float) -> Trial | None:
-        """Return a finding's trial; those that fail most often come first, as they take the fewest runs."""
+        """Return a finding's trial; the gravest comes first, unless it is rare and so takes many runs."""
         findings = [each for each in self.findings.values() if any(each.wanted())]
-        findings.sort(key=lambda each: -each.shrinker.rate if each.shrinker else -1.0)
+        findings.sort(
+            key=lambda each: (-min(each.shrinker.rate, COMMON) if each.shrinker else -1.0, rank(each.kind))
+        )
         spare = runs_left - MARGIN * sum(map(self._runs_needed, findings))
         rates_due = sum(each.certifying_runs for each in findings if not each.certified().runs)
         for each in self.findings.values():

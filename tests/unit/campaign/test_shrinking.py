@@ -71,6 +71,14 @@ def test_another_kind_of_failure_does_not_lead_the_shrinker_astray():
     assert len(finding.faults) == 2
 
 
+def test_data_loss_is_shrunk_before_the_stale_reads_that_come_with_it():
+    campaign, both = Campaign(SPACE), Outcome(failures={"stale": "", "lost": ""})
+    trials = [Trial("search", SEVEN), *(Trial("confirm", SEVEN, kind) for kind in [*both.failures] * 3)]
+    for trial in trials:
+        campaign.record(Episode(number=1, trial=trial, seed=1, outcome=both))
+    assert campaign.next_episode([], 1000).trial.kind == "lost"
+
+
 def test_a_fault_gets_as_weak_as_the_failure_allows():
     plan = FaultPlan(3000, (Drawn(300, 2000, "delay", 2, ("n1",), 1), Drawn(400, 200, "kill", 0, ("n2",), 2)))
     finding, _episodes = worked_out(
