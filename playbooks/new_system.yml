@@ -8,3 +8,4 @@
     - name: Write its role, its inventory and a scenario
       foundation.testbed.new_system:
         name: "{{ system | default(name) | default('') }}"
+        template: "{{ template | default(omit) }}"

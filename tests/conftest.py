@@ -8,6 +8,8 @@ import os
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils import workload
+from ansible_collections.foundation.testbed.plugins.module_utils.load import client_variables
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import systems
 from hypothesis import HealthCheck, settings
 
 COMMON = settings(
@@ -17,6 +19,13 @@ COMMON = settings(
 settings.register_profile("quick", COMMON, max_examples=60, derandomize=True)
 settings.register_profile("thorough", COMMON, max_examples=3000)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "quick"))
+
+
+@pytest.fixture(autouse=True)
+def _forget_the_cluster():
+    yield
+    systems.CLUSTER_SYSTEMS.clear()
+    client_variables.VALUES.clear()
 
 
 @pytest.fixture

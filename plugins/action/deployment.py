@@ -8,7 +8,10 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.cluster.client_values import NAMES, require_client_values
 from ..plugin_utils.engine.hosts import Settings
+from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.run.agent_archive import role_checksums
 from ..plugin_utils.run.node_task import ask_agent, checked_arguments
 
@@ -22,6 +25,19 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             Settings.of(task_vars["hostvars"][task_vars["inventory_hostname"]]),
             given.pop("systems"),
         )
+        if NAMES in task_vars and given["state"] != "finished":
+            try:
+                require_client_values(task_vars)
+            except InputError as error:
+                return {
+                    **result,
+                    "failed": True,
+                    "msg": str(error),
+                    "testbed_exit": int(ExitStatus.BAD_INPUT),
+                }
+            request = {"testbed_id": given["testbed_id"], "values": settings.client_values}
+            if (kept := ask_agent(self, "keep_variables", request)).get("failed"):
+                return {**result, **kept}
         roles = settings.roles(role_checksums(systems))
         given |= {"node": settings.checksums.get("node"), "roles": {name: roles[name] for name in systems}}
         return {**result, **ask_agent(self, "deployment", given)}

@@ -14,11 +14,11 @@ from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.project.new_system import EXAMPLES_DIR, new_files
 
 NEXT = """
-It works as it is; search for FILL IN to make it yours. Next, as root:
+It works as it is; {3} to make it yours. Next, as root:
   testbed up -i inventories/{0}
-  testbed run -i inventories/{0} {0}_killed
+  testbed run -i inventories/{0} {2}
   testbed down -i inventories/{0}
-Or: ansible-playbook -i inventories/{0} foundation.testbed.site -e scenario={0}_killed
+Or: ansible-playbook -i inventories/{0} foundation.testbed.site -e scenario={2}
 The documentation is in {1}"""
 
 
@@ -27,9 +27,11 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
-        _validation, options = self.validate_argument_spec({"name": {"type": "str", "required": True}})
+        _validation, options = self.validate_argument_spec(
+            {"name": {"type": "str", "required": True}, "template": {"type": "str"}}
+        )
         try:
-            files = new_files(options["name"], Path.cwd())
+            files = new_files(options["name"], Path.cwd(), options["template"])
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         if not self._task.check_mode:
@@ -37,6 +39,8 @@ class ActionModule(ActionBase):
                 Path(name).parent.mkdir(parents=True, exist_ok=True)
                 Path(name).write_text(text, encoding="utf-8")
                 Display().display(f"wrote {name}")
-            Display().display(NEXT.format(options["name"], EXAMPLES_DIR.with_name("docs")))
+            scenario = next(Path(name).stem for name in files if name.startswith("scenarios/"))
+            hint = "change the role" if options["template"] else "search for FILL IN"
+            Display().display(NEXT.format(options["name"], EXAMPLES_DIR.with_name("docs"), scenario, hint))
         diff = [{"before": "", "after": text, "after_header": name} for name, text in files.items()]
         return {**result, "changed": True, **({"diff": diff} if self._task.diff else {})}

@@ -26,7 +26,8 @@ class ActionModule(ActionBase):
                 "timeout_s": {"type": "float", "default": 1.0},
             }
         )
+        variables = task_vars["hostvars"][task_vars["inventory_hostname"]]
         try:
-            return {**result, **try_client(**options, show=Display().display)}
+            return {**result, **try_client(**options, show=Display().display, variables=variables)}
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}

@@ -185,7 +185,7 @@ from ..plugin_utils.cluster.hosts import (
     provider_vars,
 )
 from ..plugin_utils.cluster.monitoring import monitoring_vars
-from ..plugin_utils.cluster.systems import System, all_systems, read_system, role_name
+from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, System, all_systems, read_system, role_name
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
@@ -220,6 +220,7 @@ class InventoryModule(BaseInventoryPlugin):
             raise SystemExit(ExitStatus.BAD_INPUT) from None
         for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
             Display().warning(warning)
+        CLUSTER_SYSTEMS.update({short_name(name): system for name, system in systems.items()})
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         lab["testbed_monitored"] = LAB_COPY not in os.environ

@@ -33,6 +33,7 @@ class ClusterView:
     - `units`, `states`, `data_paths`, `series`, `options`, `client_options` (allowed values of each),
       `operations` (of a ready-made client), `ports`, `log_errors` and `warnings`: by system.
     - `described`: the `system.yml` of each system that has a ready-made client.
+    - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches): by node.
     - `groups`: the inventory's groups, with their nodes.
     - `topology`: kind, hub and links; no links means a full mesh without latency.
@@ -66,6 +67,7 @@ class ClusterView:
     scrape_interval_s: float = 1.0
     warnings: Mapping[str, Sequence[str]] = field(default_factory=dict)
     described: Mapping[str, Any] = field(default_factory=dict)
+    sends_to_leader: Collection[str] = ()
 
     def checks_client_options(self, system: str) -> bool:
         """Whether a system's client options are known: a `client.py` need not declare them."""

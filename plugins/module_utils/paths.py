@@ -22,6 +22,8 @@ AGENT_LOG = "logs/agent.log"
 UNDO = STATE / "undo"
 # The role variables that a scenario set for the deployed system.
 ROLE_VARIABLES = STATE / "role_variables.json"
+# The values of the Ansible variables that clients use; only root can read them.
+CLIENT_VARIABLES = STATE / "private" / "client_variables.json"
 DEPLOYMENT = STATE / "deployment.json"
 # What deploy.yml wrote instead until 0.3.0: the checksum of the agent.
 DEPLOYED = STATE / "deployed"

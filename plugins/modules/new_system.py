@@ -17,6 +17,10 @@ options:
     description: Name of the system.
     type: str
     required: true
+  template:
+    description: A system of the gallery to start with, such as V(patroni), with its scenarios.
+    type: str
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import shutil
 import time
@@ -19,7 +20,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import client_source
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import described_module
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import (
     Compiled,
@@ -67,8 +68,7 @@ def compile_scenario(cluster: Mapping[str, Any] | None = None, **keys: Any) -> C
 
 def client_module() -> ModuleType:
     """Return the ready-made client as the nodes get it, but on the test's own event loop."""
-    module = ModuleType("client")
-    exec(client_source(SYSTEM), vars(module))
+    module = described_module(SYSTEM)
     del module.event_loop_policy
     return module
 
@@ -83,3 +83,15 @@ def run_generators(plan_text: str, module: ModuleType) -> list[dict[str, Any]]:
         header, *rows = map(json.loads, lines)
         events += [dict(zip(header["fields"], row, strict=True)) for row in rows]
     return events
+
+
+def send(*operations: tuple[str, str, Any], timeout_s: float = 60, **options: Any) -> list[Any]:
+    """Return the outcomes of operations that one ready-made client sends to this machine, in order."""
+
+    async def outcomes() -> list[Any]:
+        client = client_module().Client({"n1": "127.0.0.1"}, timeout_s, options)
+        done = [await client.invoke(*each) for each in operations]
+        await client.close()
+        return done
+
+    return asyncio.run(outcomes())

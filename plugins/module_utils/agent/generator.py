@@ -17,6 +17,9 @@ def generate(folder: str, generator: str) -> int:
     """Run one load generator of the run staged in `folder`."""
     wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
     adapter = None if "locustfile" in wanted else client_module(wanted["system"])
+    if adapter and hasattr(adapter, "warm_up"):
+        for group in wanted["clients"]:
+            adapter.warm_up(group["endpoints"], group["options"])
     program = await_program(Path(folder), "load", generator)
     if adapter is None:
         command = [*locust.command(), folder, generator]

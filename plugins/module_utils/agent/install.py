@@ -27,6 +27,7 @@ def install(archive: Path, target: Path = AGENT) -> None:
         shutil.rmtree(folder, ignore_errors=True)
     with zipfile.ZipFile(archive) as content:
         content.extractall(fresh)
+    _set_modes(fresh)
     _keep_compiled(target, fresh)
     compileall.compile_dir(fresh, quiet=2)
     checksum = hashlib.sha256(archive.read_bytes()).hexdigest()
@@ -35,6 +36,12 @@ def install(archive: Path, target: Path = AGENT) -> None:
         target.rename(previous)
     fresh.rename(target)
     shutil.rmtree(previous, ignore_errors=True)
+
+
+def _set_modes(agent: Path) -> None:
+    """Keep the files of clients from other users, as some are keys; and let those run that are programs."""
+    for path in agent.glob("*/*/*/roles/*/files/**/*"):
+        path.chmod(0o700)
 
 
 def _keep_compiled(old: Path, fresh: Path) -> None:

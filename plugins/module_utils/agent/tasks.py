@@ -14,7 +14,7 @@ from typing import Any, Callable, Optional
 
 from ..linux.files import read_json
 from ..linux.tools import add_system_tools
-from ..load import locust
+from ..load import client_variables, locust
 from ..monitor import prometheus as metrics
 from ..paths import packed_run, run_dir
 from ..run_clock import iso
@@ -89,6 +89,13 @@ def deployment(
         deployed.start(roles)
     else:
         deployed.finish(list(roles), options)
+    return {}
+
+
+def keep_variables(check: bool, values: dict[str, str]) -> Answer:
+    """Keep the values of the variables that this host's clients use."""
+    if not check:
+        client_variables.store(values)
     return {}
 
 
@@ -279,7 +286,7 @@ def collected(check: bool, run: str) -> Answer:
 
 
 OF_A_CAMPAIGN = (objection, vacant, reset)
-OF_A_RUN = (preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
+OF_A_RUN = (keep_variables, preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task
     for task in (*OF_A_CAMPAIGN, *OF_A_RUN, fault, heal, fault_info, healthy, deployment, last_up)

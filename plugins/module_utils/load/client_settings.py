@@ -9,13 +9,18 @@ from typing import Any
 
 FRAMING_HEADERS = ("content-length", "transfer-encoding")
 """Headers that a user cannot set, as the HTTP client decides where a body ends."""
+PROGRAM = "the client program"
+"""The start of each error that a client program has caused itself."""
+REPLACED = ("tls", "login")
+"""Mappings that an option replaces as a whole."""
 
 
 def with_options(
     settings: Mapping[str, Any], options: Mapping[str, Any], settable: Collection[str]
 ) -> dict[str, Any]:
     """Return the settings after each option that is `settable` has been applied."""
-    return {**settings, **{key: _merged(settings[key], options[key]) for key in options if key in settable}}
+    old = {**settings, **dict.fromkeys(REPLACED)}
+    return {**settings, **{key: _merged(old[key], options[key]) for key in options if key in settable}}
 
 
 def _merged(old: Any, new: Any) -> Any:

@@ -141,10 +141,15 @@ class Group:
         names = list(self._spec["endpoints"])
         turn = len(self.slots) % len(names)
         endpoints = {name: self._spec["endpoints"][name] for name in names[turn:] + names[:turn]}
-        client = make_client(self._module, endpoints, self._timeout_s, self._spec.get("options") or {})
-        slot = Slot(self, client, self._numbers.new(), spare)
+        slot = Slot(self, self._client(endpoints), self._numbers.new(), spare)
         self.slots.append(slot)
         return slot
+
+    def _client(self, endpoints: dict[str, str]) -> Any:
+        return make_client(self._module, endpoints, self._timeout_s, self._spec.get("options") or {})
+
+    def end_load(self) -> None:
+        """Prepare for the final read."""
 
     def take(self) -> Slot:
         """Return a free slot, a new one if all are busy."""

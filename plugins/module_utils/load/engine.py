@@ -12,7 +12,9 @@ from typing import Any, Optional
 
 from ..workload import Workload
 from .arrivals import arrivals_of
+from .client_variables import without_values
 from .clients import Group, Numbers, Outcome, Slot
+from .leader import LeaderGroup
 from .pacing import make_alarm
 from .recorder import Recorder, Tally
 from .schedule import NS, Op, Operations
@@ -64,7 +66,8 @@ class Engine:
 
     def add_group(self, spec: dict[str, Any]) -> Group:
         """Make the clients of one group."""
-        group = Group(self.module, spec, self.program["operation_timeout_s"], self._numbers)
+        kind = LeaderGroup if spec.get("follows_leader") else Group
+        group = kind(self.module, spec, self.program["operation_timeout_s"], self._numbers)
         self.groups[group.name] = group
         return group
 
@@ -160,7 +163,9 @@ class Engine:
         except (asyncio.TimeoutError, TimeoutError):
             outcome = self._unanswered(flight, "timeout")
         except Exception as error:
-            self.tally.traceback = self.tally.traceback or traceback.format_exc(limit=-3)[-MAX_TRACEBACK:]
+            self.tally.traceback = (
+                self.tally.traceback or without_values(traceback.format_exc(limit=-3))[-MAX_TRACEBACK:]
+            )
             outcome = self._unanswered(flight, type(error).__name__)
         if self.flights.get(flight.op.number) is flight:
             self._complete(flight, outcome)
@@ -175,6 +180,8 @@ class Engine:
         kind, slot = outcome.type, flight.slot
         now_ns, error = self.now_ns(), outcome.error
         answered = self.workload.answers(kind, error)
+        if not answered and isinstance(error, str):
+            error = without_values(error)
         value = outcome.value if answered and flight.f in self.workload.returns_value else flight.value
         self.recorder.line(
             kind, flight.head, slot.process, flight.f, value, now_ns, outcome.node, error, flight.phase

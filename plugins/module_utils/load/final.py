@@ -18,11 +18,11 @@ NOTHING: dict[str, Any] = {"keys": 0, "read": 0, "unread": []}
 
 
 def failover_spec(clients: list[dict[str, Any]], with_options: bool) -> dict[str, Any]:
-    """Return the client group for the final read: the failover group, else one over all endpoints.
+    """Return the client group for the final read: the leader's, the failover group, or one over all nodes.
 
-    That one has the first group's options if `with_options`, since they may say where the data is.
+    The last has the first group's options if `with_options`, since they may say where the data is.
     """
-    for spec in clients:
+    for spec in sorted(clients, key=lambda spec: not spec.get("follows_leader")):
         if not spec["pinned"]:
             return spec
     endpoints = {name: address for spec in clients for name, address in spec["endpoints"].items()}
@@ -41,6 +41,7 @@ class FinalRead:
         spec = failover_spec(engine.program["clients"], with_options)
         self._engine, self._numbers = engine, count(first_number)
         self._group: Group = engine.groups.get(spec["name"]) or engine.add_group(spec)
+        self._group.end_load()
         self._todo = engine.workload.final_reads()
         self._deadline_ns = engine.now_ns() + int(engine.program["final_read_timeout_s"] * NS)
         self._unread: list[str] = []

@@ -126,6 +126,8 @@ def _read(path: Path, miss: float) -> Regression:
         raise source.refused(
             ["finding: is required but missing; allowed: a scenario that `testbed search` wrote"]
         )
+    if parsed.expect:
+        raise source.refused(["expect: given in a finding; allowed: none, as any anomaly fails a regression"])
     least_rate = Tally(parsed.finding.failed, parsed.finding.runs).interval[0]
     return Regression(path.stem, data, parsed, parsed.finding.kind, least_rate, runs_to_see(least_rate, miss))
 

@@ -67,7 +67,9 @@ class Subject:
 def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     """Return the subject of a scenario's name or file, or of a system's name; raises InputError."""
     name, data, source, notes = _written(given, cluster)
-    shared = {key: value for key, value in data.items() if key not in (*REPLACED, *LEFT_OUT, "finding")}
+    shared = {
+        key: value for key, value in data.items() if key not in (*REPLACED, *LEFT_OUT, "finding", "expect")
+    }
     overrides = {"duration": "8760h", **({} if seed is None else {"seed": seed})}
     whole = parse_model(Scenario, shared | overrides, source)
     criteria = _safety_criteria(data.get("success_criteria", {}))
@@ -80,6 +82,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     left_out += [key for key in LEFT_OUT if key in data]
     notes += [f"The search replaces the scenario's {listed(replaced)}."] * bool(replaced)
     notes += [f"Episodes are too short for {listed(left_out)}: left out."] * bool(left_out)
+    notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
     return Subject(name, keys, parsed, source, notes, warnings)

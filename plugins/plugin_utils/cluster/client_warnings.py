@@ -19,14 +19,15 @@ def client_warnings(
 ) -> Iterator[str]:
     """Yield a line for each such part, starting with its key; `of_nodes` are operations that nodes send."""
     with_value = (set(of_nodes) - {"write"}).union(*(workload.returns_value for workload in workloads))
-    for f, operation in client.operations.items():
+    for f, operation in client.described.items():
         key = f"operations.{word(f)}"
         if f not in of_nodes and not any(_may_send(workload, f) for workload in workloads):
             yield no_effect(key, "no workload uses this operation")
             continue
         yield from (f"{key}.{line}" for line in _of_operation(operation))
-        if operation.default is not None and f not in with_value:
-            yield no_effect(f"{key}.default", "the operation returns no value")
+        for name in ("default", "pattern"):
+            if getattr(operation, name) is not None and f not in with_value:
+                yield no_effect(f"{key}.{name}", "the operation returns no value")
     if isinstance(client, Http):
         for name in (name for name in client.headers if name.lower() in FRAMING_HEADERS):
             yield no_effect(f"headers.{name}", "the client sends the length of each body itself")
@@ -52,5 +53,7 @@ def _of_operation(operation: Operation) -> Iterator[str]:
             if getattr(operation, key):
                 yield no_effect(key, "the operation has steps")
         for name, step in operation.steps.items():
-            for key in step.model_dump(include={"each", "default", "steps"}, exclude_defaults=True):
+            for key in step.model_dump(
+                include={"each", "default", "pattern", "steps"}, exclude_defaults=True
+            ):
                 yield no_effect(f"steps.{word(name)}.{key}", "a step has only sql, returns and no_rows")

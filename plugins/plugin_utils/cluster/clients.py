@@ -6,19 +6,20 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, ValidationError, model_validator
 
+from ...module_utils.load.client_variables import is_variable, with_values
 from ...module_utils.values import not_allowed
-from ..inputs.fields import one_of
+from ..inputs.fields import RegularExpression, one_of
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of, word
+from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
 
 PLACEHOLDERS = ("$key", "$value", "$1", "$2", "$3", "$$")
-Password = Annotated[str, BeforeValidator(lambda given: str(given))]  # so that no error repeats it
-Status = Annotated[int, Field(ge=200, le=599)]
 # In a saved plan, the keys of a mapping are text.
 StatusKey = Annotated[Status, BeforeValidator(lambda given: int(given) if str(given).isdecimal() else given)]
 Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isinstance(given, str) else given)]
@@ -29,7 +30,7 @@ def _headers(given: Any) -> Any:
     if not isinstance(given, dict):
         raise ValueError("given no mapping; allowed: a mapping of names to text")
     for name, text in given.items():
-        if not isinstance(text, str) or re.search(r"[\r\n]", f"{name}{text}"):
+        if not (isinstance(text, str) or is_variable(text)) or re.search(r"[\r\n]", f"{name}{text}"):
             raise ValueError(f"{word(name)}: given another type or a line break; allowed: one line of text")
     return given
 
@@ -38,6 +39,7 @@ class Operation(HandWritten):
     """What operations of all clients have in common."""
 
     default: JsonValue = None
+    pattern: RegularExpression | None = Field(None, exclude_if=lambda given: given is None)
 
     @property
     def errors(self) -> set[str]:
@@ -60,10 +62,10 @@ class Operation(HandWritten):
 class Request(Operation):
     """One HTTP request, and what its answers mean."""
 
-    method: Literal["GET", "PUT", "POST", "PATCH", "DELETE"] = "GET"
-    path: Annotated[str, Field(pattern=r"^/[!-~]*$")]
+    method: Method = "GET"
+    path: Target
     body: JsonValue = None
-    value: Annotated[str, Field(pattern=r"^\.")] | None = None
+    value: JsonPath | None = None
     missing: list[Status] = Field(default=[])
     refusals: dict[StatusKey, str] = Field(default={})
 
@@ -101,9 +103,9 @@ class Command(Operation):
 
 
 class Message(Operation):
-    """Publish a message to a queue, or get one."""
+    """Publish a message to a queue, get one, or ask about the server."""
 
-    action: Literal["publish", "get", "declare"]
+    action: Literal["publish", "get", "declare", "version"]
     queue: str = "$key"
 
 
@@ -111,7 +113,6 @@ class Client(HandWritten):
     """What all ready-made clients have in common."""
 
     type: str
-    operations: Mapping[str, Operation]
     packages: ClassVar[list[str]]
 
     @property
@@ -127,7 +128,41 @@ class Client(HandWritten):
     @property
     def settings(self) -> dict[str, Any]:
         """All its keys with their values, as they are in JSON."""
-        return dict(json.loads(json.dumps(self.model_dump())))
+        return dict(json.loads(json.dumps(self.model_dump(warnings=False))))  # a variable is no text
+
+    @property
+    def described(self) -> Mapping[str, Operation]:
+        """The operations; none if only the user's program knows them."""
+        return {}
+
+    @property
+    def variables(self) -> set[str]:
+        """The names of the Ansible variables in the settings."""
+        names: set[str] = set()
+        with_values(self.settings, names.add)
+        return names
+
+    @property
+    def files(self) -> dict[str, str]:
+        """The files of the role that the settings need, by key."""
+        return {}
+
+
+class Driver(Client):
+    """A client that speaks the server's protocol itself."""
+
+    operations: Mapping[str, Operation]
+    tls: OptionalTls = None
+
+    @property
+    def described(self) -> Mapping[str, Operation]:
+        """The operations."""
+        return self.operations
+
+    @property
+    def files(self) -> dict[str, str]:
+        """The certificates and the key."""
+        return {f"tls.{key}": path for key, path in self.tls.files.items()} if self.tls else {}
 
     @model_validator(mode="after")
     def _has_a_health_check(self) -> Client:
@@ -138,23 +173,24 @@ class Client(HandWritten):
         return self
 
 
-class Http(Client):
+class Http(Driver):
     """A client for JSON over HTTP."""
 
-    headers: Annotated[dict[str, str], BeforeValidator(_headers)] = Field(default={})
+    headers: Annotated[dict[str, Setting], BeforeValidator(_headers)] = Field(default={})
+    login: Login | None = None
     successes: list[Status] = Field(default=[])
     failures: list[Status] = Field(default=[])
     operations: dict[str, Request]
     packages: ClassVar = ["python3-httptools", "python3-uvloop"]
 
 
-class Sql(Client):
+class Sql(Driver):
     """A client for PostgreSQL and MySQL."""
 
     server: Literal["postgresql", "mysql"]
-    user: str
+    user: Setting
     password: Password = ""
-    database: str
+    database: Setting
     isolation: Literal["serializable", "repeatable read", "read committed", "read uncommitted"] = (
         "serializable"
     )
@@ -167,7 +203,7 @@ class Sql(Client):
         return ["python3-cryptography"] if self.server == "mysql" else []
 
 
-class Redis(Client):
+class Redis(Driver):
     """A client for Redis and servers with its protocol."""
 
     password: Password = ""
@@ -175,18 +211,39 @@ class Redis(Client):
     packages: ClassVar = ["python3-hiredis"]
 
 
-class Amqp(Client):
+class Amqp(Driver):
     """A client for AMQP 0-9-1."""
 
-    user: str
+    user: Setting
     password: Password
-    virtual_host: str = "/"
+    virtual_host: Setting = "/"
     queue_arguments: dict[str, JsonValue] = Field(default={})
     operations: dict[str, Message]
     packages: ClassVar = ["python3-pika"]
 
 
-TYPES: dict[str, type[Client]] = {"http": Http, "sql": Sql, "redis": Redis, "amqp": Amqp}
+def _text(given: Any) -> Any:
+    return json.dumps(given) if isinstance(given, (int, float)) else given
+
+
+def _words(given: Any) -> Any:
+    return shlex.split(given) if isinstance(given, str) else given
+
+
+class Program(Client):
+    """The user's own program, which gets each operation as a line of JSON."""
+
+    command: Annotated[list[Annotated[str, BeforeValidator(_text)]], Field(min_length=1)]
+    environment: dict[str, Annotated[Setting, BeforeValidator(_text)]] = Field(default={})
+    packages: ClassVar = []
+
+    @model_validator(mode="before")
+    @classmethod
+    def _split_command(cls, given: dict[str, Any]) -> dict[str, Any]:
+        return {key: _words(value) if key == "command" else value for key, value in given.items()}
+
+
+TYPES: dict[str, type[Client]] = {"http": Http, "sql": Sql, "redis": Redis, "amqp": Amqp, "program": Program}
 
 
 def parse_client(given: Any) -> Client:

@@ -11,6 +11,7 @@ from ...module_utils.workload import ADDED_ROLES
 from ..inputs.fields import short_name
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
+from .client_values import NAMES
 from .description import Cluster, ResourceLimits
 from .systems import System
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
@@ -55,6 +56,7 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
     ]
     for host in hosts:
         host["vars"]["testbed_declared"] = _declared(systems)
+        host["vars"] |= _client_variables(systems)
     for node in nodes:
         applications = cluster.applications if node.applications is None else node.applications
         limits = node.resource_limits.over(cluster.resource_limits.over(DEFAULT_LIMITS))
@@ -74,6 +76,7 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
             for_load | _optional(own),
         )
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
+        host["vars"] |= _client_variables(own)
         host["vars"]["testbed_recovery_steps"] = {
             short_name(name): system.recovery_step for name, system in own.items() if system.recovery_step
         }
@@ -85,6 +88,11 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
     return hosts
+
+
+def _client_variables(systems: dict[str, System]) -> dict[str, list[str]]:
+    names = sorted({name for system in systems.values() for name in system.variables})
+    return {NAMES: names} if names else {}
 
 
 def _optional(systems: dict[str, System]) -> set[str]:

@@ -14,6 +14,9 @@ from ...module_utils.values import not_allowed, parse_duration, quoted, whole
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 
+# The words that YAML reads as a boolean.
+TRUTH = {True: ("true", "yes", "on"), False: ("false", "no", "off")}
+
 
 class AtLeast(HandWritten):
     """A lower bound for an option: `times` the value of another option."""
@@ -26,12 +29,13 @@ class Option(HandWritten):
     """One option, and the role's variable that it sets. Durations are set in milliseconds.
 
     `default` is the role's own; `minimum` and `maximum` are in the variable's unit. An option of type `words`
-    is given as allowed words separated by commas, and sets a list. It has no default.
+    is given as allowed words separated by commas, and sets a list. One of type `word` sets one
+    of them. Neither has a default.
     """
 
     about: str
     variable: Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]*$")]
-    type: Literal["duration", "number", "words"]
+    type: Literal["duration", "number", "word", "words"]
     default: int = 0
     minimum: int = 0
     maximum: int = 0
@@ -48,7 +52,7 @@ class Option(HandWritten):
     def _of_its_type(self) -> Option:
         bounds = ("default", "minimum", "maximum")
         needed, foreign = (
-            (("words",), (*bounds, "at_least")) if self.type == "words" else (bounds, ("words",))
+            (("words",), (*bounds, "at_least")) if self.type in ("word", "words") else (bounds, ("words",))
         )
         given = self.model_fields_set
         wrong = [f"{key}: is required but missing" for key in needed if key not in given]
@@ -61,16 +65,24 @@ class Option(HandWritten):
             raise Mistakes(wrong)
         return self
 
-    def parse(self, given: object) -> int | list[str]:
+    def parse(self, given: object) -> int | str | list[str]:
         """Return the variable's value; raises ValueError with the allowed values."""
         if self.type == "words":
             return self._parse_words(given)
+        if self.type == "word":
+            return self._parse_word(given)
         if self.type == "number":
             return int(whole(self.minimum, self.maximum)(given))
         value = round(parse_duration(given) * 1000)
         if not self.minimum <= value <= self.maximum:
             raise ValueError(f"given {quoted(given)}; allowed: from {self.minimum} ms to {self.maximum} ms")
         return value
+
+    def _parse_word(self, given: object) -> str:
+        forms = TRUTH[given] if isinstance(given, bool) else (str(given).strip().lower(),)
+        for word in (word for word in self.words if word.lower() in forms):
+            return word
+        raise ValueError(not_allowed(given, self.words))
 
     def _parse_words(self, given: object) -> list[str]:
         words = [each.strip() for each in given.split(",") if each.strip()] if isinstance(given, str) else []

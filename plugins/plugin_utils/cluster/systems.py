@@ -10,7 +10,8 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Annotated, Any, cast
+from types import ModuleType
+from typing import Annotated, Any, Literal, cast
 
 from ansible import constants as C
 from ansible import context
@@ -20,26 +21,20 @@ from ...module_utils.load.client_settings import with_options
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
 from ..inputs.deprecated import without_deprecated
-from ..inputs.fields import WorkloadName, short_name
+from ..inputs.fields import RegularExpression, WorkloadName, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
-from .clients import AnyClient, Client, Operation, parse_client
+from .client_files import file_problems, files_in, is_in
+from .clients import AnyClient, Client, Operation, Program, parse_client
 from .metrics_path import checked_path
 from .reset_steps import KILL, InOrder, ResetStep, command_of
 from .system_options import Option
 from .system_warnings import system_warnings
 
 ROLES_DIR = ROLES.resolve()
+GALLERY_DIR = ROLES_DIR.with_name("gallery")
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
-
-
-def _regular_expression(text: str) -> str:
-    try:
-        re.compile(text)
-    except re.error as error:
-        raise ValueError(f"given {quoted(text)}; allowed: a regular expression ({error})") from None
-    return text
 
 
 def _command(text: str) -> str:
@@ -50,7 +45,6 @@ def _command(text: str) -> str:
     return text
 
 
-RegularExpression = Annotated[str, Field(min_length=1), AfterValidator(_regular_expression)]
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
 
 
@@ -84,6 +78,9 @@ class System(HandWritten):
     packages: list[str] = Field(default=[])
     client: AnyClient = None
     client_packages: list[str] = Field(default=[])
+    client_files: list[str] = Field(default=[])
+    client_variables: list[str] = Field(default=[])
+    send_to: Literal["all", "leader"] = "all"
     units: list[str]
     log_paths: list[str] = Field(default=[])
     log_errors: list[RegularExpression] = Field(default=[])
@@ -100,6 +97,7 @@ class System(HandWritten):
     client_options: dict[Name, ClientOption] = Field(default={})
 
     _warnings: list[str] = PrivateAttr(default=[])
+    _files: Path = PrivateAttr(default=Path("files"))
 
     @property
     def warnings(self) -> list[str]:
@@ -117,7 +115,7 @@ class System(HandWritten):
 
     @model_validator(mode="after")
     def _usable_client(self) -> System:
-        if self.client and (problems := list(self._client_problems(self.client.operations))):
+        if self.client and (problems := list(self._client_problems(self.client.described))):
             raise Mistakes(problems)
         return self
 
@@ -126,6 +124,45 @@ class System(HandWritten):
         if KILL in self.reset and not self.units:
             raise ValueError(f"reset: given {KILL}, but no units; allowed: {KILL} with at least one unit")
         return self
+
+    @model_validator(mode="after")
+    def _has_a_leader(self) -> System:
+        if self.send_to == "leader" and "leader" not in self.states:
+            raise ValueError(
+                "send_to: given leader, which is not in states; allowed: with `states: [leader]`"
+            )
+        return self
+
+    @property
+    def variables(self) -> set[str]:
+        """The names of the Ansible variables that the client may use."""
+        return {*self.client_variables, *(self.client.variables if self.client else ())}
+
+    @property
+    def shipped(self) -> list[Path]:
+        """The files that every host gets with the client."""
+        return files_in(self._files, self._named_files().values())
+
+    def _named_files(self) -> dict[str, str]:
+        own = self._files_of(self.client) if self.client else {}
+        listed = {f"client_files[{place}]": name for place, name in enumerate(self.client_files)}
+        return listed | {f"client.{key}": name for key, name in own.items()}
+
+    def _files_of(self, client: Client) -> dict[str, str]:
+        words = enumerate(client.command if isinstance(client, Program) else ())
+        return client.files | {
+            f"command[{place}]": word
+            for place, word in words
+            if is_in(self._files, word) or (place == 0 and word.startswith("./"))
+        }
+
+    def _undeclared(self, client: Client) -> Iterator[str]:
+        """Yield the files and variables of a changed client that the hosts do not get."""
+        for key, name in self._files_of(client).items():
+            if not any(path.is_relative_to(self._files / name) for path in self.shipped):
+                yield f"{key}: given {quoted(name)}; allowed: one of the client_files of system.yml"
+        for name in sorted(client.variables - self.variables):
+            yield f"variable: given {quoted(name)}; allowed: one of the client_variables of system.yml"
 
     def reset_commands(self, only_in_order: bool = False) -> list[str]:
         """Return the commands of `reset`, or only those that run on one node after the other."""
@@ -146,14 +183,15 @@ class System(HandWritten):
         """Return the ready-made client as a scenario's options change it; raises ValueError."""
         own = cast("Client", self.client)
         client = parse_client(with_options(own.settings, options, own.settable))
-        if problems := [each.removeprefix("client.") for each in self._client_problems(client.operations)]:
+        problems = [each.removeprefix("client.") for each in self._client_problems(client.described)]
+        if problems := [*problems, *self._undeclared(client)]:
             raise Mistakes(problems)
         return client
 
     def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
         if "client" not in self.ports:
             yield "ports.client: is required but missing; the client connects to it"
-        for state in sorted(set(self.states) - set(operations)):
+        for state in sorted(set(self.states) - set(operations)) if operations else ():
             yield f"states: {not_allowed(state, operations)}, the client's operations"
         workloads = [all_workloads()[name] for name in self.workloads]
         with_value = {"version", *self.states}.union(*(each.returns_value for each in workloads))
@@ -165,21 +203,37 @@ class System(HandWritten):
                     yield f"client.operations.{f}: {not_allowed(error, each.refusals)}"
 
 
+CLUSTER_SYSTEMS: dict[str, System] = {}
+"""The systems of the cluster file that this process has read; none with another kind of inventory."""
+
+
 def client_source(name: str) -> str:
     """Return the `client.py` of a system whose client is described as data; empty for any other."""
     system = read_system(name)
     if not system.client:
         return ""
     workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
+    operations = system.client.described or {f for workload in workloads for f in workload.mix}
     description = {
         **system.client.settings,
         "settable": system.client.settable,
         "port": system.ports["client"],
         "states": system.states,
         "read_only": sorted({"read"}.union(*(workload.read_only for workload in workloads))),
+        "returns_value": sorted({f for workload in workloads for f in workload.returns_value}),
+        "refusals": sorted({error for workload in workloads for error in workload.refusals}),
+        "probes": ["read", "write"] if "write" in operations else ["read"],
     }
     module = f"{COLLECTION}.roles.observer.files.client_{system.client.type}"
-    return f"from {module} import Client as Base\nglobals().update(Base.adapter({description!r}))\n"
+    return f"from {module} import Client as Base\nglobals().update(Base.adapter({description!r}, __file__))\n"
+
+
+def described_module(name: str) -> ModuleType:
+    """Return the `client.py` of a system whose client is described as data, imported on the controller."""
+    module = ModuleType("client")
+    module.__file__ = str(all_systems()[name] / "files/client.py")
+    exec(client_source(name), vars(module))
+    return module
 
 
 def roles_path() -> list[Path]:
@@ -202,7 +256,7 @@ def all_systems() -> dict[str, Path]:
         for path in _files(collections, "*/*/roles/*/system.yml"):
             if ".".join(path.parts[-6:-3]) != COLLECTION:
                 systems[".".join([*path.parts[-5:-3], path.parent.name])] = path.parent
-    for folder in (ROLES_DIR, *reversed(roles_path())):
+    for folder in (ROLES_DIR, GALLERY_DIR, *reversed(roles_path())):
         systems |= {path.parent.name: path.parent for path in _files(folder, "*/system.yml")}
     return systems | ADDED_ROLES
 
@@ -235,6 +289,9 @@ def read_system(name: str) -> System:
     data, source = read_source(folder / "system.yml")
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, data, source)
+    system._files = folder / "files"
+    if problems := list(file_problems(system._files, system._named_files())):
+        raise source.refused(problems)
     warnings += source.warnings
     warnings += map(source.located, system_warnings(system, data, folder))
     system._warnings = [*warnings, *_deprecated_imports(folder)]

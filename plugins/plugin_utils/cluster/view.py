@@ -46,8 +46,9 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
             system: {name: option.values for name, option in description.client_options.items()}
             for system, description in descriptions.items()
         },
-        operations={system: each.client.operations for system, each in descriptions.items() if each.client},
+        operations={system: each.client.described for system, each in descriptions.items() if each.client},
         described={system: each for system, each in descriptions.items() if each.client},
+        sends_to_leader=[system for system, each in descriptions.items() if each.send_to == "leader"],
         warnings={system: description.warnings for system, description in descriptions.items()},
         ports={system: description.ports for system, description in descriptions.items()},
         log_errors={system: description.log_errors for system, description in descriptions.items()},

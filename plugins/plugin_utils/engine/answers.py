@@ -20,6 +20,7 @@ RETURNED = {
     "vacant": ("taken",),
     "reset": (),
     "update": (),
+    "keep_variables": (),
     "stage": ("staged", "armed", "ahead_s"),
     "arm": ("armed", "ahead_s"),
     "progress": ("done", "generators"),

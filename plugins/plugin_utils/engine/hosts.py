@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Protocol
 
+from ..cluster.client_values import NAMES, client_values
 from .admission import Admission
 from .answers import Answer
 from .run import Run
@@ -30,6 +31,7 @@ class Settings:
     load_packages: list[str] = field(default_factory=list)
     recovery_steps: dict[str, str] = field(default_factory=dict)
     checksums: dict[str, str] = field(default_factory=dict)
+    client_values: dict[str, str] = field(default_factory=dict, repr=False)
 
     @classmethod
     def of(cls, variables: Mapping[str, Any]) -> Settings:
@@ -43,6 +45,7 @@ class Settings:
             list(variables.get("testbed_load_packages") or ()),
             dict(variables.get("testbed_recovery_steps") or {}),
             dict(variables.get("testbed_checksums") or {}),
+            client_values(variables.get(NAMES) or (), variables),
         )
 
     def roles(self, checksums: Mapping[str, str]) -> dict[str, str]:

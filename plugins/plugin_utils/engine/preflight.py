@@ -31,9 +31,13 @@ def preflight(run: Run, host: Host, before_reset: bool = False) -> Answer:
     ):  # the system has just been started, and the slow checks came before the first reset
         patience_s = max(questions["patience_s"], run.plan.recovery_wait_s)
         questions |= {"patience_s": patience_s, "faults": [], "with_traces": False}
+    values = host.settings.client_values
+    kept = host.ask("keep_variables", {"values": values}) if values else {}
     answer = host.ask("preflight", questions)
     if problem_of(answer):
         return answer
+    if values and problem_of(kept) and not answer.get("outdated"):
+        return kept
     answer["state"] = ask_state(run, host, wait_s=0.0) if run.plan.steady_state else {}
     if host.settings.provider == "container":  # containers share this machine's clock
         return {**answer, "clock": {"offset_ms": 0.0, "error_ms": 0.0}}

@@ -5,10 +5,19 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Iterable, Mapping
 from typing import Annotated, Any
 
-from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, PlainValidator, WithJsonSchema
+from pydantic import (
+    AfterValidator,
+    BaseModel,
+    BeforeValidator,
+    ConfigDict,
+    Field,
+    PlainValidator,
+    WithJsonSchema,
+)
 
 from ...module_utils.quantities import NUMBER_PATTERN, PERCENT_PATTERN, as_number, percent
 from ...module_utils.values import (
@@ -118,3 +127,14 @@ def _workload(name: str) -> str:
 
 
 WorkloadName = Annotated[str, AfterValidator(_workload), WithJsonSchema({"enum": sorted(all_workloads())})]
+
+
+def _regular_expression(text: str) -> str:
+    try:
+        re.compile(text)
+    except re.error as error:
+        raise ValueError(f"given {quoted(text)}; allowed: a regular expression ({error})") from None
+    return text
+
+
+RegularExpression = Annotated[str, Field(min_length=1), AfterValidator(_regular_expression)]

@@ -10,9 +10,9 @@ from typing import Any
 
 import yaml
 
+from ...module_utils.load.client_variables import HIDDEN as HIDDEN
 from .text import TabLoader
 
-HIDDEN = "(hidden)"
 _OPTIONS = ("workload", "clients", "options")
 _SECRET_NAME = re.compile(r"(?i)auth|cookie|credential|jwt|key(?![a-z])|pass|pwd|secret|session|sign|token")
 # A login in a header or a URL, or a long word with a digit.

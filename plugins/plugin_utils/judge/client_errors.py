@@ -14,6 +14,7 @@ from typing import Any
 
 import numpy as np
 
+from ...module_utils.load.client_settings import PROGRAM
 from ...module_utils.workload import workload_class
 from ..inputs.printable import printable
 from ..records.columns import Columns
@@ -37,6 +38,15 @@ def errors_by_message(operations: Iterable[Operation]) -> list[ClientError]:
     return [
         ClientError(f=printable(f, 40), error=_message(error), count=count)
         for (f, error), count in counts.most_common(MOST_ERRORS)
+    ]
+
+
+def program_errors(operations: Iterable[Operation]) -> list[str]:
+    """Return a sentence if the user's client program has hung, died or printed garbage."""
+    counts = Counter(one.error for one in operations if one.error and str(one.error).startswith(PROGRAM))
+    return [
+        f"{counts.total()} operations got no answer from their client; most often, {printable(error, 200)}"
+        for error, _count in counts.most_common(1)
     ]
 
 

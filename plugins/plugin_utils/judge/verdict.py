@@ -22,10 +22,11 @@ from ..records.run_records import RunRecords, read_run
 from . import criteria, measures, steady_state
 from .abort import ended_early
 from .checks import run_checks
-from .client_errors import answered_meanwhile, untested
+from .client_errors import answered_meanwhile, program_errors, untested
 from .comeback import down_servers, recovery_steps
 from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
+from .expectation import expected_notes, with_expectation
 from .faults import fault_results
 from .limit import load_steps
 from .load_proof import fault_load_problems, late_seconds, load_problems, load_results, overloaded, shortened
@@ -54,7 +55,8 @@ def judge(
     checks = run_checks(records.plan, records, checkers) if records.plan and not preflight else []
     name = folder.resolve().name
     results = _decided(records, checks, preflight, name)
-    if plant and records.plan and checkers is None and set(results.reasons) <= {measures.NOT_PASSED}:
+    plant = plant and checkers is None and not results.anomalies
+    if plant and records.plan and set(results.reasons) <= {measures.NOT_PASSED}:
         results.would_have_caught = records.would_have_caught = would_have_caught(records.plan, records)
         if results.reasons:  # only the criterion detection_power is left
             results = _decided(records, checks, preflight, name)
@@ -104,13 +106,15 @@ def decide(
     down = (
         [] if stopped else down_servers(plan, records.ledger, faults, records.last_lines, evidence.starvation)
     )
+    problems = list(preflight) or _problems(plan, records, evidence, aborted)
+    doubts = [fault.reason for fault in faults if not fault.proved]
+    if plan.expect:
+        checks, judged = with_expectation(plan.expect, checks, judged, not (problems or doubts))
     judgements = [(one.verdict, one.reason) for one in down]
     judgements += [(check.verdict, check.reason) for check in sorted(checks, key=lambda one: one.order)]
     judgements += [(item.verdict, item.reason) for item in judged]
     judgements += [] if stopped else steady_state.after_verdicts(plan, steady, evidence.starvation)
     failures = [reason for verdict, reason in judgements if verdict == "fail"]
-    problems = list(preflight) or _problems(plan, records, evidence, aborted)
-    doubts = [fault.reason for fault in faults if not fault.proved]
     doubts += [reason for verdict, reason in judgements if verdict == "unknown"]
     load = load_results(plan, records, evidence.columns)
     load.steps = load_steps(evidence)
@@ -125,6 +129,7 @@ def decide(
         aborted=aborted, steady_state=steady, would_have_caught=records.would_have_caught or [],
         down=down, machine=machine,
         notes=[
+            *expected_notes(checks), *program_errors(records.operations),
             *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
             *(full_processors(machine) if failures else ()),
         ],

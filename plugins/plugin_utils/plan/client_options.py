@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.load.client_settings import REPLACED
 from ...module_utils.values import not_allowed, quoted
 from ..inputs.secrets import HIDDEN, is_secret, without_secrets
 from ..inputs.validation import reasons_of, word
@@ -49,7 +50,8 @@ def planned_options(options: Options, system: str, cluster: ClusterView) -> dict
         client = described.client_with(options)
         for key in options.keys() & set(client.settable):
             value = client.settings[key]
-            planned[key] = {name: value.get(name) for name in options[key]} if type(value) is dict else value
+            is_merged = type(value) is dict and key not in REPLACED
+            planned[key] = {name: value.get(name) for name in options[key]} if is_merged else value
     return planned
 
 
@@ -57,7 +59,7 @@ def operations_of(options: Options, system: str, cluster: ClusterView) -> Collec
     """Return the operations of a ready-made client with these options; none if they are not known."""
     if system not in cluster.described or wrong_client_options(options, system, cluster):
         return ()
-    return list(cluster.described[system].client_with(options).operations)
+    return list(cluster.described[system].client_with(options).described)
 
 
 def used_settings(plan: Mapping[str, Any], cluster: ClusterView) -> dict[str, dict[str, Any]]:
@@ -71,6 +73,16 @@ def used_settings(plan: Mapping[str, Any], cluster: ClusterView) -> dict[str, di
         if described:
             changed = ", ".join(options.get("operations", ()))
             settings = {**described.client_with(options).settings, "type": "", "operations": changed}
+            settings |= _access(settings.get("tls"), settings.get("login"))
         shown = {name: value for name, value in settings.items() if value not in ("", [], {})}
         used[client["name"]] = without_secrets(shown)
     return used
+
+
+def _access(tls: Options | None, login: Options | None) -> dict[str, str]:
+    """Return a client's TLS and login in a few words, as both may hold secrets."""
+    checked = "verified" if tls and tls["verify"] else "not verified"
+    return {
+        "tls": checked + " with a client certificate" * bool(tls["certificate"]) if tls else "",
+        "login": login["path"].partition("?")[0] if login else "",
+    }

@@ -17,6 +17,7 @@ from ..inputs.validation import word
 from ..records.plan import RECOVERY_WINDOW_S
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
+from ..scenario.workload import ClientGroup
 from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .load import compile_load, default_criteria, load_problems
@@ -24,6 +25,7 @@ from .load import compile_load, default_criteria, load_problems
 
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
     """Return the plan (docs/records.md); raises InputError with a line for each problem."""
+    scenario = _with_default_clients(scenario, cluster)
     faults, wrong = compile_faults(scenario, cluster)
     problems = [*_misfits(scenario, cluster), *wrong]
     if problems:
@@ -76,6 +78,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         "recovery_wait_s": scenario.recovery_wait,
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
+        **({"expect": scenario.expect} if scenario.expect else {}),
         "abort_conditions": [condition.planned() for condition in scenario.abort_conditions],
         "minimum_load": {
             "operations": _least_operations(scenario, cluster),
@@ -85,6 +88,13 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     endpoints = _running(scenario.system, cluster)
     monitor = monitor_program(plan, endpoints, cluster.series, cluster.max_rate, cluster.scrape_interval_s)
     return {**plan, "monitor": monitor}
+
+
+def _with_default_clients(scenario: Scenario, cluster: ClusterView) -> Scenario:
+    if scenario.system not in cluster.sends_to_leader or "clients" in scenario.workload.model_fields_set:
+        return scenario
+    workload = scenario.workload.model_copy(update={"clients": [ClientGroup(to="leader")]})
+    return scenario.model_copy(update={"workload": workload})
 
 
 def _judged_logs(
@@ -140,9 +150,11 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
             yield f"steady_state[{i}].state: {not_allowed(steady.state, states)}"
     runs_system = _running(scenario.system, cluster)
     yield from load_problems(scenario.workload, cluster, runs_system)
+    targets = {"each", "any", *runs_system} | {"leader"} & set(states)
     for i, group in enumerate(scenario.workload.clients):
-        if group.to not in ("each", "any") and group.to not in runs_system:
-            yield f"workload.clients[{i}].to: {not_allowed(group.to, ['each', 'any', *runs_system])}"
+        if group.to not in targets:
+            hint = "; leader needs `states: [leader]` in system.yml" * (group.to == "leader")
+            yield f"workload.clients[{i}].to: {not_allowed(group.to, targets)}{hint}"
         for problem in wrong_client_options(group.options, scenario.system, cluster):
             yield f"workload.clients[{i}].options.{problem}"
 

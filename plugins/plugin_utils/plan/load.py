@@ -182,6 +182,8 @@ def _clients(group: ClientGroup, endpoints: Mapping[str, str]) -> list[dict[str,
     same = {"weight": group.weight, "options": group.options, **({"mix": group.mix} if group.mix else {})}
     if group.to == "any":
         return [{"name": "failover", "pinned": False, "endpoints": endpoints, **same}]
+    if group.to == "leader" and group.to not in endpoints:
+        return [{"name": "leader", "pinned": False, "follows_leader": True, "endpoints": endpoints, **same}]
     nodes = endpoints if group.to == "each" else {group.to: endpoints[group.to]}
     return [
         {"name": name, "pinned": True, "endpoints": {name: address}, **same}

@@ -37,6 +37,8 @@ def find_inventory(_context: click.Context, _option: click.Parameter, given: str
     own = {path.parent.name: path.parent for path in Path("inventories").glob("*/cluster.yml")}
     if given and (given in own or Path(given).exists()):
         return own.get(given, Path(given))
+    if given and (ROOT / "gallery" / given / "cluster.yml").is_file():
+        return ROOT / "gallery" / given / "cluster.yml"
     if given or (len(own) > 1 and "local" not in own):
         raise click.ClickException(f"-i: {not_allowed(given or '', own)}; or the path of an inventory")
     return own.get("local") or next(iter(own.values()), ROOT / "inventories/local")
@@ -152,7 +154,7 @@ def names_in(folder: str) -> Callable[[click.Context, click.Parameter, str], lis
 with_inventory = click.option(
     "-i", "--inventory", metavar="NAME", shell_complete=names_in("inventories"),
     envvar="TESTBED_INVENTORY", callback=find_inventory,
-    help="Its path, or its name in inventories/. Default: local, or the only one.",
+    help="Its path, or its name in inventories/ or the gallery. Default: local, or the only one.",
 )  # fmt: skip
 
 
@@ -172,6 +174,13 @@ def testbed() -> None:
 
 @testbed.command()
 @click.argument("system")
+@click.option(
+    "--from",
+    "template",
+    metavar="SYSTEM",
+    shell_complete=names_in("gallery"),
+    help="Start with a replicated system of the gallery, such as patroni.",
+)
 @as_playbook
 def new(**given: Any) -> None:
     """Write a small working system into this folder."""
@@ -180,7 +189,7 @@ def new(**given: Any) -> None:
 
 @testbed.command("try")
 @click.argument("system", shell_complete=names_in("roles"))
-@click.argument("server", metavar="[HOST:PORT]", required=False)
+@click.argument("server", metavar="[HOST:PORT|URL]", required=False)
 @as_playbook
 def try_client(**given: Any) -> None:
     """Try a system's client against one server, without a lab."""

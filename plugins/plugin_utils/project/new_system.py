@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The files of a small working system, from `examples/`."""
+"""The files of a small working system, from `examples/` or the gallery."""
 
 from __future__ import annotations
 
@@ -8,7 +8,9 @@ import re
 import zlib
 from pathlib import Path
 
+from ...module_utils.values import not_allowed
 from ..cluster.description import parse_system_name
+from ..cluster.systems import GALLERY_DIR
 from ..inputs.validation import InputError
 from .settings import ansible_cfg
 
@@ -22,26 +24,47 @@ FILES = (
 )
 
 
-def new_files(name: str, project: Path) -> dict[str, str]:
+def new_files(name: str, project: Path, template: str | None = None) -> dict[str, str]:
     """Return the text of each file to write, by path; raises InputError rather than replace one."""
     try:
         parse_system_name(name, collection="")
     except ValueError as error:
         raise InputError([f"name: {error}"]) from None
     number = zlib.crc32(f"{project}/{name}".encode()) % 256  # keeps the labs of projects apart
-    own = {
-        "testbed_id: kv": f"testbed_id: {name.replace('_', '')[:8]}{number}",
-        "10.81.0.": f"10.81.{number}.",
-        "kv": name,
-    }
-
-    def renamed(text: str) -> str:
-        return re.sub("|".join(map(re.escape, own)), lambda match: own[match[0]], text)
-
-    files = {renamed(path): renamed((EXAMPLES_DIR / path).read_text(encoding="utf-8")) for path in FILES}
+    files = _from_gallery(template, name) if template else _from_example(name)
+    cluster = f"inventories/{name}/cluster.yml"
+    own = {"testbed_id": f"{name.replace('_', '')[:8]}{number}", "subnet": f"10.81.{number}.0/24"}
+    files[cluster] = re.sub(
+        r"(?m)^(testbed_id|subnet): \S+", lambda key: f"{key[1]}: {own[key[1]]}", files[cluster]
+    )
     for path in files:
         if (project / path).exists():
             raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])
     settings = ansible_cfg().replace("[defaults]", f"[defaults]\ninventory = inventories/{name}")
     shared = {"ansible.cfg": settings, ".gitignore": "/runs/\n__pycache__/\n"}
     return files | {path: text for path, text in shared.items() if not (project / path).exists()}
+
+
+def _from_example(name: str) -> dict[str, str]:
+    texts = {path: (EXAMPLES_DIR / path).read_text(encoding="utf-8") for path in FILES}
+    return {path.replace("kv", name): text.replace("kv", name) for path, text in texts.items()}
+
+
+def _from_gallery(template: str, name: str) -> dict[str, str]:
+    """Return a system of the gallery under another name; its packages, programs and paths keep theirs."""
+    systems = [path.parent.name for path in GALLERY_DIR.glob("*/system.yml")]
+    if template not in systems:
+        raise InputError([f"--from: {not_allowed(template, systems)}"])
+    folder = GALLERY_DIR / template
+    places = {"cluster.yml": f"inventories/{name}/", "scenarios": ""}
+    old_name = re.compile(
+        rf"(?:(?<=system: )|(?<=applications: \[)|(?<=groups\[')){template}\b|(?<![\w/.-]){template}(?=_)"
+    )
+    files = {}
+    for path in (path.relative_to(folder) for path in sorted(folder.rglob("*")) if path.is_file()):
+        if not {"findings", "__pycache__"} & set(path.parts):
+            target = places.get(path.parts[0], f"roles/{name}/") + str(
+                path.with_name(old_name.sub(name, path.name))
+            )
+            files[target] = old_name.sub(name, (folder / path).read_text(encoding="utf-8"))
+    return files

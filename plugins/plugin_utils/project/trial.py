@@ -10,25 +10,28 @@ import socket
 import tempfile
 import time
 from collections import Counter
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from importlib import import_module
 from pathlib import Path
-from types import ModuleType
 from typing import Any
 
 from ...module_utils.agent.system import client_module
+from ...module_utils.load.client_variables import VALUES, without_values
 from ...module_utils.load.clients import Outcome, make_client
 from ...module_utils.load.engine import GRACE_S
 from ...module_utils.load.main import run_load
+from ...module_utils.words import listed
 from ...module_utils.workload import workload_class
+from ..cluster.client_values import required_values
 from ..cluster.clients import Sql
-from ..cluster.systems import client_source, read_system
+from ..cluster.systems import described_module, read_system
 from ..inputs.exit_status import ExitStatus
 from ..inputs.fields import short_name
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..judge.checks import checkers_of
 from ..records.history import read_with_parts
+from .server_address import find_server
 
 Finding = tuple[str, str]
 """What was tried, and what is wrong; nothing if it is right."""
@@ -70,20 +73,15 @@ class Relay:
 class Trial:
     """The client of a system and a server for it; raises InputError if either is missing."""
 
-    def __init__(self, name: str, address: str, timeout_s: float) -> None:
+    def __init__(
+        self, name: str, address: str, timeout_s: float, variables: Mapping[str, Any] | None = None
+    ) -> None:
         self.system, self.name, self.timeout_s = read_system(name), short_name(name), timeout_s
-        self.prefix, (self.host, _, port) = f"trial-{time.time_ns()}-", address.partition(":")
+        self.host, self.port, self.unused = find_server(address, self.system, timeout_s)
+        self.prefix, self.address = f"trial-{time.time_ns()}-", f"{self.host}:{self.port}"
+        VALUES.update(required_values(self.system.variables, variables or {}, "the trial"))
         try:
-            self.port = int(port or self.system.ports["client"])
-            socket.create_connection((self.host, self.port), timeout_s).close()
-        except (OSError, ValueError, KeyError, OverflowError) as error:
-            raise InputError(
-                [f"server: given {address!r} ({error}); allowed: HOST:PORT of a running server"]
-            ) from None
-        self.address = f"{self.host}:{self.port}"
-        try:
-            self.module = ModuleType("client") if self.system.client else client_module(self.name)
-            exec(client_source(name), vars(self.module))
+            self.module = described_module(name) if self.system.client else client_module(self.name)
             if isinstance(self.system.client, Sql):  # it imports its library when it connects
                 import_module({"postgresql": "psycopg2", "mysql": "pymysql"}[self.system.client.server])
         except ModuleNotFoundError as error:
@@ -102,7 +100,7 @@ class Trial:
 
     def _mix(self, workload: str) -> dict[str, float]:
         mix, client = workload_class(workload, self.name).mix, self.system.client
-        return {f: share for f, share in mix.items() if not client or f in client.operations}
+        return {f: share for f, share in mix.items() if not client or f in (client.described or mix)}
 
     async def _one_at_a_time(self) -> list[Finding]:
         operations = {f for workload in self.system.workloads for f in self._mix(workload)}
@@ -118,6 +116,8 @@ class Trial:
 
     @contextlib.asynccontextmanager
     async def _client(self, address: str) -> AsyncIterator[Any]:
+        if self.system.client:
+            await asyncio.to_thread(self.module.warm_up, {"server": address}, {})
         client = make_client(self.module, {"server": address}, self.timeout_s, {})
         yield client
         await client.close()
@@ -199,11 +199,20 @@ def _words(done: Outcome) -> str:
     return printable(done.error if done.type == "broken" else f"it returns {done.type}{error}")
 
 
-def try_client(system: str, server: str, timeout_s: float, show: Callable[[str], None]) -> dict[str, Any]:
+def try_client(
+    system: str,
+    server: str,
+    timeout_s: float,
+    show: Callable[[str], None],
+    variables: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
     """Try a client, show one line for each attempt, and return the task's result; raises InputError."""
-    findings = dict(Trial(system, server, timeout_s).findings())
+    trial = Trial(system, server, timeout_s, variables)
+    if trial.unused:
+        show(f"Only host and port of the URL are used, not its {listed(trial.unused)}.")
+    findings = dict(trial.findings())
     for title, problem in findings.items():
-        show(f"WRONG  {title}: {problem}" if problem else f"ok     {title}")
+        show(f"WRONG  {title}: {without_values(problem)}" if problem else f"ok     {title}")
     if wrong := sum(map(bool, findings.values())):
         message = f"{wrong} of {len(findings)} attempts went wrong"
         return {"changed": True, "failed": True, "msg": message, "testbed_exit": int(ExitStatus.VERDICT_FAIL)}

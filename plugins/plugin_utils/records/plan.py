@@ -142,6 +142,7 @@ class PlannedClient(Strict):
     options: dict[str, Any]
     connections: Annotated[int, Field(ge=1)]
     mix: Mix | None = None
+    follows_leader: bool = False
 
 
 Level = Annotated[float, Field(ge=0, le=20000)]
@@ -259,7 +260,7 @@ class Plan(Strict):
     duration_s: Annotated[float, Field(gt=0, le=365 * 24 * 3600)]
     sample_every_s: Annotated[float, Field(gt=0)] = 1.0
     testbed_id: str
-    role_variables: dict[str, int | list[str]] = Field(default={})
+    role_variables: dict[str, int | str | list[str]] = Field(default={})
     topology: PlannedTopology = PlannedTopology()
     nodes: Annotated[list[PlannedHost], Field(min_length=1)]
     observers: Annotated[list[PlannedHost], Field(min_length=1)]
@@ -271,6 +272,7 @@ class Plan(Strict):
     recovery_wait_s: Seconds
     recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S
     excuse_starvation: bool = True
+    expect: str = ""
     abort_conditions: list[PlannedAbort]
     minimum_load: MinimumLoad
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])

@@ -51,7 +51,8 @@ def _criteria(results: Results) -> Iterator[Sequence[str]]:
         yield item.name, threshold(item), amount(item.actual, item.unit), MARKS[item.verdict]
     for check in results.checks:
         anomalies = f"{len(check.anomalies)} anomalies in {check.detail.keys} keys"
-        yield f"check {check.name}", promised(check) or "no anomaly", anomalies, MARKS[check.verdict]
+        wanted = "as expected" if check.anomalies and check.verdict == "pass" else promised(check)
+        yield f"check {check.name}", wanted or "no anomaly", anomalies, MARKS[check.verdict]
 
 
 def _faults(results: Results, plan: Plan | None) -> Iterator[Sequence[str]]:

@@ -37,6 +37,8 @@ def sentence(results: Results, plan: Plan | None) -> str:
         return _inconclusive(results.reasons)
     if results.verdict == "fail":
         return _broken(system, results, faults)
+    if results.anomalies:
+        return f"{system} showed the expected anomaly: {_contradicted(results)}{_blamed(results, faults)}."
     facts = _facts(results)
     kept = f"{system} met all criteria{_while(faults)}"
     return f"{kept}: {listed(facts)}." if facts else f"{kept}."
@@ -57,7 +59,7 @@ def _inconclusive(reasons: Sequence[str]) -> str:
 
 
 def _broken(system: str, results: Results, faults: Sequence[PlannedFault]) -> str:
-    wrong = _contradicted(results)
+    wrong = _contradicted(results) if any(check.verdict == "fail" for check in results.checks) else ""
     missed = [_missed(item) for item in results.criteria if _counts(item, bool(wrong))]
     if any(item.held is False for item in results.steady_state.after):
         missed.append("it did not return to its steady state")
@@ -77,6 +79,8 @@ def _counts(item: JudgedCriterion, wrong: bool) -> bool:
 
 
 def _missed(item: JudgedCriterion) -> str:
+    if item.name.startswith("expect "):
+        return f"the expected anomaly, {item.name.removeprefix('expect ')}, was not found"
     actual, name = amount(item.actual, item.unit), item.name.replace("_", " ")
     measured = MEASURED.get(item.name, "{name} was {actual}").format(actual=actual, name=name)
     return f"{measured} (required: {COMPARISON_WORDS[item.comparison]} {amount(item.threshold, item.unit)})"

@@ -49,7 +49,8 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
         yield item.name, f"{item.comparison} {item.threshold}", actual, item.unit, item.verdict
     for check in results.checks:
         keys = f"of {check.detail.keys} keys"
-        yield f"check {check.name}", "0 anomalies", str(len(check.anomalies)), keys, check.verdict
+        wanted = "as expected" if check.anomalies and check.verdict == "pass" else "0 anomalies"
+        yield f"check {check.name}", wanted, str(len(check.anomalies)), keys, check.verdict
     for one in results.down:
         yield (
             f"{one.server} on {one.node}",

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Pack the agent into one zip that Python runs: all node-side code, every system's client and workloads.
+"""Pack the agent into one zip that Python runs: all node-side code, the cluster's clients and workloads.
 
 The providers' power program is packed the same way.
 """
@@ -13,9 +13,9 @@ from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
 from ...module_utils.paths import CORE_CHECKSUM
-from ...module_utils.workload import ADDED_ROLES, role_folders
+from ...module_utils.workload import ADDED_ROLES, role_folders, workload_class
 from ..cluster.checksums import role_checksum
-from ..cluster.systems import client_source
+from ..cluster.systems import CLUSTER_SYSTEMS, client_source
 from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -24,6 +24,7 @@ PACKAGES = ("agent", "faults", "linux", "load", "monitor", "packets", "topology"
 # Installs the archive from standard input.
 INSTALL = 'file=$(mktemp) && cat > "$file" && python3 "$file" install; status=$?; rm -f "$file"; exit $status'
 IMPORTS_CONTROLLER = re.compile(rb"^(?:from|import) \S*\.plugin_utils\b", re.MULTILINE)
+NAMES_ROLE = re.compile(rb"\.(\w+)\.(?:files|workloads)\b")
 POWER_PACKAGES = ("agent", "lab", "linux")
 
 _MAIN = """import sys
@@ -34,15 +35,37 @@ sys.exit(main(sys.argv[1:]))
 
 def agent_files() -> dict[str, bytes]:
     """Return the archive's files by path."""
-    files = _sources(PACKAGES)
-    for name, role in role_folders().items():
-        for path in (*role.glob("files/client*.py"), *role.glob("workloads/*.py")):
-            if not _is_check(path):
-                files[f"roles/{name}/{path.relative_to(role).as_posix()}"] = path.read_bytes()
-        if (role / "system.yml").exists() and not (role / "files/client.py").exists():
-            files[f"roles/{name}/files/client.py"] = client_source(name).encode()
-    files |= {f"roles/{name}/checksum": each.encode() for name, each in role_checksums(ADDED_ROLES).items()}
-    return _program(files, "agent.cli") | {CORE_CHECKSUM.name: core_checksum().encode()}
+    files, roles = _sources(PACKAGES), role_folders()
+    names = list(CLUSTER_SYSTEMS or roles)
+    for name in names:
+        own = _role_files(name, roles[name])
+        files |= own
+        names += sorted(_needed_by(name, own.values()) & set(roles) - set(names))
+    added = [name for name in names if name in ADDED_ROLES]
+    files |= {f"roles/{name}/checksum": each.encode() for name, each in role_checksums(added).items()}
+    shipped = {
+        str(NAMESPACE / "roles" / name / path.relative_to(roles[name])): path.read_bytes()
+        for name, system in CLUSTER_SYSTEMS.items()
+        for path in system.shipped
+    }
+    return _program(files, "agent.cli") | shipped | {CORE_CHECKSUM.name: core_checksum().encode()}
+
+
+def _role_files(name: str, role: Path) -> dict[str, bytes]:
+    paths = [
+        path for path in (*role.glob("files/client*.py"), *role.glob("workloads/*.py")) if not _is_check(path)
+    ]
+    files = {f"roles/{name}/{path.relative_to(role).as_posix()}": path.read_bytes() for path in paths}
+    if (role / "system.yml").exists() and not (role / "files/client.py").exists():
+        files[f"roles/{name}/files/client.py"] = client_source(name).encode()
+    return files
+
+
+def _needed_by(name: str, sources: Iterable[bytes]) -> set[str]:
+    """Return the roles whose modules a role's code imports, or whose workloads its system uses."""
+    workloads = CLUSTER_SYSTEMS[name].workloads if name in CLUSTER_SYSTEMS else ()
+    modules = (workload_class(each, name).__module__.encode() for each in workloads)
+    return {"observer", *map(bytes.decode, NAMES_ROLE.findall(b"\n".join([*sources, *modules])))}
 
 
 def _is_check(path: Path) -> bool:

@@ -15,6 +15,7 @@ from typing import Any
 from ansible.release import __version__ as ansible_version
 
 from ...module_utils.fault import ClusterView
+from ..cluster.client_values import require_client_values
 from ..cluster.power_switches import unreadable_settings
 from ..cluster.view import cluster_view
 from ..engine.user import Output
@@ -49,6 +50,7 @@ def create_run(
     switched = dict.fromkeys(node for fault in plan.faults for node in fault.power)
     if problems := unreadable_settings(switched, hostvars):
         raise InputError(problems)
+    require_client_values(task_vars)
     if read.imported:
         output.display(f"# {path.name}, as a scenario\n{read.imported}")
     for line in (*(f"{path.name}: left out: {part}" for part in read.unmapped), *read.warnings):

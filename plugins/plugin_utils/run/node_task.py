@@ -67,7 +67,10 @@ def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, 
 def _answer(done: dict[str, Any], module: str) -> dict[str, Any] | None:
     """Return the values of an agent's answer that its task may return; None if it gave no answer."""
     try:
-        return allowed(json.loads(done["stdout"]), RETURNED.get(module) or _documentation(module, "RETURN"))
+        return allowed(
+            json.loads(done["stdout"]),
+            RETURNED[module] if module in RETURNED else _documentation(module, "RETURN"),
+        )
     except (ValueError, TypeError, RecursionError):
         return None
 

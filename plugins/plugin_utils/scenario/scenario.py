@@ -19,6 +19,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
 from ..records.plan import RECOVERY_WINDOW_S
 from .conditions import Broken, Condition
+from .expectation import expected_kind
 from .locustfile import read_locustfile
 from .promises import AbortCondition, Criteria, SteadyState
 from .schedule import schedule_problems
@@ -82,6 +83,7 @@ class Scenario(HandWritten):
         list[AbortCondition], Field(description="Limits that end the run early; all faults are reverted.")
     ] = Field(default=[])
     success_criteria: Criteria = Field(default={})
+    expect: Annotated[str, Field(description="The kind of anomaly that must be found for a pass.")] = ""
     excuse_starvation: Annotated[
         bool, Field(description="Whether a timing criterion that is missed on a starved machine is unknown.")
     ] = True
@@ -102,6 +104,9 @@ class Scenario(HandWritten):
     def _sound(self) -> Scenario:
         if self.time_scale != 1.0:
             self._scale_times()
+        if self.expect:
+            self.expect = expected_kind(self.expect, self.workload)
+            self.success_criteria = self.success_criteria or {"data_consistency": 1.0}
         if not self.success_criteria and self.conditions:
             raise ValueError("success_criteria: is required but missing; only a load test has defaults")
         problems = [
@@ -135,7 +140,8 @@ def find_scenario(name: str, folder: Path | None = None) -> Path:
     path = Path(name)
     if path.suffix in (".yml", ".yaml", ".json") and path.is_file():
         return path.resolve()
-    folders = [folder] if folder else [SCENARIOS_DIR, own_scenarios()]
+    gallery = sorted(SCENARIOS_DIR.parent.glob("gallery/*/scenarios"))
+    folders = [folder] if folder else [*gallery, SCENARIOS_DIR, own_scenarios()]
     files = {file.stem: file for each in folders for file in sorted(each.glob("*.yml")) if file.stem != ALL}
     if name not in files:
         nearby = [each for each, file in files.items() if file.parent == folders[-1]]

@@ -67,7 +67,7 @@ Weight = Annotated[float, Field(gt=0)]
 
 
 class ClientGroup(HandWritten):
-    """Clients of one node (`to: n1`), each node (`to: each`), or any node, with failover (`to: any`)."""
+    """Clients of one node (`to: n1`), of `each` node, of `any` node with failover, or of the `leader`."""
 
     to: str
     weight: Weight = 1.0
@@ -248,10 +248,9 @@ class Workload(HandWritten):
                 raise ValueError(
                     f"clients: given {to!r} {targets.count(to)} times; allowed: each target once"
                 )
-        if "each" in targets and set(targets) - {"each", "any"}:
+        if "each" in targets and (nodes := set(targets) - {"each", "any", "leader"}):
             raise ValueError(
-                f"clients: given 'each' together with {min(set(targets) - {'each', 'any'})!r}; allowed: "
-                "'each', or single nodes"
+                f"clients: given 'each' together with {min(nodes)!r}; allowed: 'each', or single nodes"
             )
         return self
 

@@ -52,6 +52,8 @@ def request_of(f: str, key: str, value: Any, serializable: bool) -> tuple[str, d
     if f == "read":
         body: dict[str, Any] = {"key": encode(key)}
         return "/v3/kv/range", {**body, "serializable": True} if serializable else body
+    if f == "leader":
+        return STATUS, {}
     if f == "write":
         return "/v3/kv/put", {"key": encode(key), "value": encode(value)}
     if f != "cas":
@@ -80,6 +82,8 @@ def answer_of(f: str, value: Any, status: int, text: str, node: str) -> Completi
     """Convert a response of the gateway to a completion."""
     try:
         body = body_of(status, text)
+        if f == "leader":
+            return Completion("ok", _leads(body), None, node)
         if f == "read":
             held = body.get("kvs")
             return Completion("ok", int(base64.b64decode(held[0]["value"])) if held else None, None, node)

@@ -31,6 +31,7 @@ from ansible_collections.foundation.testbed.roles.service.files.client import (
 )
 
 PORT = 4200
+COORDINATION = "/v1/coordination/status"
 READS = coordination.READS | economics.READS | set(agents.READS)
 
 
@@ -43,6 +44,8 @@ def answer_of(f: str, value: Any, status: int, text: str, node: str, key: str = 
     """Convert a response to a completion."""
     try:
         body = None if status == 204 else json.loads(text)
+        if status < 400 and f == "leader":
+            return Completion("ok", bool(body["coordinates"]), None, node)
         if status < 400:
             return Completion("ok", _part(f).done_value(f, key, value, body), None, node)
         problem = kind_of(body)
@@ -71,7 +74,7 @@ class Client(ServiceClient):
 
     def request(self, f: str, key: str, value: Any) -> Request:
         """Return the request for an operation."""
-        return _part(f).request_of(f, key, value)
+        return Request("GET", COORDINATION) if f == "leader" else _part(f).request_of(f, key, value)
 
     def answered(self, f: str, key: str, value: Any, status: int, text: str, node: str) -> Completion:
         """Convert a response to a completion."""
@@ -91,7 +94,7 @@ def status(address: str = "127.0.0.1", timeout_s: float = 0.5) -> dict[str, Any]
     if answer["mode"] is None:
         return answer
     try:
-        answer["leader"] = bool(ask(address, PORT, "/v1/coordination/status", timeout_s)["coordinates"])
+        answer["leader"] = bool(ask(address, PORT, COORDINATION, timeout_s)["coordinates"])
     except UNTOLD as error:
         answer["healthy"], answer["error"] = False, word_of(error)
     return answer

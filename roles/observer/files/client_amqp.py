@@ -9,6 +9,7 @@ from typing import Any
 import pika
 
 from .client_described import Blocking, Data, Failed, arguments_of, as_text, filled, reason_of
+from .client_tls import tls_of
 
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
@@ -21,8 +22,12 @@ class Session:
     def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
         login = pika.PlainCredentials(description["user"], description["password"])
         timeouts = dict.fromkeys(("socket_timeout", "stack_timeout", "blocked_connection_timeout"), timeout_s)
+        tls = tls_of(description)
+        secure = tls and pika.SSLOptions(tls.context, tls.server_name or host)
         self._connection = pika.BlockingConnection(
-            pika.ConnectionParameters(host, port, description["virtual_host"], login, heartbeat=0, **timeouts)
+            pika.ConnectionParameters(
+                host, port, description["virtual_host"], login, heartbeat=0, ssl_options=secure, **timeouts
+            )
         )
         self._channel = self._connection.channel()
         self._channel.confirm_delivery()
@@ -35,6 +40,9 @@ class Session:
         delivers it again after a crash. That is reported like any other message: `redelivered` does not
         prove that a client has got it, so skipping it could lose a message or hide a duplicate.
         """
+        if operation["action"] == "version":
+            self._channel.basic_qos()  # shows that the server still answers
+            return self._connection._impl.server_properties.get("version")
         queue = filled(operation["queue"], arguments_of(key, value))
         if queue not in self._declared or operation["action"] == "declare":
             try:

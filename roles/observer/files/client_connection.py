@@ -4,7 +4,7 @@
 
 It uses asyncio connections and the parser of python3-httptools, which halves the generator's CPU time
 compared to aiohttp. The parser is imported when a client is created. HTTP/1.1 only, with one request at a
-time per connection, and without TLS, redirects or cookies. An answer must have a length or be chunked; one
+time per connection, and without redirects or cookies. An answer must have a length or be chunked; one
 that ends with its connection counts as lost.
 """
 
@@ -203,7 +203,7 @@ class StickyClient:
             raise NoAnswer("bad-answer") from None
 
     async def _connected(self, host: str, port: int) -> Connection:
-        connecting = asyncio.get_running_loop().create_connection(self._new_connection, host, port)
+        connecting = self._connect(host, port)
         try:
             connection = (await asyncio.wait_for(connecting, self._timeout_s * CONNECT_SHARE))[1]
         except ConnectionRefusedError:
@@ -213,6 +213,9 @@ class StickyClient:
         if not connection.usable:  # closed before anything was sent
             raise NoAnswer("unreachable")
         return connection
+
+    async def _connect(self, host: str, port: int, **options: Any) -> tuple[Any, Connection]:
+        return await asyncio.get_running_loop().create_connection(self._new_connection, host, port, **options)
 
     def leave(self, node: str) -> None:
         """Send the next request to another node, unless the client has already left this one."""

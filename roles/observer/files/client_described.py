@@ -12,14 +12,17 @@ import json
 import re
 import time
 from decimal import Decimal
+from pathlib import Path
 from typing import Any, Callable, ClassVar
 
 from ....plugins.module_utils.load.client_settings import with_options
+from ....plugins.module_utils.load.client_variables import with_values, without_values
 from ....plugins.module_utils.load.clients import ThreadClient
 from .client_connection import Completion, event_loop_policy, place_of
 
 PLACEHOLDER = re.compile(r"\$(\$|key|value|[1-3])")
 STATUS_TIMEOUT_S = 1.0
+OWN_SERVER = {"own": "127.0.0.1"}
 STAND_INS = {"read": "health", "health": "read"}
 Data = dict[str, Any]
 
@@ -74,11 +77,17 @@ def decoded(answer: Any) -> Any:
     return answer if answer is None or isinstance(answer, (int, float)) else str(answer)
 
 
+def matched(pattern: str, answer: Any) -> Any:
+    """Return the pattern's group in an answer, or whether the pattern occurs if it has no group."""
+    match = re.search(pattern, as_text(answer))
+    return match and decoded(match[1]) if re.compile(pattern).groups else bool(match)
+
+
 def reason_of(error: BaseException) -> str:
     """Return an error in a few words."""
     if isinstance(error, (asyncio.TimeoutError, TimeoutError)):
         return "timeout"
-    return " ".join(str(error).split())[:200] or type(error).__name__
+    return " ".join(without_values(str(error)).split())[:200] or type(error).__name__
 
 
 class Described:
@@ -89,7 +98,7 @@ class Described:
 
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
         self.endpoints, self.nodes, self.timeout_s = endpoints, list(endpoints), timeout_s
-        self.description = with_options(self.description, options, self.description["settable"])
+        self.description = with_values(with_options(self.description, options, self.description["settable"]))
 
     @property
     def node(self) -> str:
@@ -104,14 +113,26 @@ class Described:
         """Close all connections."""
         raise NotImplementedError
 
+    def operation(self, f: str) -> Data | None:
+        """Return the description of an operation, or of the one that stands in for it."""
+        operations: dict[str, Data] = self.description["operations"]
+        return operations.get(f) or operations.get(STAND_INS.get(f, ""))
+
+    @classmethod
+    def warm_up(cls, endpoints: dict[str, str], options: Data) -> None:
+        """Do ahead of the first operation what would take longer than its timeout."""
+
     async def invoke(self, f: str, key: str, value: Any) -> Completion:
         """Send one operation, once."""
-        node, operations = self.node, self.description["operations"]
-        operation = operations.get(f) or operations.get(STAND_INS.get(f))
+        node, operation = self.node, self.operation(f)
         if operation is None:
             return Completion("fail", value, f"system.yml has no operation {f}", node)
         try:
             answer = decoded(await self.perform(operation, key, value))
+            if operation.get("pattern"):
+                answer = matched(operation["pattern"], answer)
+                if not answer and operation is self.description["operations"].get("health"):
+                    raise Failed("the answer does not match the pattern of health")
             return Completion("ok", operation["default"] if answer is None else answer, None, node)
         except Refused as refusal:
             return Completion("fail", value, str(refusal), node)
@@ -123,7 +144,8 @@ class Described:
     @classmethod
     async def ask_own_server(cls, *names: str) -> list[Completion]:
         """Send operations to the server on this node, until one fails."""
-        client, answers = cls({"own": "127.0.0.1"}, STATUS_TIMEOUT_S, {}), []
+        cls.warm_up(OWN_SERVER, {})
+        client, answers = cls(OWN_SERVER, STATUS_TIMEOUT_S, {}), []
         for name in names:
             answers.append(await client.invoke(name, "testbed-health", None))
             if answers[-1].error:
@@ -151,16 +173,18 @@ class Described:
         return str(asyncio.run(cls.ask_own_server("version"))[0].value or "unknown")
 
     @classmethod
-    def adapter(cls, description: Data) -> Data:
-        """Return the members of a `client.py` for a description."""
+    def adapter(cls, description: Data, file: str = "") -> Data:
+        """Return the members of a `client.py` for a description; the client's files lie beside `file`."""
+        description = {**description, "folder": str(Path(file).absolute().parent)}
         client: Any = type("Client", (cls,), {"description": description})
         return {
             "Client": client,
             "status": client.status,
             "leader_status": client.leader_status,
             "version": client.version,
+            "warm_up": client.warm_up,
             "event_loop_policy": event_loop_policy,
-            "PROBES": ["read", "write"] if "write" in description["operations"] else ["read"],
+            "PROBES": description["probes"],
             "OPTIONS_IN_FINAL_READ": True,
         }
 

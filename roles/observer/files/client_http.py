@@ -4,16 +4,26 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
+import re
 import urllib.parse
 from typing import Any
 
 from ....plugins.module_utils.load.client_settings import FRAMING_HEADERS
+from ....plugins.module_utils.load.client_variables import without_values
 from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of
-from .client_described import Data, Described, Failed, Refused, arguments_of, filled
+from .client_described import Data, Described, Failed, Refused, arguments_of, filled, reason_of
+from .client_tls import tls_of
 
 ACCEPTED = 202
 """The status of a request that the server may carry out later, or never."""
+
+Request = tuple[str, str, Any]
+"""Method, target and body."""
+
+_LOGINS: dict[tuple[str, str], asyncio.Task[str | Failed]] = {}
+"""The last login of this process, by server and settings: the header with its token, or why it failed."""
 
 
 class _Connection(Connection):
@@ -43,6 +53,22 @@ class _Connection(Connection):
 class _Pool(StickyClient):
     connection = _Connection
 
+    def __init__(self, endpoints: dict[str, str], description: Data, timeout_s: float) -> None:
+        super().__init__(endpoints, description["port"], timeout_s)
+        self._description = description
+        if name := (description["tls"] or {}).get("server_name"):
+            self.hosts = {node: f"{name}:{port}" for node, (_host, port) in self._places.items()}
+
+    async def _connect(self, host: str, port: int, **options: Any) -> tuple[Any, Connection]:
+        try:
+            if tls := tls_of(self._description):
+                options = {"ssl": tls.context, "server_hostname": tls.server_name or host}
+            return await super()._connect(host, port, **options)
+        except OSError as error:
+            if self._description["tls"] and not isinstance(error, ConnectionRefusedError):
+                raise Failed(f"not connected: {reason_of(error)}") from None
+            raise
+
 
 def value_at(path: str, text: str) -> Any:
     """Return a part of a JSON text, such as `.items.0.value`; raises ValueError if it has none."""
@@ -52,7 +78,14 @@ def value_at(path: str, text: str) -> Any:
             part = part[int(name) if isinstance(part, list) else name]
         return part
     except (ValueError, LookupError, TypeError):
-        raise ValueError(f"no JSON value at {path} in the answer {text[:60]!r}") from None
+        raise ValueError(f"no JSON value at {path} in the answer {without_values(text)[:60]!r}") from None
+
+
+def _is_usable(login: asyncio.Task[str | Failed]) -> bool:
+    """Whether a login has a token, or can be waited for; each health check has an event loop of its own."""
+    if login.done():
+        return not login.cancelled() and isinstance(login.result(), str)
+    return login.get_loop() is asyncio.get_running_loop()
 
 
 class Client(Described):
@@ -60,19 +93,20 @@ class Client(Described):
 
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
         super().__init__(endpoints, timeout_s, options)
-        self._pool = _Pool(endpoints, self.description["port"], timeout_s)
+        self._pool = _Pool(endpoints, self.description, timeout_s)
         self._headers = {
-            name.lower(): f"{name}: {text}\r\n"
+            name.lower(): f"{name}: {text.strip()}\r\n"
             for name, text in self.description["headers"].items()
             if name.lower() not in FRAMING_HEADERS
         }
 
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send the request, and interpret its answer."""
+        arguments = arguments_of(key, value)
+        target = filled(operation["path"], arguments, lambda text: urllib.parse.quote(text, safe=""))
+        request = operation["method"], target, filled(operation["body"], arguments)
         try:
-            status, text = await self._pool.send(
-                self.node, self._request(operation, arguments_of(key, value))
-            )
+            status, text = await (self._send_logged_in if self.description["login"] else self._send)(request)
         except NoAnswer as error:
             raise Failed(error.word) if error.word in NEVER_SENT else error from None
         if str(status) in operation["refusals"]:
@@ -85,11 +119,52 @@ class Client(Described):
             raise OSError(f"status {status}")
         return operation["value"] and value_at(operation["value"], text)
 
-    def _request(self, operation: Data, arguments: Data) -> bytes:
-        target = filled(operation["path"], arguments, lambda text: urllib.parse.quote(text, safe=""))
+    async def _send(
+        self, request: Request, header: str = "", until_s: float | None = None
+    ) -> tuple[int, str]:
+        method, target, body = request
         headers = {"host": f"Host: {self._pool.hosts[self.node]}\r\n", **self._headers}
-        body, typed = filled(operation["body"], arguments), "content-type" in headers
-        return message_of(operation["method"], target, "".join(headers.values()), body, typed)
+        headers[header.partition(":")[0].lower()] = header
+        message = message_of(method, target, "".join(headers.values()), body, "content-type" in headers)
+        return await self._pool.send(self.node, message, until_s)
+
+    async def _send_logged_in(self, request: Request) -> tuple[int, str]:
+        """Send a request with the token. If the server rejects that, nothing has happened: renew it once."""
+        loop, login = asyncio.get_running_loop(), None
+        until_s = loop.time() + self.timeout_s
+        for _attempt in range(2):
+            login = self._login(rejected=login)
+            if not login.done():
+                await asyncio.wait([login], timeout=until_s - loop.time())
+            header = login.result() if login.done() else Failed("login: timeout")
+            if isinstance(header, Failed):
+                raise Failed(header)
+            status, text = await self._send(request, header, until_s)
+            if status not in self.description["login"]["expired"]:
+                return status, text
+        raise Failed(f"status {status}, also with a new token")
+
+    def _login(self, rejected: object) -> asyncio.Task[str | Failed]:
+        """Return the login that all clients of a server share; a new one if the last is of no use."""
+        key = self.endpoints[self.node], repr([self.description["login"], self._headers])
+        login = _LOGINS.get(key)
+        if login is None or login is rejected or not _is_usable(login):
+            login = _LOGINS[key] = asyncio.ensure_future(self._log_in(self.description["login"]))
+        return login
+
+    async def _log_in(self, login: Data) -> str | Failed:
+        try:
+            status, text = await self._send((login["method"], login["path"], login["body"]))
+            if status >= 300:
+                return Failed(f"login: status {status}")
+            token = value_at(login["value"], text)
+        except (NoAnswer, Failed) as error:
+            return Failed(f"login: {error}")
+        except ValueError:  # its message repeats the answer, which has the token in another place
+            token = None
+        if not (isinstance(token, str) and re.fullmatch("[ -~]+", token)):
+            return Failed(f"login: the answer has no token at {login['value']}")
+        return f"{login['header'].replace('$token', token)}\r\n"
 
     async def close(self) -> None:
         """Close all connections."""

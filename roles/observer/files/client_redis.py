@@ -10,6 +10,7 @@ from typing import Any
 import hiredis
 
 from .client_described import Blocking, Data, Failed, Refused, arguments_of, as_text, decoded, filled
+from .client_tls import tls_of
 
 # Errors with which a server rejects a command before it writes anything.
 REJECTIONS = (
@@ -32,6 +33,8 @@ class Session:
 
     def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
         self._socket, self._reader = socket.create_connection((host, port), timeout_s), hiredis.Reader()
+        if tls := tls_of(description):
+            self._socket = tls.context.wrap_socket(self._socket, server_hostname=tls.server_name or host)
         if description["password"]:
             self._ask(["AUTH", description["password"]])
 

@@ -5,27 +5,55 @@
 from __future__ import annotations
 
 import math
+import socket
+import ssl
 from typing import Any
 
 from .client_described import PLACEHOLDER, Blocking, Data, Failed, Refused, arguments_of, reason_of
+from .client_tls import Tls, tls_of
 
 # Serialization failure and deadlock in PostgreSQL; changed row and deadlock in MySQL.
 CONFLICTS = ("40001", "40P01", 1020, 1213)
 
 
-def _postgresql(login: Data, timeout_s: float) -> Any:
+def _postgresql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
     import psycopg2
 
+    if tls:
+        login = {**login, **_libpq_options(tls, login["host"])}
     connection = psycopg2.connect(**login, connect_timeout=math.ceil(timeout_s))
     connection.autocommit = True  # transactions are started explicitly
     return connection
 
 
-def _mysql(login: Data, timeout_s: float) -> Any:
+def _libpq_options(tls: Tls, host: str) -> Data:
+    mode = "verify-full" if tls.server_name else "verify-ca"
+    ca = tls.ca or ssl.get_default_verify_paths().cafile
+    return {
+        "host": tls.server_name or host,
+        "hostaddr": socket.gethostbyname(host),
+        "sslcert": tls.certificate or None,
+        "sslkey": tls.key or None,
+        **({"sslmode": mode, "sslrootcert": ca} if tls.verify else {"sslmode": "require"}),
+    }
+
+
+def _mysql(login: Data, tls: Tls | None, timeout_s: float) -> Any:
     import pymysql
 
     timeouts = dict.fromkeys(("connect_timeout", "read_timeout", "write_timeout"), timeout_s)
-    return pymysql.connect(**login, **timeouts, client_flag=pymysql.constants.CLIENT.FOUND_ROWS)
+    options = {**login, **timeouts, "client_flag": pymysql.constants.CLIENT.FOUND_ROWS}
+    if not tls:
+        return pymysql.connect(**options)
+    options["host"] = tls.server_name or login["host"]
+    connection = pymysql.connect(**options, ssl=tls.context, defer_connect=True)
+    plain = socket.create_connection((login["host"], login["port"]), timeout_s)
+    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    connection.connect(plain)
+    if not connection.server_capabilities & pymysql.constants.CLIENT.SSL:  # older libraries go on without
+        connection.close()
+        raise ConnectionError("the server does not offer TLS")
+    return connection
 
 
 def _is_conflict(error: Exception) -> bool:
@@ -49,7 +77,7 @@ class Session:
             **{key: description[key] for key in ("user", "password", "database")},
         }
         mysql, level = description["server"] == "mysql", f"ISOLATION LEVEL {description['isolation']}"
-        self._connection = (_mysql if mysql else _postgresql)(login, timeout_s)
+        self._connection = (_mysql if mysql else _postgresql)(login, tls_of(description), timeout_s)
         self._cursor = self._connection.cursor()
         # A pool such as PgBouncer drops the settings of a session, but MySQL's BEGIN takes no level.
         self._begin = "BEGIN" if mysql else f"BEGIN {level}"

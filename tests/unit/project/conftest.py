@@ -22,7 +22,7 @@ class Http(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
         request = SimpleNamespace(line=f"{self.command} {self.path}", headers=self.headers, body=body)
         self.server.received.append(request)
-        self.wfile.write(f"HTTP/1.0 {self.server.status} X\r\n\r\n{self.server.answer}".encode())
+        self.wfile.write("HTTP/1.0 {} X\r\n\r\n{}".format(*self.server.respond(request)).encode())
 
     do_GET = do_PUT = do_POST = do_PATCH = do_DELETE = answer
 
@@ -41,6 +41,7 @@ def serve(handler, answer):
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), handler) as server:
         server.daemon_threads = True
         server.received, server.status, server.answer = [], 200, answer
+        server.respond = lambda _request: (server.status, server.answer)
         server.ports = {"client": server.server_address[1]}
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         yield server

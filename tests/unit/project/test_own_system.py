@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
 import subprocess
 import sys
 
@@ -71,6 +72,13 @@ def test_the_example_is_right_as_it_is(project, trial):
     assert len(findings) == 11 and not any(findings.values())
 
 
+def test_the_skeleton_of_a_python_client_in_the_docs_is_right(project, trial):
+    role, page = project / "roles" / NAME, (EXAMPLES_DIR.parent / "docs/clients.md").read_text()
+    (role / "files/client.py").write_text(re.search("(?s)```python\n(.*?)```", page)[1])
+    (role / "system.yml").write_text((role / "system.yml").read_text().partition("\nclient:")[0])
+    assert not any(dict(trial().findings()).values())
+
+
 @pytest.mark.parametrize("name", [NAME, "../x", "a.b.c", "nodes", ""])
 def test_a_new_system_needs_a_new_and_plain_name(project, change, name):
     with pytest.raises(InputError, match="name: given"):
@@ -101,7 +109,11 @@ def test_the_trial_finds_a_client_that_takes_a_lost_answer_for_a_failure(trial):
 @pytest.mark.parametrize(
     ("old", "new", "words"),
     [
-        ("type: http", "type: grpc", ":17: client.type: given 'grpc'; allowed: amqp, http, redis, sql"),
+        (
+            "type: http",
+            "type: grpc",
+            ":17: client.type: given 'grpc'; allowed: amqp, http, program, redis, sql",
+        ),
         ("mismatch", "mismach", "client.operations.cas: given 'mismach'; allowed: mismatch"),
         ("missing:", "mising:", "did you mean 'missing'"),
         ("$value}", "$val}", "client.operations.write: given '$val'"),

@@ -1,0 +1,84 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How a ready-made client gets access to a server: variables for its secrets, TLS, a login."""
+
+from __future__ import annotations
+
+import re
+from typing import Annotated, Any, Literal
+
+from pydantic import (
+    BeforeValidator,
+    Field,
+    JsonValue,
+    ValidatorFunctionWrapHandler,
+    WrapValidator,
+    model_validator,
+)
+
+from ...module_utils.load.client_variables import is_variable
+from ...module_utils.values import quoted
+from ..inputs.hand_written import HandWritten
+
+
+def _or_variable(given: Any, parse: ValidatorFunctionWrapHandler) -> Any:
+    return given if is_variable(given) else parse(given)
+
+
+Setting = Annotated[str, WrapValidator(_or_variable)]
+"""Text, or `{variable: NAME}`."""
+# Any value is taken as text, so that no error repeats it.
+Password = Annotated[str, BeforeValidator(lambda given: str(given)), WrapValidator(_or_variable)]
+Status = Annotated[int, Field(ge=200, le=599)]
+Method = Literal["GET", "PUT", "POST", "PATCH", "DELETE"]
+Target = Annotated[str, Field(pattern=r"^/[!-~]*$")]
+JsonPath = Annotated[str, Field(pattern=r"^\.")]
+
+
+class Tls(HandWritten):
+    """The certificates of a client: paths, or variables with the text of PEM files."""
+
+    ca: Setting = ""
+    certificate: Setting = ""
+    key: Setting = ""
+    server_name: Setting = ""
+    verify: bool = True
+
+    @property
+    def files(self) -> dict[str, str]:
+        """The paths in the role's `files/`, by key."""
+        given = {"ca": self.ca, "certificate": self.certificate, "key": self.key}
+        paths = {key: each for key, each in given.items() if each and isinstance(each, str)}
+        return {key: path for key, path in paths.items() if not path.startswith("/") and "\n" not in path}
+
+    @model_validator(mode="after")
+    def _sound(self) -> Tls:
+        if self.key and not self.certificate:
+            raise ValueError("certificate: is required but missing; the key belongs to one")
+        if self.ca and not self.verify:
+            raise ValueError("ca: given with `verify: false`; allowed: one of them")
+        return self
+
+
+OptionalTls = Annotated[
+    Tls | None, BeforeValidator(lambda given: {} if given is True else None if given is False else given)
+]
+
+
+class Login(HandWritten):
+    """The HTTP request that returns a token, the header that carries it, and the statuses that reject it."""
+
+    method: Method = "POST"
+    path: Target
+    body: JsonValue = None
+    value: JsonPath
+    header: str = "Authorization: Bearer $token"
+    expired: list[Status] = Field(default=[401])
+
+    @model_validator(mode="after")
+    def _carries_the_token(self) -> Login:
+        if not re.fullmatch(r"[\w-]+:[ -~]*\$token[ -~]*", self.header):
+            raise ValueError(
+                f"header: given {quoted(self.header)}; allowed: a line such as 'X-Token: $token'"
+            )
+        return self

@@ -1,0 +1,45 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the Ansible variables that clients use. No message repeats a value."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ..inputs.validation import InputError, word
+
+NAMES = "testbed_client_variables"
+"""The variable of a host with the names of all that its clients use."""
+
+
+def client_values(names: Iterable[str], variables: Mapping[str, Any]) -> dict[str, str]:
+    """Return the text of each variable that can be read."""
+    values = {}
+    for name in names:
+        with contextlib.suppress(Exception):  # undefined, or encrypted with another password
+            if isinstance(value := variables[name], (str, int, float)):
+                values[name] = str(value)
+    return values
+
+
+def required_values(names: Iterable[str], variables: Mapping[str, Any], host: str) -> dict[str, str]:
+    """Return the text of each variable; raises InputError."""
+    values = client_values(names, variables)
+    if missing := sorted(set(names) - set(values)):
+        allowed = "text from the inventory, an unlocked vault or -e"
+        raise InputError(
+            [
+                f"system.yml: variable {word(name)}: given none that {host} can use; allowed: {allowed}"
+                for name in missing
+            ]
+        )
+    return values
+
+
+def require_client_values(task_vars: Mapping[str, Any]) -> None:
+    """Raise InputError if a host of the cluster lacks a variable of its clients."""
+    for host in (name for group in ("nodes", "observers") for name in task_vars["groups"].get(group, ())):
+        variables = task_vars["hostvars"][host]
+        required_values(variables.get(NAMES, ()), variables, host)
