@@ -30,7 +30,7 @@ NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo search run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search link-backends setup-run setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo search gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search link-backends setup-run setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -44,6 +44,9 @@ search: SCENARIO = minikv_early_commit
 search: setup-run ## Create a lab with a small Raft store, and find its planted bug (BUDGET=4m)
 	@$(TESTBED) up
 	@$(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)
+
+gallery: setup-run ## Run each finding of docs/findings.md and its control once; resumes (ARGS='etcd --runs 5')
+	@PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running $(ARGS)
 
 run: setup-run ## Run SCENARIO=name (or all) on the running cluster; ARGS=-v shows every task
 	@$(TESTBED) run $(SCENARIO) $(ARGS)

@@ -1,0 +1,3 @@
+---
+galera_settings: default
+galera_addresses: "{{ groups['galera'] | map('extract', hostvars, 'testbed_address') }}"

@@ -1,0 +1,6 @@
+---
+name: MariaDB Galera with its default settings
+system: galera
+duration: 15s
+workload: {type: register, users: 6, think_time: 5ms, keys: 2, clients: [{to: each}]}
+expect: stale

@@ -1,0 +1,7 @@
+---
+name: MariaDB Galera with its strictest settings, serializable transactions
+system: galera
+options: {settings: strictest}
+duration: 15s
+workload: {type: list_append, promise: serializable, users: 6, think_time: 5ms, keys: 2, clients: [{to: each}]}
+expect: G2

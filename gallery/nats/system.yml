@@ -1,0 +1,23 @@
+---
+title: NATS JetStream
+packages: [nats-server]
+units: [nats-server.service]
+ports: {client: 4222, peer: 6222}
+data_paths: [/var/lib/nats]
+config_paths: [/etc/nats-server.conf, /etc/systemd/system/nats-server.service]
+log_errors: ["panic: "]
+self_contained: true
+reset:
+  - kill
+  - find /var/lib/nats -mindepth 1 -delete
+  - systemctl start nats-server.service
+workloads: [set]
+states: [leader]
+options:
+  sync_interval:
+    about: how often messages are written to the disk
+    variable: nats_sync_interval
+    type: word
+    words: [2m, always]
+client_packages: [nodejs]
+client: {type: program, command: [node, client.js]}

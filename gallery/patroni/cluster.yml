@@ -1,0 +1,7 @@
+---
+plugin: foundation.testbed.cluster
+testbed_id: gpatroni
+subnet: 10.83.2.0/24
+applications: [patroni]
+node_count: 3
+resource_limits: {memory: 1G}

@@ -1,0 +1,8 @@
+---
+plugin: foundation.testbed.cluster
+testbed_id: gpostgres
+subnet: 10.83.3.0/24
+node_count: 2
+partition_tolerance: 1
+nodes:
+  - {name: n1, applications: [postgresql], resource_limits: {memory: 1G}}

@@ -1,0 +1,14 @@
+---
+name: PostgreSQL 12.3 at serializable
+system: postgresql
+options: {release: "12.3"}
+duration: 30s
+workload:
+  type: list_append
+  promise: serializable
+  users: 8
+  think_time: 2ms
+  keys: 1
+  operations_per_key: 10
+  clients: [{to: any, options: {isolation: serializable}}]
+expect: G2

@@ -1,0 +1,2 @@
+---
+rabbitmq_addresses: "{{ groups['rabbitmq'] | map('extract', hostvars, 'testbed_address') }}"

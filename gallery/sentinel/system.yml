@@ -1,0 +1,34 @@
+---
+title: Redis with Sentinel
+packages: [redis-server]
+units: [redis-server.service, redis-sentinel.service]
+ports: {client: 6379, monitor: 26379}
+data_paths: [/var/lib/redis]
+config_paths: [/etc/redis, /etc/systemd/system/redis-server.service, /etc/systemd/system/redis-sentinel.service]
+log_errors: [REDIS BUG REPORT START]
+self_contained: true
+reset:
+  - kill
+  - find /var/lib/redis -mindepth 1 -delete
+  - in_order: systemctl start redis-server.service redis-sentinel.service
+workloads: [set, counter]
+states: [leader]
+send_to: leader
+options:
+  min_replicas:
+    about: min-replicas-to-write, with a lag of at most 2 s
+    variable: sentinel_min_replicas
+    type: number
+    default: 0
+    minimum: 0
+    maximum: 4
+client:
+  type: redis
+  operations:
+    health: {command: [INFO, replication], pattern: "role:master|master_link_status:up"}
+    leader: {command: [INFO, replication], pattern: "role:master"}
+    version: {command: [INFO, server], pattern: 'redis_version:(\S+)'}
+    add: {command: [SADD, $key, $value]}
+    elements: {command: [SMEMBERS, $key]}
+    increment: {command: [INCR, $key]}
+    count: {command: [GET, $key], default: 0}

@@ -1,0 +1,6 @@
+---
+plugin: foundation.testbed.cluster
+testbed_id: gzookeepe
+subnet: 10.83.7.0/24
+applications: [zookeeper]
+node_count: 3

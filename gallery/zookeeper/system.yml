@@ -1,0 +1,20 @@
+---
+title: ZooKeeper
+packages: [zookeeper, python3-kazoo]
+client_packages: [python3-kazoo]
+units: [zookeeper.service]
+ports: {client: 2181, peer: 2888, election: 3888}
+data_paths: [/var/lib/zookeeper]
+config_paths: [/etc/zookeeper, /etc/systemd/system/zookeeper.service]
+log_errors: [Digests are not matching]
+self_contained: true
+reset:
+  - kill
+  - rm -rf /var/lib/zookeeper/version-2
+  - systemctl start zookeeper.service
+workloads: [register]
+states: [leader]
+client_options:
+  sync:
+    about: send `sync` before each read
+    values: [true, false]
