@@ -75,21 +75,21 @@ class Lab:
         self.paths = paths
 
     @contextlib.contextmanager
-    def locked(self) -> Iterator[None]:
+    def locked(self, how: int = fcntl.LOCK_EX) -> Iterator[None]:
         """Hold the lab's lock, so that another provision or destroy of the lab waits."""
         self.paths.state_dir.mkdir(parents=True, exist_ok=True)
-        with self._lock():
+        with self._lock(how):
             try:
                 yield
             finally:
                 if not self.paths.home.exists():
-                    self.paths.lock.unlink()
+                    self.paths.lock.unlink(missing_ok=True)
 
-    def _lock(self) -> TextIO:
+    def _lock(self, how: int) -> TextIO:
         """Acquire the lock and return its file; a file that its last holder removed does not count."""
         while True:
             lock = self.paths.lock.open("w")
-            fcntl.flock(lock, fcntl.LOCK_EX)
+            fcntl.flock(lock, how)
             with contextlib.suppress(FileNotFoundError):
                 if os.path.samestat(os.fstat(lock.fileno()), self.paths.lock.stat()):
                     return lock

@@ -79,7 +79,7 @@ class PowerFault(ProviderFault[Switch]):
 
     def _cut_and_lose(self, switch: Switch) -> Record:
         witness = _witness(switch, self.entry_path)
-        with switch.exclusively():
+        with switch.cutting():
             if switch.running():
                 witness.write()
             killed = switch.cut()

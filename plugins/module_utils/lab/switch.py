@@ -88,3 +88,8 @@ class Switch:
     def exclusively(self) -> Iterator[None]:
         """Prevent other processes from switching the node on or off meanwhile."""
         yield
+
+    @contextlib.contextmanager
+    def cutting(self) -> Iterator[None]:
+        """Like `exclusively`, but other nodes can lose their power at the same time."""
+        yield

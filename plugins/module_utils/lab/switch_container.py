@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import os
 import re
 import signal
@@ -101,6 +102,13 @@ class ContainerSwitch(Switch):
     def exclusively(self) -> Iterator[None]:
         """Make a provision or destroy of the lab wait, as these start and stop nodes too."""
         with Lab(self.lab).locked():
+            yield
+
+    @contextlib.contextmanager
+    def cutting(self) -> Iterator[None]:
+        """Share the lab's lock with the cuts of other nodes."""
+        with Lab(self.lab).locked(fcntl.LOCK_SH), (self.node.paths.home / "cut.lock").open("w") as own:
+            fcntl.flock(own, fcntl.LOCK_EX)
             yield
 
     def cut(self) -> int:
