@@ -45,7 +45,7 @@ class Client:
         node, self._until_s, outcome = self.node, time.monotonic() + self._timeout_s, "fail"
         if f == "leader":
             return Completion("ok", status(self._endpoints[node])["leader"], None, node)
-        operation = {"read": self._read, "write": self._write, "cas": self._cas}[f]
+        operation: Any = {"read": self._read, "write": self._write, "cas": self._cas}[f]
         try:
             self._connect()
             outcome = "fail" if f == "read" else "info"
