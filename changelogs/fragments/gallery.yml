@@ -9,3 +9,6 @@ minor_changes:
   - "``system.yml`` has ``client_files``, ``client_variables``, ``send_to``, and options of the type ``word``."
   - "``testbed try`` takes a URL, and recognises a TLS port."
   - The agent has only the clients and workloads that the cluster's systems use.
+bugfixes:
+  - With ``lose_unsynced``, several containers lose their power together; they lost it one after the other.
+  - A search shrinks its gravest finding first, unless that one is rare.

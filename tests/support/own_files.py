@@ -20,7 +20,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import described_module
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.client_source import described_module
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import (
     Compiled,
@@ -68,7 +68,7 @@ def compile_scenario(cluster: Mapping[str, Any] | None = None, **keys: Any) -> C
 
 def client_module() -> ModuleType:
     """Return the ready-made client as the nodes get it, but on the test's own event loop."""
-    module = described_module(SYSTEM)
+    module = described_module(SYSTEM, Path("shipped"))
     del module.event_loop_policy
     return module
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 from .staging import await_program, read_staged
-from .system import client_module, status
+from .system import client_module, status, warm_up
 from .undo import UndoJournal
 
 
@@ -22,7 +22,9 @@ def monitor(folder: str) -> int:
     """Monitor the run staged in `folder` until told to stop."""
     from ..monitor.main import run_monitor
 
-    adapter = client_module(read_staged(Path(folder))["monitor"]["system"])
+    wanted = read_staged(Path(folder))["monitor"]
+    adapter = client_module(wanted["system"])
+    warm_up(wanted["system"], wanted["endpoints"])
     await_program(Path(folder), "monitor")
     return run_monitor(folder, adapter)
 

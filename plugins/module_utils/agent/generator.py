@@ -10,16 +10,15 @@ from pathlib import Path
 from ..load import locust
 from ..load.main import run_load
 from .staging import await_program, read_staged
-from .system import client_module
+from .system import client_module, warm_up
 
 
 def generate(folder: str, generator: str) -> int:
     """Run one load generator of the run staged in `folder`."""
     wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
     adapter = None if "locustfile" in wanted else client_module(wanted["system"])
-    if adapter and hasattr(adapter, "warm_up"):
-        for group in wanted["clients"]:
-            adapter.warm_up(group["endpoints"], group["options"])
+    for group in wanted["clients"] if adapter else ():
+        warm_up(wanted["system"], group["endpoints"], group.get("options"))
     program = await_program(Path(folder), "load", generator)
     if adapter is None:
         command = [*locust.command(), folder, generator]

@@ -100,7 +100,7 @@ class FaultRun:
     async def _live(self) -> None:
         fault = self._fault()
         if "where" in self.program:
-            await in_thread(system.prepare, self.program["where"]["system"])
+            await in_thread(system.warm_up, self.program["where"]["system"])
         await self.clock.until(self.start_s - max(fault.lead_s, CHECK_AHEAD_S))
         reasons = await in_thread(fault.capable, self.program["node"])
         kinds: dict[str, Any] = {

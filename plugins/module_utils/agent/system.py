@@ -8,6 +8,9 @@ import contextlib
 import importlib
 from typing import Any
 
+from ..load.client_settings import OWN_SERVER
+from ..load.client_variables import without_values
+
 
 def client_module(system: str) -> Any:
     """Return the adapter of a system, `roles/<system>/files/client.py`."""
@@ -17,14 +20,27 @@ def client_module(system: str) -> Any:
 def status(system: str) -> dict[str, Any]:
     """Return the status of this node's member: `{healthy, leader, revision, error}`; never raises."""
     try:
-        return dict(client_module(system).status())
+        return _without_secrets(client_module(system).status())
     except Exception as error:
         return {
             "healthy": False,
             "leader": False,
             "revision": None,
-            "error": f"{type(error).__name__}: {error}",
+            "error": without_values(f"{type(error).__name__}: {error}"),
         }
+
+
+def _without_secrets(answer: Any) -> dict[str, Any]:
+    return {
+        key: without_values(str(each)) if key == "error" and each else each
+        for key, each in dict(answer).items()
+    }
+
+
+def warm_up(system: str, endpoints: dict[str, str] = OWN_SERVER, options: Any = None) -> None:
+    """Import an adapter, and start the programs of a ready-made one ahead of their use; never raises."""
+    with contextlib.suppress(Exception):
+        client_module(system).testbed_warm_up(endpoints, options or {})
 
 
 def prepare(system: str) -> None:
@@ -36,7 +52,7 @@ def prepare(system: str) -> None:
 def leader_status(system: str) -> dict[str, Any]:
     """Return a status with at least `leader`, by the adapter's quick query if it has one; never raises."""
     try:
-        return dict(client_module(system).leader_status())
+        return _without_secrets(client_module(system).leader_status())
     except Exception:  # the full status says what is wrong
         return status(system)
 
@@ -46,4 +62,4 @@ def version(system: str) -> str:
     try:
         return str(client_module(system).version())
     except Exception as error:
-        return f"unknown ({type(error).__name__}: {error})"
+        return without_values(f"unknown ({type(error).__name__}: {error})")

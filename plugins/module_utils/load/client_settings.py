@@ -9,6 +9,8 @@ from typing import Any
 
 FRAMING_HEADERS = ("content-length", "transfer-encoding")
 """Headers that a user cannot set, as the HTTP client decides where a body ends."""
+OWN_SERVER = {"own": "127.0.0.1"}
+"""The endpoints of a node's health check."""
 PROGRAM = "the client program"
 """The start of each error that a client program has caused itself."""
 REPLACED = ("tls", "login")

@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import json
+from collections import deque
 from collections.abc import Mapping
 from typing import Any, Callable
+from urllib.parse import quote
 
 from ..linux.files import read_json, write_json
 from ..paths import CLIENT_VARIABLES
+from .client_settings import PROGRAM
 
 HIDDEN = "(hidden)"
 AS_WRITTEN = ("operations", "queue_arguments")
@@ -21,6 +24,8 @@ SHORTEST_SECRET = 4
 
 VALUES: dict[str, str] = {}
 """The variables that this process has read, or was given on the controller."""
+TOKENS: deque[str] = deque(maxlen=100)
+"""The latest tokens of logins, which are hidden too."""
 
 
 def is_variable(value: Any) -> bool:
@@ -54,9 +59,9 @@ def with_values(settings: Mapping[str, Any], value_of: Callable[[str], Any] = va
 
 def without_values(text: str) -> str:
     """Return an error message without the values of variables, which a server or a driver may repeat."""
-    for value in sorted((each.strip() for each in VALUES.values()), key=len, reverse=True):
-        if len(value) >= SHORTEST_SECRET:
-            for form in (value, json.dumps(value)[1:-1], repr(value)[1:-1]):
+    for value in sorted((each.strip() for each in (*VALUES.values(), *TOKENS)), key=len, reverse=True):
+        if len(value) >= SHORTEST_SECRET and value not in PROGRAM:
+            for form in (value, json.dumps(value)[1:-1], repr(value)[1:-1], quote(value, safe="")):
                 text = text.replace(form, HIDDEN)
     return text
 

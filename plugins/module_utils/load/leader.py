@@ -11,6 +11,8 @@ from typing import Any, Callable, Optional
 
 from .clients import Group, Outcome
 
+CLAIMS = (True, False, None)
+"""What the operation may return; 1 and 0 are equal to the first two."""
 ASK_EVERY_S = 0.2
 WAIT_S, POLL_S = 0.5, 0.02
 """How long an operation waits for a leader, which is less than the engine's grace; and how often it looks."""
@@ -29,8 +31,9 @@ class Claims:
             claims = self._claims  # an answer counts only for the phase in which it was asked for
             try:
                 answer = await self._clients[node].invoke("leader", "testbed-health", None)
-                claims[node] = bool(answer.value) if answer.type == "ok" else None
-                self._error = answer.error
+                is_clear = answer.type == "ok" and answer.value in CLAIMS
+                claims[node] = bool(answer.value) if is_clear else None
+                self._error = answer.error or "the answer is neither true nor false"
             except Exception as error:  # the user's code
                 claims[node], self._error = None, type(error).__name__
             await asyncio.sleep(ASK_EVERY_S)

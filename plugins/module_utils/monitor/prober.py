@@ -11,6 +11,7 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 from ..linux.files import Lines
+from ..load.client_variables import without_values
 from ..load.clients import Group, Numbers, Slot
 from ..run_clock import RunClock
 
@@ -82,6 +83,7 @@ class Prober:
         asked = asyncio.ensure_future(slot.client.invoke(probe.kind, key, value))
         await asyncio.wait([asked], timeout=TIMEOUT_S)
         ok, error = _outcome(asked)
+        error = error and without_values(str(error))
         latency_ms = round((self._clock.now_s() - probe.t_s) * 1000.0, 3)
         self._lines.append({**probe._asdict(), "ok": ok, "latency_ms": latency_ms, "error": error})
         asked.add_done_callback(lambda _done: _give(group, slot, _done))

@@ -22,13 +22,15 @@ from ..inputs.hand_written import HandWritten
 
 
 def _or_variable(given: Any, parse: ValidatorFunctionWrapHandler) -> Any:
+    if isinstance(given, dict) and not is_variable(given):
+        raise ValueError("given another mapping; allowed: text, or {variable: NAME}")
     return given if is_variable(given) else parse(given)
 
 
 Setting = Annotated[str, WrapValidator(_or_variable)]
 """Text, or `{variable: NAME}`."""
 # Any value is taken as text, so that no error repeats it.
-Password = Annotated[str, BeforeValidator(lambda given: str(given)), WrapValidator(_or_variable)]
+Password = Annotated[Setting, BeforeValidator(lambda given: given if is_variable(given) else str(given))]
 Status = Annotated[int, Field(ge=200, le=599)]
 Method = Literal["GET", "PUT", "POST", "PATCH", "DELETE"]
 Target = Annotated[str, Field(pattern=r"^/[!-~]*$")]

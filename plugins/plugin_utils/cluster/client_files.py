@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
@@ -26,8 +27,22 @@ def is_in(folder: Path, name: str) -> bool:
 
 def files_in(folder: Path, names: Iterable[str]) -> list[Path]:
     """Return the named files, and those in the named folders."""
-    paths = {path for name in names for path in (folder / name, *(folder / name).rglob("*"))}
-    return sorted(path for path in paths if path.is_file() and "__pycache__" not in path.parts)
+    return sorted({path for name in names for path in _files_below(folder / name)})
+
+
+def _files_below(path: Path, above: tuple[Path, ...] = ()) -> Iterator[Path]:
+    """Follow links, as package managers make them, unless they lead in a circle."""
+    if path.is_file():
+        yield path
+    elif path.is_dir() and path.name != "__pycache__" and path.resolve() not in above:
+        for each in path.iterdir():
+            yield from _files_below(each, (*above, path.resolve()))
+
+
+def _is_encrypted(path: Path) -> bool:
+    with contextlib.suppress(OSError), path.open("rb") as file:
+        return file.read(15) == b"$ANSIBLE_VAULT;"
+    return False
 
 
 def file_problems(folder: Path, names: Mapping[str, str]) -> Iterator[str]:
@@ -35,6 +50,8 @@ def file_problems(folder: Path, names: Mapping[str, str]) -> Iterator[str]:
     missing = {key: name for key, name in names.items() if not is_in(folder, name)}
     for key, name in missing.items():
         yield f"{key}: given {quoted(name)}; allowed: a path in {os.path.relpath(folder)}/"
+    for key in (key for key in names.keys() - missing.keys() if _is_encrypted(folder / names[key])):
+        yield f"{key}: given an encrypted file; allowed: a plain one, or {{variable: NAME}} from the vault"
     size_mb = 0 if missing else sum(path.stat().st_size for path in files_in(folder, names.values())) / 1e6
     if size_mb > MOST_MB:
         yield f"client_files: given {size_mb:.0f} MB; allowed: {MOST_MB} MB. Put the rest into the image"

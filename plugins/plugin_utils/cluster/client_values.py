@@ -28,7 +28,7 @@ def required_values(names: Iterable[str], variables: Mapping[str, Any], host: st
     """Return the text of each variable; raises InputError."""
     values = client_values(names, variables)
     if missing := sorted(set(names) - set(values)):
-        allowed = "text from the inventory, an unlocked vault or -e"
+        allowed = "text from -e @FILE; in a lab, also from the inventory or its unlocked vault"
         raise InputError(
             [
                 f"system.yml: variable {word(name)}: given none that {host} can use; allowed: {allowed}"

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from ...module_utils.load.client_settings import FRAMING_HEADERS
+from ...module_utils.load.client_variables import with_values
 from ...module_utils.workload import Workload
 from ..inputs.validation import no_effect, word
 from .clients import Client, Http, Operation, Request, Transaction
@@ -28,6 +29,8 @@ def client_warnings(
         for name in ("default", "pattern"):
             if getattr(operation, name) is not None and f not in with_value:
                 yield no_effect(f"{key}.{name}", "the operation returns no value")
+    if isinstance(password := client.settings.get("password"), str) and password.startswith("{'"):
+        yield "password: this mapping is used as text; for a variable, write {variable: NAME}"
     if isinstance(client, Http):
         for name in (name for name in client.headers if name.lower() in FRAMING_HEADERS):
             yield no_effect(f"headers.{name}", "the client sends the length of each body itself")
@@ -45,6 +48,8 @@ def _may_send(workload: type[Workload], f: str) -> bool:
 
 def _of_operation(operation: Operation) -> Iterator[str]:
     if isinstance(operation, Request):
+        if with_values({"body": operation.body}, str) != {"body": operation.body}:
+            yield "body: {variable: ...} is not replaced in an operation; it is sent as it is written"
         for status in operation.missing:
             if status in operation.refusals:
                 yield no_effect("missing", f"{status} is also in refusals")

@@ -165,7 +165,7 @@ class Driver(Client):
         return {f"tls.{key}": path for key, path in self.tls.files.items()} if self.tls else {}
 
     @model_validator(mode="after")
-    def _has_a_health_check(self) -> Client:
+    def _has_a_health_check(self) -> Driver:
         if not {"read", "health"} & set(self.operations):
             raise ValueError(
                 "operations: given neither read nor health; allowed: at least one, to check nodes"

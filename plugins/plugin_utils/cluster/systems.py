@@ -10,7 +10,6 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from types import ModuleType
 from typing import Annotated, Any, Literal, cast
 
 from ansible import constants as C
@@ -19,7 +18,7 @@ from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads, workload_class
+from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import RegularExpression, WorkloadName, short_name
 from ..inputs.hand_written import HandWritten
@@ -205,35 +204,6 @@ class System(HandWritten):
 
 CLUSTER_SYSTEMS: dict[str, System] = {}
 """The systems of the cluster file that this process has read; none with another kind of inventory."""
-
-
-def client_source(name: str) -> str:
-    """Return the `client.py` of a system whose client is described as data; empty for any other."""
-    system = read_system(name)
-    if not system.client:
-        return ""
-    workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
-    operations = system.client.described or {f for workload in workloads for f in workload.mix}
-    description = {
-        **system.client.settings,
-        "settable": system.client.settable,
-        "port": system.ports["client"],
-        "states": system.states,
-        "read_only": sorted({"read"}.union(*(workload.read_only for workload in workloads))),
-        "returns_value": sorted({f for workload in workloads for f in workload.returns_value}),
-        "refusals": sorted({error for workload in workloads for error in workload.refusals}),
-        "probes": ["read", "write"] if "write" in operations else ["read"],
-    }
-    module = f"{COLLECTION}.roles.observer.files.client_{system.client.type}"
-    return f"from {module} import Client as Base\nglobals().update(Base.adapter({description!r}, __file__))\n"
-
-
-def described_module(name: str) -> ModuleType:
-    """Return the `client.py` of a system whose client is described as data, imported on the controller."""
-    module = ModuleType("client")
-    module.__file__ = str(all_systems()[name] / "files/client.py")
-    exec(client_source(name), vars(module))
-    return module
 
 
 def roles_path() -> list[Path]:

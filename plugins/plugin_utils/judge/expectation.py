@@ -38,7 +38,7 @@ def with_expectation(
 def expected_notes(checks: Sequence[JudgedCheck]) -> list[str]:
     """Return a sentence for each check that has passed with anomalies."""
     return [
-        f"Expected: {check.reason}" + f" All kinds: {counted(check.kinds)}." * (len(check.kinds) > 1)
+        f"Found {counted(check.kinds)}. " * (len(check.kinds) > 1) + check.reason
         for check in checks
         if check.anomalies and check.verdict == "pass"
     ]

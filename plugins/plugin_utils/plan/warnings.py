@@ -10,6 +10,7 @@ from typing import Any
 from ...module_utils.fault import ClusterView
 from ...module_utils.words import listed
 from ..inputs.validation import word
+from ..records.anomaly_kinds import KINDS
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .load import generator_hosts
@@ -21,6 +22,8 @@ def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]
     if each := scenario.workload.max_in_flight:
         users = min(each * len(generator_hosts(scenario.workload, cluster)), MOST_USERS)
         yield f"workload.max_in_flight: is deprecated; write `users: {users}`, the limit of all generators"
+    if scenario.expect and scenario.expect not in KINDS:
+        yield f"expect: {word(scenario.expect)} is no standard kind; only a checker of your own can find it"
     yield from unused_parts(scenario, cluster)
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import socket
 import ssl
 from typing import NamedTuple
@@ -31,9 +32,10 @@ class Server(NamedTuple):
 
 def find_server(given: str, system: System, timeout_s: float) -> Server:
     """Return the server at an address or a URL; raises InputError unless it fits the client."""
-    shown = given.rpartition("@")[2].partition("?")[0]  # without passwords
+    address = re.sub(r"^(\w+://)?.*@", r"\1", given.strip())
+    shown = address.partition("?")[0]  # without passwords
     try:
-        url = urlsplit(given.strip() if "://" in given else f"//{given.strip()}")
+        url = urlsplit(address if "://" in address else f"//{address}")
         host = url.hostname or "127.0.0.1"
         port = url.port or PORTS.get(url.scheme) or system.ports["client"]
         socket.create_connection((host, port), timeout_s).close()
@@ -44,7 +46,9 @@ def find_server(given: str, system: System, timeout_s: float) -> Server:
     if is_plain and (url.scheme in ("https", "rediss", "amqps") or _speaks_tls(host, port, timeout_s)):
         remedy = "give the client in system.yml `tls: {ca: FILE}`, or `tls: {verify: false}`"
         raise InputError([f"server: given {shown!r}, which speaks TLS; {remedy}"])
-    parts = {"login": url.username or url.password, "path": url.path.strip("/"), "query": url.query}
+    if isinstance(client, Driver) and client.tls and url.scheme in ("http", "redis", "amqp"):
+        raise InputError([f"server: given {shown!r}; allowed: {url.scheme}s://, as the client has tls"])
+    parts = {"login": "@" in given, "path": url.path.strip("/"), "query": url.query}
     return Server(host, port, [name for name, part in parts.items() if part])
 
 

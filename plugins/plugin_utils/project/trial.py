@@ -19,12 +19,14 @@ from ...module_utils.agent.system import client_module
 from ...module_utils.load.client_variables import VALUES, without_values
 from ...module_utils.load.clients import Outcome, make_client
 from ...module_utils.load.engine import GRACE_S
+from ...module_utils.load.leader import CLAIMS
 from ...module_utils.load.main import run_load
 from ...module_utils.words import listed
 from ...module_utils.workload import workload_class
+from ..cluster.client_source import described_module
 from ..cluster.client_values import required_values
 from ..cluster.clients import Sql
-from ..cluster.systems import described_module, read_system
+from ..cluster.systems import read_system
 from ..inputs.exit_status import ExitStatus
 from ..inputs.fields import short_name
 from ..inputs.printable import printable
@@ -79,9 +81,14 @@ class Trial:
         self.system, self.name, self.timeout_s = read_system(name), short_name(name), timeout_s
         self.host, self.port, self.unused = find_server(address, self.system, timeout_s)
         self.prefix, self.address = f"trial-{time.time_ns()}-", f"{self.host}:{self.port}"
+        self.files = tempfile.TemporaryDirectory()
         VALUES.update(required_values(self.system.variables, variables or {}, "the trial"))
         try:
-            self.module = described_module(name) if self.system.client else client_module(self.name)
+            self.module = (
+                described_module(name, Path(self.files.name))
+                if self.system.client
+                else client_module(self.name)
+            )
             if isinstance(self.system.client, Sql):  # it imports its library when it connects
                 import_module({"postgresql": "psycopg2", "mysql": "pymysql"}[self.system.client.server])
         except ModuleNotFoundError as error:
@@ -107,6 +114,7 @@ class Trial:
         script = [step for step in SCRIPT if {step[1], "write"} <= operations]
         async with self._client(self.address) as client:
             findings = [(title, await self._step(client, *step)) for title, *step in script]
+            findings += [(f, await self._state(client, f)) for f in self._of_nodes()]
         f = "write" if script else "read"
         return [
             *findings,
@@ -117,7 +125,7 @@ class Trial:
     @contextlib.asynccontextmanager
     async def _client(self, address: str) -> AsyncIterator[Any]:
         if self.system.client:
-            await asyncio.to_thread(self.module.warm_up, {"server": address}, {})
+            await asyncio.to_thread(self.module.testbed_warm_up, {"server": address}, {})
         client = make_client(self.module, {"server": address}, self.timeout_s, {})
         yield client
         await client.close()
@@ -140,6 +148,18 @@ class Trial:
         return (
             f"it returns {done.value!r}; expected {detail!r}" if f == "read" and done.value != detail else ""
         )
+
+    def _of_nodes(self) -> list[str]:
+        """Return the operations with which nodes ask a ready-made client about their server."""
+        client = self.system.client
+        return [f for f in ("health", *self.system.states) if client and f in (client.described or [f])]
+
+    async def _state(self, client: Any, f: str) -> str:
+        done = await self._invoke(client, f, "health", None)
+        if done.type != "ok":
+            return f"{_words(done)}; expected ok"
+        is_unclear = f == "leader" and done.value not in CLAIMS
+        return printable(f"it returns {done.value!r}; expected true or false") if is_unclear else ""
 
     async def _dead_server(self, f: str) -> str:
         relay = Relay(self.host, self.port)
@@ -210,7 +230,8 @@ def try_client(
     trial = Trial(system, server, timeout_s, variables)
     if trial.unused:
         show(f"Only host and port of the URL are used, not its {listed(trial.unused)}.")
-    findings = dict(trial.findings())
+    with trial.files:
+        findings = dict(trial.findings())
     for title, problem in findings.items():
         show(f"WRONG  {title}: {without_values(problem)}" if problem else f"ok     {title}")
     if wrong := sum(map(bool, findings.values())):

@@ -38,7 +38,9 @@ def sentence(results: Results, plan: Plan | None) -> str:
     if results.verdict == "fail":
         return _broken(system, results, faults)
     if results.anomalies:
-        return f"{system} showed the expected anomaly: {_contradicted(results)}{_blamed(results, faults)}."
+        graver = ", and a graver one" if plan and plan.expect != results.anomalies[0].kind else ""
+        found = _contradicted(results) + _blamed(results, faults)
+        return f"{system} showed the expected anomaly{graver}: {found}."
     facts = _facts(results)
     kept = f"{system} met all criteria{_while(faults)}"
     return f"{kept}: {listed(facts)}." if facts else f"{kept}."

@@ -15,7 +15,8 @@ from pathlib import Path, PurePosixPath
 from ...module_utils.paths import CORE_CHECKSUM
 from ...module_utils.workload import ADDED_ROLES, role_folders, workload_class
 from ..cluster.checksums import role_checksum
-from ..cluster.systems import CLUSTER_SYSTEMS, client_source
+from ..cluster.client_source import client_source
+from ..cluster.systems import CLUSTER_SYSTEMS
 from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -106,6 +106,10 @@ class Scenario(HandWritten):
             self._scale_times()
         if self.expect:
             self.expect = expected_kind(self.expect, self.workload)
+            if "detection_power" in self.success_criteria:
+                raise ValueError(
+                    "expect: given with detection_power, which needs no anomaly; allowed: one of them"
+                )
             self.success_criteria = self.success_criteria or {"data_consistency": 1.0}
         if not self.success_criteria and self.conditions:
             raise ValueError("success_criteria: is required but missing; only a load test has defaults")

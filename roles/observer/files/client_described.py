@@ -15,14 +15,13 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any, Callable, ClassVar
 
-from ....plugins.module_utils.load.client_settings import with_options
+from ....plugins.module_utils.load.client_settings import OWN_SERVER, with_options
 from ....plugins.module_utils.load.client_variables import with_values, without_values
 from ....plugins.module_utils.load.clients import ThreadClient
 from .client_connection import Completion, event_loop_policy, place_of
 
 PLACEHOLDER = re.compile(r"\$(\$|key|value|[1-3])")
 STATUS_TIMEOUT_S = 1.0
-OWN_SERVER = {"own": "127.0.0.1"}
 STAND_INS = {"read": "health", "health": "read"}
 Data = dict[str, Any]
 
@@ -79,7 +78,7 @@ def decoded(answer: Any) -> Any:
 
 def matched(pattern: str, answer: Any) -> Any:
     """Return the pattern's group in an answer, or whether the pattern occurs if it has no group."""
-    match = re.search(pattern, as_text(answer))
+    match = None if answer is None else re.search(pattern, as_text(answer))
     return match and decoded(match[1]) if re.compile(pattern).groups else bool(match)
 
 
@@ -182,7 +181,7 @@ class Described:
             "status": client.status,
             "leader_status": client.leader_status,
             "version": client.version,
-            "warm_up": client.warm_up,
+            "testbed_warm_up": client.warm_up,
             "event_loop_policy": event_loop_policy,
             "PROBES": description["probes"],
             "OPTIONS_IN_FINAL_READ": True,

@@ -11,7 +11,7 @@ import urllib.parse
 from typing import Any
 
 from ....plugins.module_utils.load.client_settings import FRAMING_HEADERS
-from ....plugins.module_utils.load.client_variables import without_values
+from ....plugins.module_utils.load.client_variables import TOKENS, without_values
 from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of
 from .client_described import Data, Described, Failed, Refused, arguments_of, filled, reason_of
 from .client_tls import tls_of
@@ -164,6 +164,7 @@ class Client(Described):
             token = None
         if not (isinstance(token, str) and re.fullmatch("[ -~]+", token)):
             return Failed(f"login: the answer has no token at {login['value']}")
+        TOKENS.append(token)
         return f"{login['header'].replace('$token', token)}\r\n"
 
     async def close(self) -> None:

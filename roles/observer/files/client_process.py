@@ -58,9 +58,9 @@ class Process:
             ["/bin/sh", "-c", GUARD, str(self._child.pid)],
             stdin=pipe, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True,
         )  # fmt: skip
-        self.problem, self.started_s, self._heard_s, self._errors = "", time.monotonic(), 0.0, b""
+        self.problem, self.started_s, self._last_answered, self._errors = "", time.monotonic(), 0, b""
         self._lock, self._ids = threading.Lock(), itertools.count(1)
-        self._open: dict[int, Future[Answer]] = {}
+        self._open: dict[int, tuple[float, Future[Answer]]] = {}
         self._requests: SimpleQueue[bytes] = SimpleQueue()
         self._error_reader = threading.Thread(
             target=self._read_errors, args=[self._child.stderr], daemon=True
@@ -70,9 +70,10 @@ class Process:
         threading.Thread(target=self._write, args=[self._child.stdin], daemon=True).start()
 
     @property
-    def silent_s(self) -> float:
-        """For how long the program has owed answers without giving any."""
-        return time.monotonic() - self._heard_s if self._open else 0.0
+    def behind_s(self) -> float:
+        """The age of the oldest request that the program may not have read: it has answered no later one."""
+        unread = self._open.get(self._last_answered + 1)
+        return time.monotonic() - unread[0] if unread else 0.0
 
     def ask(self, request: dict[str, Any]) -> Future[Answer]:
         """Send a request. If the program ends without an answer, the outcome is unknown."""
@@ -82,9 +83,8 @@ class Process:
             if self.problem:
                 answer.set_result({"type": "info", "error": self.problem})
                 return answer
-            if not self._open:
-                self._heard_s = time.monotonic()
-            self._open[number := next(self._ids)] = answer
+            number = next(self._ids)
+            self._open[number] = time.monotonic(), answer
         self._requests.put(json.dumps({"id": number, **request}).encode() + b"\n")
         return answer
 
@@ -97,7 +97,7 @@ class Process:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self._child.pid, signal.SIGKILL)
         self._requests.put(b"")
-        for answer in unanswered.values():
+        for _sent_s, answer in unanswered.values():
             answer.set_result({"type": "info", "error": self.problem})
 
     def _write(self, stream: IO[bytes]) -> None:
@@ -125,8 +125,8 @@ class Process:
         with self._lock:
             if answer is None or answer["id"] not in self._open:
                 return False
-            self._heard_s = time.monotonic()
-            self._open.pop(answer["id"]).set_result(answer)
+            self._last_answered = max(self._last_answered, answer["id"])
+            self._open.pop(answer["id"])[1].set_result(answer)
         return True
 
     def _last_words(self) -> str:

@@ -18,7 +18,7 @@ from .client_described import Data, Described, Failed, Refused
 from .client_process import Process
 
 PATIENCE_S = 10.0
-"""Time for a program to start; one that is silent for so long after a timeout is replaced."""
+"""Time for a program to start; one that is so much later than the timeout is replaced."""
 RESTART_S = 0.5
 """Shortest time between two starts of a program."""
 OWN_SHARE = 0.9
@@ -35,7 +35,7 @@ class Client(Described):
     def operation(self, f: str) -> Data:
         """Pass on every operation, except for the probes' reads if no workload has any."""
         return {
-            "f": "health" if f == "read" and "write" not in self.description["probes"] else f,
+            "f": "health" if f == "read" and f not in self.description["returns_value"] else f,
             "default": None,
         }
 
@@ -75,13 +75,15 @@ class Client(Described):
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send one line, and wait for its answer."""
         process, timeout_ms = self._process(self.node), round(OWN_SHARE * self.timeout_s * 1000)
+        if process.behind_s > self.timeout_s + PATIENCE_S:
+            process.end("hung, and was killed")
+        elif process.behind_s > self.timeout_s:  # a queue of old requests would outlast the fault
+            raise Failed(f"{PROGRAM} is still busy with requests that have timed out")
         asked = process.ask({"f": operation["f"], "key": key, "value": value, "timeout_ms": timeout_ms})
         try:
             answer = await asyncio.wait_for(asyncio.wrap_future(asked), self.timeout_s)
         except asyncio.TimeoutError:
-            if process.silent_s > self.timeout_s + PATIENCE_S:
-                process.end("hung, and was killed")
-            raise OSError(process.problem or f"{PROGRAM} did not answer in time") from None
+            raise OSError(f"{PROGRAM} did not answer in time") from None
         error = str(answer.get("error") or "an error without a message")
         if answer["type"] == "fail":
             raise Refused(error) if error in self.description["refusals"] else Failed(error)

@@ -58,6 +58,10 @@ def test_a_client_that_cannot_ask_for_the_leader_says_why(monkeypatch):
     assert writes(monkeypatch, (None,) * 3) == [{"no node answers the operation leader: down"}]
 
 
+def test_text_is_no_claim(monkeypatch):
+    assert writes(monkeypatch, ("false", "OFF", True)) == [{"c"}]
+
+
 def groups(*targets, cluster=None, **system):
     write_system(client={"type": "program", "command": "x"}, **system)
     clients = {"clients": [{"to": to} for to in targets]} if targets else {}

@@ -85,7 +85,7 @@ def test_the_trial_recognises_a_tls_port(secured):
 def test_the_trial_takes_a_url_and_names_what_it_leaves_out(http):
     describe(http)
     port = http.ports["client"]
-    server = find_server(f" http://me:{SECRET}@127.0.0.1:{port}/v1 ", read_system("own"), 0.5)
+    server = find_server(f" http://me:{SECRET}#@127.0.0.1:{port}/v1 ", read_system("own"), 0.5)
     assert server == ("127.0.0.1", port, ["login", "path"])
 
 
@@ -94,6 +94,7 @@ def test_the_trial_takes_a_url_and_names_what_it_leaves_out(http):
     [
         ({"tls": {"ca": "none.pem"}}, "client.tls.ca: given 'none.pem'; allowed: a path in roles/own/files/"),
         ({"tls": {"ca": "../system.yml"}}, "client.tls.ca: given"),
+        ({"tls": {"ca": {"var": "x"}}}, "client.tls.ca: given another mapping"),
         ({"tls": {"key": "/k"}}, "client.tls.certificate: is required but missing"),
         ({"tls": {"ca": "/c", "verify": False}}, "client.tls.ca: given with `verify: false`"),
         ({"login": LOGIN | {"header": "X-Token"}}, "client.login.header: given 'X-Token'"),
@@ -111,9 +112,11 @@ def guarded(http):
 
     def respond(request):
         if request.line != "POST /login":
-            return 200 if request.headers["Authorization"] == f"Bearer t{http.token}" else 401, http.answer
+            return 200 if request.headers[
+                "Authorization"
+            ] == f"Bearer token{http.token}" else 401, http.answer
         http.token += 1
-        return 200 if SECRET in request.body else 403, json.dumps({"token": f"t{http.token}"})
+        return 200 if SECRET in request.body else 403, json.dumps({"token": f"token{http.token}"})
 
     http.token, http.respond, VALUES["secret"] = 0, respond, SECRET
     describe(http, login=LOGIN, headers={"X-Test": str(Path.cwd())})
@@ -139,6 +142,11 @@ def test_an_expired_token_is_renewed_without_failing_the_operation(guarded):
 def test_an_operation_has_certainly_failed_if_its_login_has(guarded):
     VALUES["secret"] = "wrong"
     assert send(WRITE)[0][::2] == ("fail", "login: status 403")
+
+
+def test_a_token_that_the_server_repeats_is_hidden(guarded):
+    guarded.answer = "bad token1"
+    assert send(WRITE)[0].error.endswith("'bad (hidden)'")
 
 
 def test_an_answer_with_the_token_in_another_place_is_not_repeated(guarded):

@@ -92,11 +92,13 @@ def test_a_late_answer_is_not_taken_for_that_of_the_next_request(program):
     assert send(WRITE)[0].value == 2
 
 
-def test_a_program_that_hangs_is_replaced(program, monkeypatch):
-    monkeypatch.setattr(client_program, "PATIENCE_S", -1)
+def test_a_program_that_hangs_gets_no_more_requests_and_is_then_replaced(program, monkeypatch):
+    monkeypatch.setattr(client_program, "PATIENCE_S", 999)
     monkeypatch.setattr(client_program, "RESTART_S", 0)
     program("answer(request) if request['value'] else sys.stdin.read()")
-    assert send(("write", "k", 0), timeout_s=0.01)[0].error == "the client program hung, and was killed"
+    assert [done.type for done in send(("write", "k", 0), WRITE, timeout_s=0.01)] == ["info", "fail"]
+    monkeypatch.setattr(client_program, "PATIENCE_S", 0)
+    assert send(WRITE, timeout_s=0.01)[0].error == "the client program hung, and was killed"
     assert send(WRITE)[0].type == "ok"
 
 
@@ -134,6 +136,17 @@ def test_the_agent_has_the_roles_whose_code_or_workloads_a_system_uses(project):
     write_system(workloads=["registry"], client={"type": "program", "command": "x"})
     read_inventory()
     assert any(name.endswith("/roles/service/files/client.py") for name in agent_files())
+
+
+def test_a_link_among_the_files_of_a_client_is_followed_once(project):
+    Path("roles/own/files/lib").mkdir(parents=True)
+    Path("real").mkdir()
+    Path("real/a.js").touch()
+    for link in ("roles/own/files/lib/link", "real/loop"):
+        Path(link).symlink_to(project / "real")
+    write_system(client_files=["lib"], client={"type": "program", "command": "x"})
+    read_inventory()
+    assert [name.partition("/files/")[2] for name in agent_files() if ".js" in name] == ["lib/link/a.js"]
 
 
 VALUES = st.none() | st.booleans() | st.integers() | st.floats() | st.sampled_from(["ok", "info", "x", []])

@@ -91,6 +91,7 @@ def test_a_new_system_needs_a_new_and_plain_name(project, change, name):
         (", missing: [404]", "", "read a missing key", "it returns fail (status 404); expected ok"),
         ("$value}", "$1}", "write", "fail (system.yml uses $1, but the value has no such part)"),
         (".value", ".data", "read what was written", "no JSON value at .data in the answer"),
+        ("    read:", "    health: {path: /up}\n    read:", "health", "(status 404); expected ok"),
         ("409", "412", "compare-and-set that does not match", "info (status 409); expected fail (mismatch)"),
         ("/keys/$key", "/keys", "read another key with a slash", "it returns 4; expected None"),
     ],
