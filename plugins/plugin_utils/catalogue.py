@@ -19,6 +19,7 @@ from ..module_utils.workload import Workload, all_workloads
 from .cluster.systems import all_systems, read_system
 from .contracts.schema import contract_schema
 from .fault_modules import fault_module, runtime
+from .gallery.page import findings_page
 from .judge.criteria import all_criteria
 from .pipeline.file import pipeline_schema
 from .scenario.schema import scenario_schema
@@ -157,6 +158,7 @@ GENERATED: dict[str, Callable[[], str]] = {
     **{f"plugins/modules/{kind}.py": partial(fault_module, kind) for kind in fault_kinds()},
     "meta/runtime.yml": runtime,
     "docs/faults.md": partial(_page, "faults.md", catalogue),
+    "docs/findings.md": partial(_page, "findings.md", findings_page),
     "docs/providers.md": partial(_page, "providers.md", abilities),
     "docs/search.md": partial(_page, "search.md", variants),
     "docs/criteria.md": partial(_page, "criteria.md", criteria),

@@ -1,9 +1,11 @@
 // A client program (docs/clients.md) for JetStream. Each set is a subject of one stream with three replicas.
+const { existsSync } = require("node:fs");
 const net = require("node:net");
 const readline = require("node:readline");
 const { randomUUID } = require("node:crypto");
 
 const STREAM = { name: "sets", subjects: ["sets.*"], storage: "file", num_replicas: 3 };
+const STORE = "/var/lib/nats/jetstream";
 const NO_STREAM = 10059;
 
 let connection = null;
@@ -49,6 +51,7 @@ async function ask(server, subject, body) {
   return answer;
 }
 
+const isEmptyServer = () => existsSync(STORE) && !existsSync(`${STORE}/$G/streams/sets`);
 const streamInfo = (server) => ask(server, "$JS.API.STREAM.INFO.sets", {});
 
 const operations = {
@@ -56,7 +59,8 @@ const operations = {
   leader: async (server) => (await streamInfo(server)).cluster.leader === server.info.server_name,
   async health(server) {
     const { cluster } = await streamInfo(server).catch((error) => {
-      if (error.err_code !== NO_STREAM) throw error;
+      // After a restart, the servers may deny a stream that exists. Creating it then breaks it (docs/findings.md).
+      if (error.err_code !== NO_STREAM || !isEmptyServer()) throw error;
       return ask(server, "$JS.API.STREAM.CREATE.sets", STREAM);
     });
     if (!cluster.leader) throw new Error("the stream has no leader");

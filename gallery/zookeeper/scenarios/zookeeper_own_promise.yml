@@ -5,11 +5,12 @@ duration: 15s
 workload:
   type: register
   promise: linearizable writes
-  mix: {read: 8, write: 1, cas: 1}
   rate: 100
-  users: 30
+  users: 18
   keys: 3
-  clients: [{to: each}]
+  clients: # a write would move its user away from the node that is cut off
+    - {to: each, mix: {read: 1}}
+    - {to: each, mix: {write: 1, cas: 1}}
 conditions:
   - {type: partition, shape: alone, nodes: n1, at: 3s, for: 4s}
 success_criteria: {data_consistency: 1.0}
