@@ -10,7 +10,7 @@ workload:
   keys: 3
   clients: # a write would move its user away from the node that is cut off
     - {to: each, mix: {read: 1}, options: {sync: true}}
-    - {to: each, mix: {write: 1, cas: 1}}
+    - {to: any, mix: {write: 1, cas: 1}}
 conditions:
   - {type: partition, shape: alone, nodes: n1, at: 3s, for: 4s}
 success_criteria: {data_consistency: 1.0}
