@@ -648,3 +648,26 @@ releases:
         name: search
         namespace: ''
     release_date: '2026-12-27'
+  0.6.0:
+    changes:
+      bugfixes:
+        - A search shrinks its gravest finding first, unless that one is rare.
+        - With ``lose_unsynced``, several containers lose their power together; they
+          lost it one after the other.
+      major_changes:
+        - The gallery has Redis with Sentinel, Patroni, PostgreSQL, RabbitMQ, NATS,
+          Galera and ZooKeeper, with certified findings (``docs/findings.md``, ``make
+          gallery``, ``testbed new NAME --from SYSTEM``).
+      minor_changes:
+        - A client of the type ``program`` can be written in any language.
+        - Ready-made clients take ``tls``, secrets from Ansible variables, and a ``pattern``
+          for answers; ``http`` takes a ``login``.
+        - 'Scenarios have ``expect``, and clients with ``to: leader``.'
+        - The agent has only the clients and workloads that the cluster's systems
+          use.
+        - '``system.yml`` has ``client_files``, ``client_variables``, ``send_to``,
+          and options of the type ``word``.'
+        - '``testbed try`` takes a URL, and recognises a TLS port.'
+    fragments:
+      - gallery.yml
+    release_date: '2026-12-27'
