@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import GALLERY_DIR
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery import running
 from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.findings import (
     Certificate,
@@ -16,14 +17,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.finding
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
-from ansible_collections.foundation.testbed.tests.support.own_files import view_of
+from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from click.testing import CliRunner
 
 each_finding = pytest.mark.parametrize("finding", all_findings(), ids=lambda each: each.scenario)
 
 
 def warnings_of(cluster, scenarios):
-    view = view_of(**{"applications": [], **yaml.safe_load(cluster.read_text())})
+    view = cluster_view(read_inventory(**{"applications": [], **yaml.safe_load(cluster.read_text())}))
     return [line for path in scenarios for line in compiled(path, view, Importing()).warnings]
 
 
