@@ -16,6 +16,7 @@ PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
 # Names that are also common words.
 OTHER_MEANINGS = {"events", "set", "queue", "counter", "lock", "clock", "disk", "link", "power", "process"}
+OTHER_MEANINGS |= {"postgresql"}  # also a protocol of the sql client
 # Helpers of the faults, and translators from other vocabularies.
 EXCEPT = ("module_utils/faults/_", "scenario/short_forms.py", "chaos_toolkit/", "histories/")
 

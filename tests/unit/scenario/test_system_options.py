@@ -12,7 +12,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_
     wrong_options,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
-    ROLES_DIR,
     all_systems,
     read_system,
 )
@@ -64,9 +63,10 @@ def test_whatever_is_given_is_wrong_or_within_bounds(options):
 @pytest.mark.parametrize("system", [name for name in all_systems() if read_system(name).options])
 def test_the_default_of_an_option_is_the_roles_own(system):
     """If one option limits another, an option that is not set counts with the role's own default."""
-    defaults = yaml.safe_load((ROLES_DIR / system / "defaults" / "main.yml").read_text(encoding="utf-8"))
+    defaults = yaml.safe_load((all_systems()[system] / "defaults" / "main.yml").read_text(encoding="utf-8"))
     for option in read_system(system).options.values():
-        assert defaults[option.variable] == ([] if option.type == "words" else option.default)
+        allowed = {"word": option.words, "words": [[]]}.get(option.type, [option.default])
+        assert defaults[option.variable] in allowed
 
 
 FAULTY = {
