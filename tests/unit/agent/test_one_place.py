@@ -14,9 +14,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
+# Here the name is a protocol of the sql client.
+PROTOCOLS = dict.fromkeys(
+    ("cluster/clients.py", "project/server_address.py", "project/trial.py"), "postgresql"
+)
 # Names that are also common words.
 OTHER_MEANINGS = {"events", "set", "queue", "counter", "lock", "clock", "disk", "link", "power", "process"}
-OTHER_MEANINGS |= {"postgresql"}  # also a protocol of the sql client
 # Helpers of the faults, and translators from other vocabularies.
 EXCEPT = ("module_utils/faults/_", "scenario/short_forms.py", "chaos_toolkit/", "histories/")
 
@@ -37,5 +40,5 @@ def test_a_name_is_used_in_its_own_place_only(names):
     for path in PLUGINS.rglob("*.py"):
         if any(word in str(path) for word in EXCEPT):
             continue
-        default = {name for end, name in DEFAULTS.items() if str(path).endswith(end)}
+        default = {name for end, name in (DEFAULTS | PROTOCOLS).items() if str(path).endswith(end)}
         assert not (named_in(path) & own) - default - {path.stem}, path
