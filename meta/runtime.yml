@@ -22,6 +22,7 @@ action_groups:
     - link
     - lock
     - name_service
+    - oci_container
     - partition
     - power
     - power_program

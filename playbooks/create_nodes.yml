@@ -6,6 +6,10 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python if inventory_hostname == 'localhost' else '/usr/bin/python3' }}"
   tasks:
+    - name: Fetch the images of the systems
+      foundation.testbed.oci_images:
+      when: testbed_has_images | default(false)
+
     - name: Create the nodes with this inventory's provider
       ansible.builtin.include_role:
         name: "foundation.testbed.lab_{{ testbed_provider }}"

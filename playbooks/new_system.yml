@@ -9,3 +9,6 @@
       foundation.testbed.new_system:
         name: "{{ system | default(name) | default('') }}"
         template: "{{ template | default(omit) }}"
+        compose: "{{ compose | default(omit) }}"
+        profiles: "{{ profiles | default(omit) }}"
+        copy_from: "{{ copy_from | default(omit) }}"

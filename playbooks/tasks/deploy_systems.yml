@@ -16,6 +16,10 @@
 - name: Run the roles' handlers
   ansible.builtin.meta: flush_handlers
 
+- name: Deploy the node's container
+  ansible.builtin.include_tasks: deploy_container.yml
+  when: testbed_serves is defined
+
 - name: Record what is deployed, so that no run judges old code
   foundation.testbed.deployment:
     testbed_id: "{{ testbed_id }}"

@@ -1,5 +1,5 @@
 ---
 - name: "Run {{ step }}"
   ansible.builtin.command: "{{ step }}"
-  changed_when: true
+  changed_when: testbed_renewing | default(true)
   throttle: "{{ (step in testbed_reset_in_order | default([])) | int }}"

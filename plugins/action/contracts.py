@@ -83,5 +83,6 @@ class ActionModule(ActionBase):
 def services_of(system, task_vars):
     """Return the URL of a system's service on each node, in inventory order."""
     port = read_system(system).ports["client"]
-    nodes = task_vars["groups"].get(system, [])
+    members = task_vars["groups"].get(system, [])
+    nodes = [node for node in members if task_vars["hostvars"][node].get("testbed_serves", True)]
     return {node: f"http://{task_vars['hostvars'][node]['testbed_address']}:{port}" for node in nodes}

@@ -11,10 +11,12 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.project.from_compose import ComposeRequest
 from ..plugin_utils.project.new_system import EXAMPLES_DIR, new_files
 
+COMPOSE_KEYS = ("compose", "profiles", "copy_from")
 NEXT = """
-It works as it is; {3} to make it yours. Next, as root:
+{3}. Next, as root:
   testbed up -i inventories/{0}
   testbed run -i inventories/{0} {2}
   testbed down -i inventories/{0}
@@ -29,9 +31,11 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _validation, options = self.validate_argument_spec(
             {"name": {"type": "str", "required": True}, "template": {"type": "str"}}
+            | {key: {"type": "list", "elements": "str", "default": []} for key in COMPOSE_KEYS}
         )
+        compose = ComposeRequest(*(options[key] for key in COMPOSE_KEYS), warn=Display().warning)
         try:
-            files = new_files(options["name"], Path.cwd(), options["template"])
+            files = new_files(options["name"], Path.cwd(), options["template"], compose)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         if not self._task.check_mode:
@@ -41,6 +45,9 @@ class ActionModule(ActionBase):
                 Display().display(f"wrote {name}")
             scenario = next(Path(name).stem for name in files if name.startswith("scenarios/"))
             hint = "change the role" if options["template"] else "search for FILL IN"
+            hint = f"It works as it is; {hint} to make it yours"
+            if compose.files:
+                hint = f"Describe your client at FILL IN in roles/{options['name']}/system.yml"
             Display().display(NEXT.format(options["name"], EXAMPLES_DIR.with_name("docs"), scenario, hint))
         diff = [{"before": "", "after": text, "after_header": name} for name, text in files.items()]
         return {**result, "changed": True, **({"diff": diff} if self._task.diff else {})}

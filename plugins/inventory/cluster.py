@@ -35,9 +35,8 @@ options:
     default: container
     choices: [container, vm, baremetal]
   node_count:
-    description: Number of nodes, at least 2.
+    description: Number of nodes, at least 2. Required unless a Compose file's services are the nodes.
     type: int
-    required: true
   topology:
     description:
       - Which nodes share a link. Other nodes reach each other through the nodes between them.
@@ -165,6 +164,7 @@ nodes:
       memory: 256M
 """
 
+import functools
 import json
 import os
 from pathlib import Path
@@ -185,6 +185,12 @@ from ..plugin_utils.cluster.hosts import (
     provider_vars,
 )
 from ..plugin_utils.cluster.monitoring import monitoring_vars
+from ..plugin_utils.cluster.service_nodes import (
+    container_problems,
+    named_systems,
+    service_addresses,
+    with_services,
+)
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, System, all_systems, read_system, role_name
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.inputs.exit_status import ExitStatus
@@ -211,9 +217,8 @@ class InventoryModule(BaseInventoryPlugin):
             data, source = read_source(Path(path))
             if LAB_COPY in os.environ:
                 data |= json.loads(os.environ[LAB_COPY])
-            cluster = parse_cluster(data, source, set(roles), folder)
-            systems = {name: system_of(name, cluster.provider) for name in cluster.system_names()}
-            hosts = expand(cluster, systems)
+            cluster, systems, fixed = read_cluster(data, source, roles, folder)
+            hosts = expand(cluster, systems, fixed=fixed)
         except InputError as error:
             # After an AnsibleError, Ansible tries other plugins, whose errors would bury this one.
             Display().error(str(error), wrap_text=False)
@@ -224,6 +229,8 @@ class InventoryModule(BaseInventoryPlugin):
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         lab["testbed_monitored"] = LAB_COPY not in os.environ
+        lab["testbed_has_images"] = any(system.containers for system in systems.values())
+        lab["testbed_has_fixed_addresses"] = any(fixed.values())
         add_checksums(hosts, lab, cluster, folder)
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
@@ -243,6 +250,22 @@ class InventoryModule(BaseInventoryPlugin):
                 inventory.add_child(group, one)
 
 
+def read_cluster(data, source, roles, folder):
+    """Return a cluster with a node for each Compose service, its systems, and the fixed addresses."""
+    read = functools.cache(lambda name: system_of(name, data.get("provider")))
+    services = {
+        name: service_addresses(read(name), roles[name]) for name in named_systems(data) if name in roles
+    }
+    cluster = parse_cluster(with_services(data, services, source), source, set(roles), folder)
+    systems = {
+        name: read(name) or System(title=name, units=[], workloads=[]) for name in cluster.system_names()
+    }
+    fixed = {node: address for own in services.values() for node, address in own.items()}
+    if problems := list(container_problems(cluster, systems, fixed)):
+        raise source.refused(problems)
+    return cluster, systems, fixed
+
+
 def system_of(name, provider):
     """Read a system. A mistake in it must not block a login, the end of faults or the removal of a lab."""
     try:
@@ -253,7 +276,7 @@ def system_of(name, provider):
         if HOSTS_ONLY not in os.environ and not stopping.issuperset(map(short_name, given)):
             raise
         Display().warning(str(error))
-        return System(title=name, units=[], workloads=[])
+        return None
     for warning in system.warnings:
         Display().warning(warning)
     return system

@@ -15,6 +15,8 @@ from typing import Any, ClassVar, Optional
 
 from .fault_variant import Variant
 from .management import addresses_in
+from .oci.planned import PlannedContainer
+from .paths import CONTAINER
 from .values import Parameter, text
 
 FAULTS = str(Path(__file__).with_name("faults"))
@@ -34,7 +36,7 @@ class ClusterView:
       `operations` (of a ready-made client), `ports`, `log_errors` and `warnings`: by system.
     - `described`: the `system.yml` of each system that has a ready-made client.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
-    - `provider` and `switches` (names of power switches): by node.
+    - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
     - `groups`: the inventory's groups, with their nodes.
     - `topology`: kind, hub and links; no links means a full mesh without latency.
     - `max_rate`: the most operations per second that all observers together can send.
@@ -68,6 +70,34 @@ class ClusterView:
     warnings: Mapping[str, Sequence[str]] = field(default_factory=dict)
     described: Mapping[str, Any] = field(default_factory=dict)
     sends_to_leader: Collection[str] = ()
+    containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
+
+    @property
+    def jobs(self) -> set[str]:
+        """The nodes whose container has ended before any run."""
+        return {name for name, each in self.containers.items() if each.is_job}
+
+    def members(self, system: str) -> list[str]:
+        """Return the nodes that have a system."""
+        return [name for name in self.nodes if system in self.systems.get(name, ())]
+
+    def endpoints(self, system: str) -> dict[str, str]:
+        """Return the addresses of the members that clients talk to."""
+        behind = {name for name, each in self.containers.items() if not each.serves}
+        return {name: self.nodes[name] for name in self.members(system) if name not in behind}
+
+    def units_on(self, node: str) -> list[str]:
+        """Return the units that run a node's systems."""
+        systems = () if node in self.jobs else self.systems.get(node, ())
+        return [unit for system in systems for unit in self.units.get(system, ())]
+
+    def disk_path(self, node: str, given: Optional[str]) -> Optional[str]:
+        """Return a node's path on the disk of a given one, by default that of its data; raises ValueError."""
+        if node in self.containers:
+            self.containers[node].on_node("path", given or "/")
+            return str(CONTAINER)
+        own = (path for system in self.systems.get(node, ()) for path in self.data_paths.get(system, ()))
+        return given or next(own, None)
 
     def checks_client_options(self, system: str) -> bool:
         """Whether a system's client options are known: a `client.py` need not declare them."""

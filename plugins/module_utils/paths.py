@@ -28,6 +28,9 @@ DEPLOYMENT = STATE / "deployment.json"
 # What deploy.yml wrote instead until 0.3.0: the checksum of the agent.
 DEPLOYED = STATE / "deployed"
 VOLATILE_UNDO = Path("/run/foundation-testbed/undo")
+# The node's OCI container, and the unpacked images by id. Nodes that are containers see the controller's.
+CONTAINER = Path("/var/lib/testbed-container")
+CONTAINER_IMAGES = Path("/var/lib/testbed-images")
 
 # Not the default ports, so that a host can also run its own exporter and Prometheus.
 EXPORTER_PORT = 19100

@@ -21,6 +21,24 @@ options:
     description: A system of the gallery to start with, such as V(patroni), with its scenarios.
     type: str
     version_added: 0.6.0
+  compose:
+    description: A Compose file and its overrides, whose services become the nodes.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
+  profiles:
+    description: Profiles of the Compose file to switch on.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
+  copy_from:
+    description: Paths outside the Compose file's folder that bind mounts may copy to the nodes.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""

@@ -67,13 +67,16 @@
           - --quiet
           - --download-only
           - --no-install-recommends
+          - crun
+          - tini
+          - umoci
           - etcd-server
           - etcd-client
           - prometheus
           - prometheus-node-exporter
           - python3-httptools
           - python3-uvloop
-        creates: "{{ strangers_cache }}/{{ strangers_image.nodes[0].images[-1] | basename }}/python3-httptools_*.deb"
+        creates: "{{ strangers_cache }}/{{ strangers_image.nodes[0].images[-1] | basename }}/umoci_*.deb"
 
     - name: Copy the packages into apt's cache
       ansible.builtin.command:

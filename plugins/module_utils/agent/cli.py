@@ -57,6 +57,7 @@ VERBS: dict[str, Callable[..., Any]] = {
     "resume": lambda folder: part("runner").main(folder, resumed=True),
     "load": lambda folder, generator: part("generator").generate(folder, generator),
     "monitor": monitor,
+    "container": lambda verb: import_module("..oci.life", __package__).main(verb),
     "serve": lambda: part("serve").serve(),
     "revert": revert,
     "recover": lambda: part("recover").recover(),

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import contextlib
 import importlib
-from typing import Any
+from typing import Any, Optional
 
-from ..load.client_settings import OWN_SERVER
+from ..load.client_settings import own_server
 from ..load.client_variables import without_values
+from ..oci import health
+from ..oci.installed import spec_of
 
 
 def client_module(system: str) -> Any:
@@ -20,7 +22,13 @@ def client_module(system: str) -> Any:
 def status(system: str) -> dict[str, Any]:
     """Return the status of this node's member: `{healthy, leader, revision, error}`; never raises."""
     try:
-        return _without_secrets(client_module(system).status())
+        spec = spec_of(system)
+        answer = (
+            client_module(system).status() if not spec or spec["serves"] else {"healthy": True, "error": None}
+        )
+        if trouble := spec and health.trouble(spec):
+            answer = {**answer, "healthy": False, "error": trouble}
+        return _without_secrets(answer)
     except Exception as error:
         return {
             "healthy": False,
@@ -37,10 +45,10 @@ def _without_secrets(answer: Any) -> dict[str, Any]:
     }
 
 
-def warm_up(system: str, endpoints: dict[str, str] = OWN_SERVER, options: Any = None) -> None:
+def warm_up(system: str, endpoints: Optional[dict[str, str]] = None, options: Any = None) -> None:
     """Import an adapter, and start the programs of a ready-made one ahead of their use; never raises."""
     with contextlib.suppress(Exception):
-        client_module(system).testbed_warm_up(endpoints, options or {})
+        client_module(system).testbed_warm_up(endpoints or own_server(system), options or {})
 
 
 def prepare(system: str) -> None:
@@ -58,7 +66,14 @@ def leader_status(system: str) -> dict[str, Any]:
 
 
 def version(system: str) -> str:
-    """Return the version of this node's member, or why it is unknown; never raises."""
+    """Return the version of this node's member, or why it is unknown, and its image; never raises."""
+    if not (spec := spec_of(system)):
+        return _reported_version(system)
+    reported = _reported_version(system) if spec["serves"] else "unknown"
+    return str(spec["image"]) if reported.startswith("unknown") else f"{reported} ({spec['image']})"
+
+
+def _reported_version(system: str) -> str:
     try:
         return str(client_module(system).version())
     except Exception as error:

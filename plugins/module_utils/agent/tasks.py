@@ -16,6 +16,7 @@ from ..linux.files import read_json
 from ..linux.tools import add_system_tools
 from ..load import client_variables, locust
 from ..monitor import prometheus as metrics
+from ..oci import life
 from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
@@ -90,6 +91,14 @@ def deployment(
     else:
         deployed.finish(list(roles), options)
     return {}
+
+
+def container(check: bool, spec: dict[str, Any], compare_only: bool) -> Answer:
+    """Compare this node's container with a spec, or install that."""
+    if check or compare_only:
+        return life.compare(spec)
+    life.install(spec)
+    return {"changed": True}
 
 
 def keep_variables(check: bool, values: dict[str, str]) -> Answer:
@@ -289,7 +298,7 @@ OF_A_CAMPAIGN = (objection, vacant, reset)
 OF_A_RUN = (keep_variables, preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task
-    for task in (*OF_A_CAMPAIGN, *OF_A_RUN, fault, heal, fault_info, healthy, deployment, last_up)
+    for task in (*OF_A_CAMPAIGN, *OF_A_RUN, fault, heal, fault_info, healthy, deployment, container, last_up)
 }
 
 

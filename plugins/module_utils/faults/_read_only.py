@@ -16,6 +16,8 @@ from typing import Any, Optional
 
 from ..linux import mounts
 from ..linux.files import read_json, write_json
+from ..oci import inside
+from ..oci.installed import main_process, path_inside
 from ._active import ActiveFaults
 
 ACTIVE = ActiveFaults("storage")
@@ -80,7 +82,10 @@ def _bring_about() -> None:
     for path in make:
         ours.append({"path": path, "under": _top_number(path), "number": None})
         _write(ours)  # recorded first, in case the agent dies before it can record the mount's id
-        mounts.bind(path, path)
+        if path_inside(path):
+            inside.bind_read_only(path)
+        else:
+            mounts.bind(path, path)
         ours[-1]["number"] = _top_number(path)
         _write(ours)
         mounts.remount(path, read_only=True)
@@ -111,6 +116,8 @@ def _unmount(entry: Entry) -> None:
     if entry["number"] not in (None, _top_number(path)):
         raise RuntimeError(f"another mount covers the testbed's mount at {path}: unmount it first")
     mounts.remount(path, read_only=False)  # for processes that still use the mount
+    if own := path_inside(path):
+        inside.make_writable(own)
     mounts.unmount(path)
 
 
@@ -121,8 +128,13 @@ def holds(path: str) -> bool:
 
 
 def refuses(path: str, pid: Optional[int] = None) -> Optional[bool]:
-    """Return whether a write fails as read-only, as `pid` sees the path; None if it cannot be tested."""
-    seen = Path(path if pid is None else f"/proc/{pid}/root{path}")
+    """Return whether a write fails as read-only for `pid` or a container; None if it cannot be tested."""
+    if (own := path_inside(path)) and main_process():
+        return inside.inside(lambda: _refuses(Path(own)))
+    return _refuses(Path(path if pid is None else f"/proc/{pid}/root{path}"))
+
+
+def _refuses(seen: Path) -> Optional[bool]:
     try:
         target = seen / PROBE if seen.is_dir() else seen
         extra = os.O_CREAT | os.O_EXCL if target != seen else os.O_APPEND

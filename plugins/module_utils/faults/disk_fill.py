@@ -23,6 +23,7 @@ from typing import Any, Callable, ClassVar, Optional
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Variant
 from ..linux import own_limits
+from ..paths import CONTAINER
 from ..values import Parameter, choice, percentage, text
 
 PREFIX = ".foundation-testbed-"
@@ -119,7 +120,7 @@ def is_hosts(place: Path) -> bool:
         return False
     limit = own_limits.limits().get("disk_bytes")
     total = usage_of(os.statvfs(place), "space").total  # without the file system's metadata
-    return str(place) != "/" or limit is None or total > int(limit)
+    return place not in (Path("/"), CONTAINER) or limit is None or total > int(limit)
 
 
 class DiskFill(Fault):
@@ -196,15 +197,10 @@ class DiskFill(Fault):
         """Return each node's part of the plan; `path` defaults to the data folder of its system."""
         cluster, programs = targets.cluster, {}
         for name in targets.chosen:
-            own = [
-                path
-                for system in cluster.systems.get(name, ())
-                for path in cluster.data_paths.get(system, ())
-            ]
             programs[name] = {
                 "resource": params["resource"],
                 "target": params["target"],
-                "path": params.get("path") or (own or [DEFAULT_PATH])[0],
+                "path": cluster.disk_path(name, params.get("path")) or DEFAULT_PATH,
             }
         return programs
 

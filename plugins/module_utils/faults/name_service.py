@@ -22,6 +22,7 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Variant
+from ..oci import inside
 from ..values import Parameter, choice, flag, many, name, not_allowed
 from . import _hosts_files, _lookups
 
@@ -41,6 +42,10 @@ def sources(nsswitch: str) -> list[str]:
         if key.strip() == "hosts":
             return re.sub(r"\[[^]]*\]", "", value).split()
     return ["dns", "files"]
+
+
+def _nsswitch() -> str:
+    return NSSWITCH.read_bytes().decode(errors="replace") if NSSWITCH.is_file() else ""
 
 
 def draw_wrong(
@@ -130,14 +135,18 @@ class NameService(Fault):
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:
         """Return each node's wrong answers, without one for its own name; raises ValueError."""
         addresses = {**targets.cluster.nodes, **targets.cluster.observers}
-        given = params.get("names", list(targets.cluster.nodes))
+        aliases = {node: each.aliases for node, each in targets.cluster.containers.items()}
+        addresses |= {alias: addresses[node] for node in aliases for alias in aliases[node]}
+        named = params.get("names", targets.cluster.nodes)
+        given = [each for one in named for each in (one, *aliases.get(one, ()))]
         for one in given:
             if one not in addresses and "." not in one:
                 raise ValueError(f"names: {not_allowed(one, addresses)}; or a name with a domain")
         to = _address(params["to"], addresses) if "to" in params else None
         programs = {}
         for node in targets.chosen:
-            names = [one for one in given if one != node and (to is None or addresses.get(one) != to)]
+            own = (node, *aliases.get(node, ()))
+            names = [one for one in given if one not in own and (to is None or addresses.get(one) != to)]
             answers: Mapping[str, Optional[str]] = dict.fromkeys(names, to)
             if params["action"] == "wrong" and to is None:
                 answers = draw_wrong(names, targets, addresses)
@@ -160,7 +169,9 @@ class NameService(Fault):
             reasons.append("mounting needs root")
         if not _hosts_files.HOSTS.is_file():
             reasons.append(f"there is no {_hosts_files.HOSTS} to cover")
-        looked = sources(NSSWITCH.read_text(encoding="utf-8") if NSSWITCH.is_file() else "")
+        if not inside.sees(_hosts_files.HOSTS):
+            reasons.append(f"{_hosts_files.HOSTS} was replaced since the container started; restart that")
+        looked = sources(inside.inside(_nsswitch) or _nsswitch())
         if "files" not in looked:
             reasons.append(f"{NSSWITCH} does not look up hosts in files, but in {', '.join(looked)}")
         if program["dns"] and not _hosts_files.RESOLVER.is_file():
@@ -204,10 +215,11 @@ class NameService(Fault):
         if self.running is None or not self.running.done():
             return
         self.last, self.running = self.running.answers(), None
+        is_felt = inside.sees(_hosts_files.HOSTS)
         for one, addresses in self.last.items():
             self.counts["asked"] += 1
             self.counts[self._outcome(one, addresses)] += 1
-            self.counts["changed"] += self._changed(one, addresses)
+            self.counts["changed"] += is_felt and self._changed(one, addresses)
 
     def _outcome(self, one: str, addresses: Optional[list[str]]) -> str:
         """Classify an answer. Without DNS, a lookup that times out counts as one without an address."""

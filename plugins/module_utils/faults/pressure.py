@@ -198,18 +198,15 @@ class Pressure(Fault):
         resource = params["resource"]
         given = {key: params.get(key, default) for key, default in OWN_PARAMETERS[resource].items()}
         for name in targets.chosen:
-            systems = cluster.systems.get(name, ())
-            units = [each for system in systems for each in cluster.units.get(system, ())]
-            paths = [path for system in systems for path in cluster.data_paths.get(system, ())]
-            own = dict(given)
+            units, own = cluster.units_on(name), dict(given)
             if "unit" in own and own["unit"] is None:
                 if not units:
                     raise ValueError(
                         f"unit: given none, and no system with units runs on {name}; allowed: a unit"
                     )
                 own["unit"] = units[0]
-            if "path" in own and own["path"] is None:
-                own["path"] = (paths or [DEFAULT_PATH])[0]
+            if "path" in own:
+                own["path"] = cluster.disk_path(name, own["path"]) or DEFAULT_PATH
             programs[name] = {"resource": resource, **{k: v for k, v in own.items() if v is not None}}
         return programs
 

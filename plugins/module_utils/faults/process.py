@@ -20,6 +20,7 @@ from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import OFTEN, Variant
 from ..linux import processes, service_units
 from ..linux.processes import Process
+from ..oci import inside
 from ..values import Parameter, choice, flag, many, not_allowed
 from . import _paused, _process_units, _start_ban
 from ._process_hits import Hits
@@ -182,8 +183,7 @@ class ProcessFault(Fault):
             return {name: {**common, "pattern": params["pattern"]} for name in targets.chosen}
         cluster, programs = targets.cluster, {}
         for name in targets.chosen:
-            own = [each for system in cluster.systems.get(name, ()) for each in cluster.units.get(system, ())]
-            units = params.get("unit") or own
+            units = params.get("unit") or cluster.units_on(name)
             if not units:
                 raise ValueError(
                     f"unit: given none, and no system with units runs on {name}; allowed: unit or pattern"
@@ -202,6 +202,8 @@ class ProcessFault(Fault):
                 "allowed: a regular expression that matches one (those of ssh, systemd and the testbed do "
                 "not count)"
             ]
+        if program["action"] == "terminate" and inside.ignores_sigterm(program["units"]):
+            return ["the container's first process has no handler for SIGTERM; give it `init: true`"]
         states = service_units.show(program["units"])
         unknown = [
             name for name, state in zip(program["units"], states) if state.load not in ("loaded", "merged")

@@ -19,6 +19,7 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..linux import mounts, service_units
+from ..oci.installed import path_inside
 from ..values import Parameter, choice, parse_bytes, text, whole
 from . import _file_damage, _process_markers, _process_words, _read_only
 
@@ -138,7 +139,7 @@ class Storage(Fault):
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
-        """Check the parameters of the action, and refuse paths that the node or the testbed needs."""
+        """Check the parameters of the action."""
         action = params["action"]
         if action in NOT_HERE:
             yield f"action: given {action!r}; allowed: {', '.join(sorted(NEEDS))}; {NOT_HERE[action]}"
@@ -150,9 +151,6 @@ class Storage(Fault):
         for key in params:
             if key != "action" and key not in MAY[action]:
                 yield f"{key}: given for {action}; allowed: {', '.join(MAY[action])}"
-        for key in ("path", "file"):
-            if key in params and (kept := kept_by(params[key])):
-                yield f"{key}: given {params[key]!r}; allowed: nothing of {kept}, which the node itself needs"
 
     @staticmethod
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
@@ -182,12 +180,20 @@ class Storage(Fault):
 
     @staticmethod
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:
-        """Return the same part of the plan for every chosen node; bit flips get a seed for each."""
-        program = dict(params)
-        if params["action"] == "bit_flip":
-            program.setdefault("bits", 1)
-            return {name: {**program, "seed": targets.draw.getrandbits(48)} for name in targets.chosen}
-        return dict.fromkeys(targets.chosen, program)
+        """Return each node's part of the plan; bit flips get a seed for each. Raises ValueError."""
+        key, programs = "path" if "path" in params else "file", {}
+        for name in targets.chosen:
+            container = targets.cluster.containers.get(name)
+            path = container.for_mount(key, params[key]) if container else params[key]
+            if kept := kept_by(path):
+                raise ValueError(
+                    f"{key}: given {path!r}; allowed: nothing of {kept}, which the node itself needs"
+                )
+            flips = (
+                {"bits": 1, "seed": targets.draw.getrandbits(48)} if params["action"] == "bit_flip" else {}
+            )
+            programs[name] = {**flips, **params, key: path}
+        return programs
 
     @staticmethod
     def capable(program: dict[str, Any]) -> list[str]:
@@ -218,6 +224,8 @@ class Storage(Fault):
             self.unit_was_up = extra.get("unit_was_up", False)
             if self.action == "read_only":
                 path = str(Path(self.program["path"]).resolve())
+                if problems := _off_limits(self.program["path"], path):
+                    raise RuntimeError(problems[0])
                 _read_only.begin({"trace": self.trace, "path": path, **extra})
             else:
                 if problems := _kept_file(self.program["file"]):
@@ -294,8 +302,10 @@ def _unmountable(path: str) -> list[str]:
         return [f"there is no {path}"]
     if os.geteuid() != 0:
         return ["mounting needs root"]
-    if kept := kept_by(resolved):
-        return [f"{path} is {resolved}, and the node itself needs {kept}"]
+    if reasons := _off_limits(path, resolved):
+        return reasons
+    if path_inside(resolved) and os.statvfs(resolved).f_flag & os.ST_RDONLY and not _read_only.mounted():
+        return [f"{path_inside(resolved)} is read-only already"]
     ours = {entry["path"] for entry in _read_only.mounted()}
     inner = [point for point in mounts.below(mounts.mounts(), resolved) if point not in ours]
     return [f"{', '.join(inner)} below {path} would stay writable: give that path instead"] if inner else []
@@ -303,9 +313,15 @@ def _unmountable(path: str) -> list[str]:
 
 def _kept_file(pattern: str) -> list[str]:
     """Return why the file that a path or pattern matches must not be touched."""
-    path = str(_file_damage.find_file(pattern))
+    return _off_limits(pattern, str(_file_damage.find_file(pattern)))
+
+
+def _off_limits(given: str, path: str) -> list[str]:
+    """Return why the path that links lead to must not be touched."""
+    if path_inside(given) and not path_inside(path):
+        return [f"{path_inside(given)} is a link to {path} in the container: give that path instead"]
     kept = kept_by(path)
-    return [f"{pattern} is {path}, and the node itself needs {kept}"] if kept else []
+    return [f"{given} is {path}, and the node itself needs {kept}"] if kept else []
 
 
 def _runs(unit: str) -> bool:

@@ -15,12 +15,13 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, Optional
 
+from ..paths import CONTAINER, CONTAINER_IMAGES
 from . import bridge, disk, nspawn_remains
 from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
 from .command import LabError, run, wait_until
 from .disk_limit import DiskLimit, can_limit
 from .keys import ensure_key
-from .paths import LabPaths
+from .paths import LabPaths, unpacked_images
 from .systemd_limits import limit_properties, systemd_view
 
 REBOOTED = 133
@@ -157,8 +158,18 @@ class Node:
             "--link-journal=no",
             "--resolv-conf=off",
             "--timezone=off",
+            *(f"{flag}={own}:{to}" for flag, own, to in self._oci_mounts()),
             "systemd.show_status=1",
         ]
+
+    def _oci_mounts(self) -> list[tuple[str, Path, Path]]:
+        """Return the folders that a node with crun needs: its overlay cannot hold the layers of another."""
+        images = (self.made_from() or {}).get("images", ())
+        mounts = [
+            ("--bind", self.paths.container, CONTAINER),
+            ("--bind-ro", unpacked_images(self.lab.state_dir), CONTAINER_IMAGES),
+        ]
+        return mounts if any(Path(image, "usr/bin/crun").exists() for image in images) else []
 
     def _tell(self, limits: Limits) -> None:
         """Write the limits to a file in the node, as its own control group does not always show them all."""
@@ -212,6 +223,8 @@ class Node:
     def start(self, limits: Limits) -> None:
         """Power the node on; returns before it has booted."""
         self._tell(limits)
+        for _flag, folder, _to in self._oci_mounts():
+            folder.mkdir(0o700, exist_ok=True)
         nspawn_remains.remove_socket_folder(self.machine)
         if self.group is None:
             run(

@@ -27,6 +27,11 @@ def _own_folder(path: Path) -> Path:
     return path
 
 
+def unpacked_images(state_dir: Path) -> Path:
+    """Return the folder of the unpacked OCI images."""
+    return state_dir / "images" / "oci-unpacked"
+
+
 @dataclass(frozen=True)
 class NodePaths:
     """Files of one node."""
@@ -52,6 +57,11 @@ class NodePaths:
     def work(self) -> Path:
         """Overlayfs's work folder."""
         return self.disk / "work"
+
+    @property
+    def container(self) -> Path:
+        """The files of the OCI container that the node runs."""
+        return self.disk / "container"
 
     @property
     def root(self) -> Path:

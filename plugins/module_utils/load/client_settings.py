@@ -7,9 +7,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from ..oci.installed import spec_of
+
 FRAMING_HEADERS = ("content-length", "transfer-encoding")
 """Headers that a user cannot set, as the HTTP client decides where a body ends."""
-OWN_SERVER = {"own": "127.0.0.1"}
 """The endpoints of a node's health check."""
 PROGRAM = "the client program"
 """The start of each error that a client program has caused itself."""
@@ -32,3 +33,9 @@ def _merged(old: Any, new: Any) -> Any:
     replaced = {str(name).lower() for name in new}
     kept = {name: value for name, value in old.items() if name.lower() not in replaced}
     return {**kept, **{name: value for name, value in new.items() if value is not None}}
+
+
+def own_server(system: str) -> dict[str, str]:
+    """Return the endpoint of this node's own server. One in a container often does not listen on loopback."""
+    spec = spec_of(system)
+    return {"own": spec["address"] if spec else "127.0.0.1"}

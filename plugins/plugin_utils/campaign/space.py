@@ -50,7 +50,9 @@ class Space:
 
     def __init__(self, subject: Subject, cluster: ClusterView):
         self.subject, self.cluster, search = subject, cluster, subject.search
-        self.members = [str(name) for name in cluster.nodes if subject.parsed.system in cluster.systems[name]]
+        self.members = [
+            str(name) for name in cluster.members(subject.parsed.system) if name not in cluster.jobs
+        ]
         self.has_leader = "leader" in cluster.states[subject.parsed.system]
         self.durations_ms = {round(search.episode * 1000): 1.0} if search.episode else DURATIONS_MS
         if 1000 * (search.longest_fault or 0) > (episode_ms := max(self.durations_ms)):

@@ -32,9 +32,11 @@ def add_checksums(
     overrides = {node.name: node.config_overrides for node in cluster.node_specs()}
     for host in hosts:
         variables = {**lab, **host["vars"]}
+        # The containers of a system are deployed together.
+        own = overrides if "testbed_serves" in variables else overrides.get(host["name"])
         host["vars"]["testbed_checksums"] = {
-            "node": _checksum([variables.get(name) for name in OF_A_NODE]),
-            "variables": _checksum([overrides.get(host["name"]), files]),
+            "node": _checksum([*map(variables.get, OF_A_NODE), *variables.get("testbed_host_lines", ())]),
+            "variables": _checksum([own, files]),
         }
 
 

@@ -22,6 +22,7 @@ def client_source(name: str) -> str:
     operations = system.client.described or {f for workload in workloads for f in workload.mix}
     description = {
         **system.client.settings,
+        "system": short_name(name),
         "settable": system.client.settable,
         "port": system.ports["client"],
         "states": system.states,

@@ -13,6 +13,7 @@ from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .client_values import NAMES
 from .description import Cluster, ResourceLimits
+from .service_nodes import Addresses, add_container_vars
 from .systems import System
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
 
@@ -30,7 +31,9 @@ OBSERVER_CPU_WEIGHT = 800
 """Nodes have 100. A load generator that waits for a CPU would measure its own delay."""
 
 
-def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_DIR) -> list[dict[str, Any]]:
+def expand(
+    cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_DIR, fixed: Addresses | None = None
+) -> list[dict[str, Any]]:
     """Return every host with its groups and variables.
 
     Each item is `{"name", "groups": [...], "vars": {...}}`, with values that Ansible can store. Addresses are
@@ -38,7 +41,7 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
     """
     nodes, topology = cluster.node_specs(), cluster.laid_out
     linked = group_names(topology)
-    addresses = _addresses(cluster)
+    addresses = _with_fixed(_addresses(cluster), fixed or {})
     hosts = [
         _host(
             cluster,
@@ -87,6 +90,7 @@ def expand(cluster: Cluster, systems: dict[str, System], state_dir: str = STATE_
         hosts.append(host)
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
+    add_container_vars(hosts, {short_name(name): system for name, system in systems.items()})
     return hosts
 
 
@@ -125,6 +129,14 @@ def _addresses(cluster: Cluster) -> dict[str, str]:
     )
     observers = {name: str(cluster.subnet[2 + i]) for i, name in enumerate(cluster.observer_names)}
     return {**observers, **{name: str(cluster.subnet[first + i]) for i, name in enumerate(names)}}
+
+
+def _with_fixed(usual: Addresses, fixed: Addresses) -> dict[str, str]:
+    """Return the usual addresses with the fixed ones; a host whose address is taken gets a vacated one."""
+    free = (usual[name] for name in fixed if fixed[name] and usual[name] not in fixed.values())
+    return {
+        name: fixed.get(name) or (next(free) if own in fixed.values() else own) for name, own in usual.items()
+    }
 
 
 def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:

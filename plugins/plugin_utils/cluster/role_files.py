@@ -20,6 +20,11 @@ def never_reads(role: Path, variable: str) -> bool:
     files = (path for folder in folders for path in (role / folder).rglob("*") if path.is_file())
     texts = (definition.sub(b"", path.read_bytes()) for path in files)
     try:
+        for own in (path.read_bytes() for path in role.glob("system.yml")):
+            if re.search(rb"(?s)\{[{%%][^}]*%s" % name.pattern, own) or (
+                b"compose:" in own and name.search(own)
+            ):
+                return False
         return not any(name.search(text) or _ELSEWHERE.search(text) for text in texts)
     except OSError:
         return False

@@ -13,6 +13,7 @@ from ...module_utils.workload import workload_class
 from ..inputs.validation import key_text, no_effect
 from .client_warnings import client_warnings
 from .clients import Client
+from .image_system import TEMPLATED
 from .role_files import never_reads
 
 if TYPE_CHECKING:
@@ -26,11 +27,17 @@ PROBES = ("health", "read", "write", "version")
 
 def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[str]:
     """Yield a line for each such part, starting with its key; `data` is the file as it was written."""
-    yield from template_warnings({key: data[key] for key in data if key not in EXPANDED})
+    container = {key: each for key, each in (data.get("container") or {}).items() if key not in TEMPLATED}
+    yield from template_warnings(
+        {key: data[key] for key in data if key not in EXPANDED} | {"container": container}
+    )
     if system.log_errors and not system.units:
         yield no_effect("log_errors", "only the journals of units are searched, and there are none")
     for name, option in system.options.items():
-        if never_reads(role, option.variable):
+        if system.compose and system.containers:
+            if option.variable.upper() not in system.containers.words:
+                yield f"options.{name}: sets {option.variable.upper()}, which the Compose file does not name"
+        elif never_reads(role, option.variable):
             yield no_effect(f"options.{name}", f"no file of the role reads {option.variable}")
     if system.client:
         workloads = [workload_class(name, role.name) for name in system.workloads]

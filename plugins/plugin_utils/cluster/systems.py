@@ -19,11 +19,15 @@ from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads
+from ..images.containers import Containers
+from ..images.reading import Compose
+from ..images.service import Container
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import RegularExpression, WorkloadName, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
+from . import image_system
 from .client_files import file_problems, files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
 from .metrics_path import checked_path
@@ -74,6 +78,8 @@ class System(HandWritten):
     """What the testbed needs to know to deploy and judge a system (`roles/<system>/system.yml`)."""
 
     title: str
+    container: Container | None = None
+    compose: Compose | None = None
     packages: list[str] = Field(default=[])
     client: AnyClient = None
     client_packages: list[str] = Field(default=[])
@@ -97,6 +103,12 @@ class System(HandWritten):
 
     _warnings: list[str] = PrivateAttr(default=[])
     _files: Path = PrivateAttr(default=Path("files"))
+    _containers: Containers | None = PrivateAttr(default=None)
+
+    @property
+    def containers(self) -> Containers | None:
+        """What the nodes run, if the system is made from images."""
+        return self._containers
 
     @property
     def warnings(self) -> list[str]:
@@ -258,13 +270,18 @@ def read_system(name: str) -> System:
         ) from None
     data, source = read_source(folder / "system.yml")
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
-    system = parse_model(System, data, source)
+    system = parse_model(System, image_system.with_unit(data, source), source)
+    system._containers = image_system.complete(system, folder, source)
     system._files = folder / "files"
     if problems := list(file_problems(system._files, system._named_files())):
         raise source.refused(problems)
     warnings += source.warnings
     warnings += map(source.located, system_warnings(system, data, folder))
-    system._warnings = [*warnings, *_deprecated_imports(folder)]
+    system._warnings = [
+        *warnings,
+        *_deprecated_imports(folder),
+        *(system.containers.warnings if system.containers else ()),
+    ]
     if bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
         raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])

@@ -54,6 +54,12 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         log_errors={system: description.log_errors for system, description in descriptions.items()},
         provider={name: str(hostvars[name]["testbed_provider"]) for name in nodes},
         switches={name: switch_name(hostvars[name]) for name in nodes},
+        containers={
+            name: containers.on(name).planned
+            for name in nodes
+            for system in systems[name]
+            if (containers := descriptions[system].containers)
+        },
         groups=_groups(groups, nodes),
         topology={
             "kind": str(first.get("testbed_topology", "mesh")),

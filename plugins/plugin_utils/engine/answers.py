@@ -19,6 +19,7 @@ RETURNED = {
     "objection": ("objection",),
     "vacant": ("taken",),
     "reset": (),
+    "container": ("has_image",),
     "update": (),
     "keep_variables": (),
     "stage": ("staged", "armed", "ahead_s"),

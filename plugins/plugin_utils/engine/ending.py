@@ -46,7 +46,7 @@ def judge_steady_state(run: Run, answers: Mapping[str, Answer], user: User) -> A
     """Record whether the steady state is back; returns that as `held`, and whether to read it `again`."""
     plan = run.plan
     after_s = time.time() - run.start_wall_ns / 1e9 - plan.duration_s
-    after = steady_state.judged(plan.steady_state, plan.members, answers)
+    after = steady_state.judged(plan.steady_state, plan.served_by, answers)
     if user.interrupted():
         after = [steady_state.not_awaited(entry) for entry in after]
     with run.editing() as state:

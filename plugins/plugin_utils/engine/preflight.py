@@ -82,7 +82,7 @@ def ask_state(run: Run, host: Host, wait_s: float = 2.0) -> Answer:
     plan = run.plan
     questions = {
         "conditions": [as_written(condition) for condition in plan.steady_state],
-        "system": plan.scenario.system if host.name in plan.members else None,
+        "system": plan.scenario.system if host.name in plan.served_by else None,
         "prometheus_url": plan.monitor.prometheus if host.name == plan.observers[0].name else None,
         "wait_s": wait_s,
     }
@@ -94,7 +94,7 @@ def admit(run: Run, answers: Mapping[str, Answer], provider: Provider, user: Use
     verdict = admission.admit(answers, provider.kind)
     provider.check(run, verdict)
     states = {host: answer.get("state", {}) for host, answer in answers.items()}
-    steady = steady_state.judged(run.plan.steady_state, run.plan.members, states)
+    steady = steady_state.judged(run.plan.steady_state, run.plan.served_by, states)
     admission.refuse_unsteady(verdict, steady)
     if user.interrupted():
         verdict.refuse(admission.BEFORE_THE_START, ExitStatus.VERDICT_UNKNOWN)

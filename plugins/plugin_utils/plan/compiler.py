@@ -31,7 +31,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     if problems:
         raise scenario.source(scenario_id).refused(problems)
     logs = _judged_logs(scenario.system, cluster, faults)
-    load = compile_load(scenario, cluster, _running(scenario.system, cluster))
+    load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
     for client in (client for part in load for client in part["clients"]):
         client["options"] = planned_options(client["options"], scenario.system, cluster)
     criteria = dict(scenario.success_criteria or default_criteria(load))
@@ -85,9 +85,10 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
             "rate_share": scenario.workload.minimum_rate_share,
         },
     }
-    endpoints = _running(scenario.system, cluster)
+    endpoints = cluster.endpoints(scenario.system)
     monitor = monitor_program(plan, endpoints, cluster.series, cluster.max_rate, cluster.scrape_interval_s)
-    return {**plan, "monitor": monitor}
+    backends = [name for name in cluster.members(scenario.system) if name not in endpoints]
+    return {**plan, "monitor": monitor, **({"backends": backends} if backends else {})}
 
 
 def _with_default_clients(scenario: Scenario, cluster: ClusterView) -> Scenario:
@@ -108,7 +109,7 @@ def _judged_logs(
         for node in fault["targets"]
     }
     return {
-        "nodes": [node for node in _running(system, cluster) if node not in excused],
+        "nodes": [node for node in cluster.members(system) if node not in excused | cluster.jobs],
         "units": list(cluster.units.get(system, ())),
         "errors": list(cluster.log_errors.get(system, ())),
     }
@@ -148,7 +149,7 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     for i, steady in enumerate(scenario.steady_state):
         if steady.state is not None and steady.state not in states:
             yield f"steady_state[{i}].state: {not_allowed(steady.state, states)}"
-    runs_system = _running(scenario.system, cluster)
+    runs_system = cluster.endpoints(scenario.system)
     yield from load_problems(scenario.workload, cluster, runs_system)
     targets = {"each", "any", *runs_system} | {"leader"} & set(states)
     for i, group in enumerate(scenario.workload.clients):
@@ -164,12 +165,6 @@ def _missing_operations(scenario: Scenario, mix: Mapping[str, float], cluster: C
         if operations := operations_of(group.options, scenario.system, cluster):
             for f in sorted({f for f, share in (group.mix or mix).items() if share} - set(operations)):
                 yield f"workload.mix: {not_allowed(f, operations)}, the operations in system.yml"
-
-
-def _running(system: str, cluster: ClusterView) -> dict[str, str]:
-    return {
-        name: address for name, address in cluster.nodes.items() if system in cluster.systems.get(name, [])
-    }
 
 
 def _least_operations(scenario: Scenario, cluster: ClusterView) -> int:

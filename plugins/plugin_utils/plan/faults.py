@@ -140,9 +140,10 @@ def _states(condition: Condition, system: str, cluster: ClusterView) -> Iterator
 def _chosen(
     condition: Condition, system: str, cluster: ClusterView, draw: random.Random, down: set[str]
 ) -> list[str]:
-    """Return the nodes of a fault, without those in `down` unless the condition names them."""
+    """Return the nodes of a fault, without jobs and those in `down` unless the condition names them."""
     if condition.nodes in ("leader", "followers"):
-        return [name for name in cluster.nodes if system in cluster.systems.get(name, ())]
+        return list(cluster.endpoints(system))
+    down = down | cluster.jobs
     if down and not isinstance(condition.nodes, list):
         up = {name: address for name, address in cluster.nodes.items() if name not in down}
         return choose(condition.targets, replace(cluster, nodes=up), draw)

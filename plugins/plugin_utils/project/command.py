@@ -181,6 +181,9 @@ def testbed() -> None:
     shell_complete=names_in("gallery"),
     help="Start with a replicated system of the gallery, such as patroni.",
 )
+@click.option("--compose", multiple=True, type=click.Path(), help="Run the services of this Compose file.")
+@click.option("--profile", "profiles", multiple=True, metavar="NAME", help="Also those of this profile.")
+@click.option("--copy-from", multiple=True, type=click.Path(), help="Allow bind mounts from here too.")
 @as_playbook
 def new(**given: Any) -> None:
     """Write a small working system into this folder."""

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The files of a small working system, from `examples/` or the gallery."""
+"""The files of a small working system, from `examples/`, the gallery or a Compose file."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from ...module_utils.values import not_allowed
 from ..cluster.description import parse_system_name
 from ..cluster.systems import GALLERY_DIR
 from ..inputs.validation import InputError
+from .from_compose import ComposeRequest, from_compose
 from .settings import ansible_cfg
 
 EXAMPLES_DIR = Path(__file__).resolve().parents[3] / "examples"
@@ -24,16 +25,24 @@ FILES = (
 )
 
 
-def new_files(name: str, project: Path, template: str | None = None) -> dict[str, str]:
+def new_files(
+    name: str, project: Path, template: str | None = None, compose: ComposeRequest | None = None
+) -> dict[str, str]:
     """Return the text of each file to write, by path; raises InputError rather than replace one."""
     try:
         parse_system_name(name, collection="")
     except ValueError as error:
         raise InputError([f"name: {error}"]) from None
     number = zlib.crc32(f"{project}/{name}".encode()) % 256  # keeps the labs of projects apart
-    files = _from_gallery(template, name) if template else _from_example(name)
     cluster = f"inventories/{name}/cluster.yml"
     own = {"testbed_id": f"{name.replace('_', '')[:8]}{number}", "subnet": f"10.81.{number}.0/24"}
+    if compose and (compose.files or compose.profiles or compose.copy_from):
+        if template or not compose.files:
+            raise InputError(["--compose: allowed: instead of --from; --profile and --copy-from need it"])
+        files, subnet = from_compose(name, project, compose, _from_example(name))
+        own["subnet"] = subnet or own["subnet"]
+    else:
+        files = _from_gallery(template, name) if template else _from_example(name)
     files[cluster] = re.sub(
         r"(?m)^(testbed_id|subnet): \S+", lambda key: f"{key[1]}: {own[key[1]]}", files[cluster]
     )

@@ -273,6 +273,8 @@ class Plan(Strict):
     recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S
     excuse_starvation: bool = True
     expect: str = ""
+    backends: list[str] = Field(default=[])
+    """The members that clients do not talk to."""
     abort_conditions: list[PlannedAbort]
     minimum_load: MinimumLoad
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])
@@ -299,6 +301,11 @@ class Plan(Strict):
     @property
     def members(self) -> list[str]:
         """Names of the nodes that run the system."""
+        return [node.name for node in self.nodes if node.name in (*self.monitor.endpoints, *self.backends)]
+
+    @property
+    def served_by(self) -> list[str]:
+        """Names of the members that clients talk to; only these have states."""
         return [node.name for node in self.nodes if node.name in self.monitor.endpoints]
 
     @property

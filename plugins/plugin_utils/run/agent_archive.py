@@ -21,12 +21,12 @@ from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]
 NAMESPACE = PurePosixPath("ansible_collections/foundation/testbed")
-PACKAGES = ("agent", "faults", "linux", "load", "monitor", "packets", "topology", "workloads")
+PACKAGES = ("agent", "faults", "linux", "load", "monitor", "oci", "packets", "topology", "workloads")
 # Installs the archive from standard input.
 INSTALL = 'file=$(mktemp) && cat > "$file" && python3 "$file" install; status=$?; rm -f "$file"; exit $status'
 IMPORTS_CONTROLLER = re.compile(rb"^(?:from|import) \S*\.plugin_utils\b", re.MULTILINE)
 NAMES_ROLE = re.compile(rb"\.(\w+)\.(?:files|workloads)\b")
-POWER_PACKAGES = ("agent", "lab", "linux")
+POWER_PACKAGES = ("agent", "lab", "linux", "oci")
 
 _MAIN = """import sys
 from ansible_collections.foundation.testbed.plugins.module_utils.{module} import main
@@ -84,9 +84,14 @@ def _checksum(files: dict[str, bytes]) -> str:
 
 
 def role_checksums(systems: Iterable[str]) -> dict[str, str]:
-    """Return the checksum of each system's role."""
+    """Return the checksum of each system's role, with its containers."""
     folders = role_folders()
-    return {name: role_checksum(folders[name]) for name in systems if name in folders}
+    return {name: role_checksum(folders[name]) + _of_containers(name) for name in systems if name in folders}
+
+
+def _of_containers(name: str) -> str:
+    containers = name in CLUSTER_SYSTEMS and CLUSTER_SYSTEMS[name].containers
+    return containers.checksum if containers else ""
 
 
 def _sources(packages: Iterable[str]) -> dict[str, bytes]:

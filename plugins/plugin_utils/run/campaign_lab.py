@@ -92,6 +92,8 @@ def opened_lab(
 @contextlib.contextmanager
 def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]:
     """Yield the variables of a copy, which the playbooks of this process then work on."""
+    if variables.get("testbed_has_fixed_addresses"):
+        raise LabUnusable("the Compose file has fixed addresses")
     original = lab_of(variables["testbed_id"], variables)
     try:
         copies.remove_copy(original, number)

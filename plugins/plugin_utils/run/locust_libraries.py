@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import fcntl
-import os
 import shutil
 import subprocess
 import sys
@@ -13,13 +12,15 @@ import tempfile
 from hashlib import sha256
 from pathlib import Path
 
+from ..images.store import user_cache
+
 PINNED = Path(__file__).resolve().parents[3] / "roles/observer/files/locust.txt"
 DOWNLOAD_S = 600
 
 
 def locust_archive(python: str, machine: str) -> Path:
     """Return a cached tar file of Locust's packages for a Python version and a processor; raises OSError."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "foundation-testbed")
+    cache = user_cache()
     archive = (
         cache / f"locust-{sha256(f'{python} {machine} {PINNED.read_text()}'.encode()).hexdigest()[:16]}.tar"
     )

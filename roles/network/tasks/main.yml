@@ -1,4 +1,14 @@
 ---
+- name: Make the names of the containers resolve
+  ansible.builtin.blockinfile:
+    path: /etc/hosts
+    block: "{{ testbed_host_lines | join('\n') }}"
+    marker: "# {mark} foundation-testbed"
+    insertbefore: BOF
+  vars:
+    ansible_remote_tmp: /tmp # Ansible would warn that it creates its usual folder
+  when: testbed_host_lines is defined
+
 - name: Set up the topology
   ansible.builtin.import_tasks: topology.yml
   when: inventory_hostname in groups['nodes']

@@ -15,7 +15,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any, Callable, ClassVar
 
-from ....plugins.module_utils.load.client_settings import OWN_SERVER, with_options
+from ....plugins.module_utils.load.client_settings import own_server, with_options
 from ....plugins.module_utils.load.client_variables import with_values, without_values
 from ....plugins.module_utils.load.clients import ThreadClient
 from .client_connection import Completion, event_loop_policy, place_of
@@ -143,8 +143,9 @@ class Described:
     @classmethod
     async def ask_own_server(cls, *names: str) -> list[Completion]:
         """Send operations to the server on this node, until one fails."""
-        cls.warm_up(OWN_SERVER, {})
-        client, answers = cls(OWN_SERVER, STATUS_TIMEOUT_S, {}), []
+        own = own_server(cls.description.get("system", ""))
+        cls.warm_up(own, {})
+        client, answers = cls(own, STATUS_TIMEOUT_S, {}), []
         for name in names:
             answers.append(await client.invoke(name, "testbed-health", None))
             if answers[-1].error:

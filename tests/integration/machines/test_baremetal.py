@@ -8,9 +8,13 @@ import json
 import subprocess
 
 import pytest
+import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import CONTAINER, CONTAINER_IMAGES
+from own_project import call
 from support import ROOT, STATE_DIR, Lab, kill_tree, record, wait_until
+from witnessing import assert_felt, write_project
 
 pytestmark = [pytest.mark.lab, pytest.mark.safety]
 
@@ -155,3 +159,18 @@ def test_what_the_owner_did_meanwhile_stays_and_is_told(metal):
     assert now["packages"] == before["packages"]
     metal.on("n3", "userdel theirs; rm -f /etc/theirs /etc/*-; systemctl unmask --quiet cron.service")
     assert difference(before["users"], state(metal, "n3")["users"]) == []
+
+
+def test_an_image_runs_on_the_hosts_and_leaves_nothing(metal, untouched, tmp_path):
+    write_project(tmp_path, **yaml.safe_load(INVENTORY.read_text()))
+    for host in HOSTS:  # unlike a real disk, a stand-in's overlay cannot hold the layers of another
+        metal.on(host, f"mount --mkdir -t tmpfs disk {CONTAINER}")
+    try:
+        call(tmp_path, "up", *ENROL)
+        assert_felt(tmp_path, "10.94.0.11", "no names")
+        assert_felt(tmp_path, "10.94.0.11", "read-only")
+    finally:
+        call(tmp_path, "down")
+    for host in HOSTS:
+        assert metal.on(host, f"ls -A {CONTAINER}; ! ls -d {CONTAINER_IMAGES} 2>/dev/null") == ""
+        metal.on(host, f"umount {CONTAINER} && rmdir {CONTAINER}")

@@ -1,0 +1,22 @@
+---
+- name: Install the image and the copies of bind mounts
+  foundation.testbed.oci_container:
+    system: "{{ testbed_applications[0] }}"
+  register: testbed_container
+
+# A member that started empty beside its old peers would look like lost data.
+- name: Start the containers in order, all from scratch if one has changed
+  ansible.builtin.include_tasks: reset_step.yml
+  loop: "{{ (testbed_reset if testbed_renewing else testbed_container_start) + [testbed_container.wait] }}"
+  loop_control:
+    loop_var: step
+  vars:
+    testbed_renewing: >-
+      {{ groups[testbed_applications[0]] | intersect(ansible_play_hosts) | map('extract', hostvars, 'testbed_container') | select('changed') is any }}
+  when: not ansible_check_mode
+
+- name: Wait until the system answers its client
+  foundation.testbed.healthy:
+    system: "{{ testbed_applications[0] }}"
+    timeout_s: "{{ testbed_start_timeout_s | default(60) }}"
+  when: not ansible_check_mode

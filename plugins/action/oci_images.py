@@ -1,0 +1,30 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.oci_images`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS
+from ..plugin_utils.images.store import Store
+from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.inputs.validation import InputError
+
+
+class ActionModule(ActionBase):  # type: ignore[misc]
+    """Fetch all images, so that a missing one is reported before any node changes."""
+
+    def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
+        result, store = super().run(tmp, task_vars), Store(Path(task_vars["testbed_state_dir"]))
+        self.validate_argument_spec({})
+        try:
+            for containers in filter(None, (each.containers for each in CLUSTER_SYSTEMS.values())):
+                for node in () if self._task.check_mode else containers.members:
+                    containers.prepare(node, store, task_vars["testbed_provider"] == "container")
+        except InputError as error:
+            return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        return {**result, "changed": False}

@@ -1,0 +1,122 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Install the container, renew it, and wait for it."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from ..linux import processes, service_units
+from ..linux.files import read_json, write_json
+from . import health, root
+from .installed import CONFIG, COPIES, HOME, IMAGES, NODE, SPEC, UNIT, Spec, spec_of
+from .units import HEALTH_UNIT, ROOT_UNIT, units
+
+UNITS = Path("/etc/systemd/system")
+PACKED_IMAGE, PACKED_COPIES = HOME / "image.tar", HOME / "copies.tar"
+ARCHITECTURES = {"x86_64": ("amd64", "386"), "aarch64": ("arm64", "arm")}
+# Less than a step of a reset may take.
+LONGEST_WAIT_S = 280.0
+
+
+def compare(spec: Spec) -> dict[str, bool]:
+    """Return whether a container must be installed, and whether its image is here; raises ValueError."""
+    allowed = ARCHITECTURES.get(os.uname().machine, [spec["architecture"]])
+    if spec["architecture"] not in allowed:
+        raise ValueError(f"image: given one for {spec['architecture']}; allowed on this node: {allowed[0]}")
+    texts = {name: (UNITS / name).exists() and (UNITS / name).read_text("utf-8") for name in units(spec)}
+    has_image = (IMAGES / spec["image_id"]).is_dir()
+    same = has_image and spec_of(spec["system"]) == spec and texts == units(spec) and CONFIG.exists()
+    return {"changed": not same, "has_image": has_image}
+
+
+def install(spec: Spec) -> None:
+    """Replace the container with one that `renew` can create, from the archives that the controller sent."""
+    _kill()
+    root.erase()
+    HOME.mkdir(exist_ok=True)
+    HOME.chmod(0o700)
+    if not (IMAGES / spec["image_id"]).is_dir():
+        _unpack_image(IMAGES / spec["image_id"])
+    _extract(PACKED_COPIES, COPIES)
+    NODE.write_text(f"{spec['node']}\n", encoding="utf-8")
+    write_json(SPEC, spec)
+    for name, text in units(spec).items():
+        (UNITS / name).write_text(text, encoding="utf-8")
+    root.run("systemctl", "enable", "--quiet", *units(spec))
+    root.run("systemctl", "restart", ROOT_UNIT, HEALTH_UNIT)
+
+
+def _extract(archive: Path, folder: Path) -> None:
+    root.remove(folder)
+    folder.mkdir()
+    if archive.exists():
+        root.run("tar", "--extract", "--numeric-owner", f"--file={archive}", f"--directory={folder}")
+        archive.unlink()
+
+
+def _unpack_image(target: Path) -> None:
+    root.remove(IMAGES)
+    IMAGES.mkdir(0o700)
+    _extract(PACKED_IMAGE, IMAGES / "layout")
+    root.run("umoci", "raw", "unpack", f"--image={IMAGES}/layout:image", IMAGES / "new")
+    (IMAGES / "new").rename(target)
+    root.remove(IMAGES / "layout")
+
+
+def _kill() -> None:
+    service_units.systemctl("stop", "--no-block", UNIT)
+    for process in processes.of_units([UNIT]):
+        processes.send(process, signal.SIGKILL)
+    service_units.systemctl("stop", UNIT)
+
+
+def renew(spec: Spec) -> None:
+    """Kill the container, and give it the files of its image again."""
+    _kill()
+    root.erase()
+    root.create(spec)
+
+
+def wait(spec: Spec) -> None:
+    """Wait until the container is healthy, or until the job has succeeded; raises RuntimeError."""
+    check, began_s = spec["health"], time.monotonic()
+    patience_s = check and check["start_period"] + check["retries"] * (check["interval"] + check["timeout"])
+    deadline = began_s + min(max(patience_s or LONGEST_WAIT_S, 60), LONGEST_WAIT_S)
+    while health.trouble(spec) and time.monotonic() < deadline and not _has_ended():
+        time.sleep(health.POLL_S)
+    if trouble := health.trouble(spec):
+        raise RuntimeError(f"{spec['node']}: {trouble}. {_last_lines(spec)}")
+
+
+def _has_ended() -> bool:
+    if processes.of_units([UNIT]):
+        return False
+    (state,) = service_units.show([UNIT])
+    return not (state.wanted or state.job or state.active == "deactivating")
+
+
+def _last_lines(spec: Spec) -> str:
+    command = ["journalctl", "--lines=5", "--output=cat", f"--identifier={spec['node']}"]
+    with contextlib.suppress(OSError, subprocess.CalledProcessError):
+        return f"Its last output: {subprocess.check_output(command, errors='replace').strip()[-1000:]}"
+    return ""
+
+
+def main(verb: str) -> int:
+    """Run `agent container VERB`, and return the exit status."""
+    os.umask(0o022)
+    try:
+        if not (spec := read_json(SPEC)):
+            raise RuntimeError("this node has no container yet; run `testbed up`")
+        {"mount": root.mount, "renew": renew, "wait": wait, "watch": health.watch}[verb](spec)
+    except (OSError, RuntimeError, ValueError) as error:
+        print(error, file=sys.stderr)
+        return 1
+    return 0

@@ -1,0 +1,37 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A node's container as the planner sees it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from .installed import ROOT
+
+PROVIDED = ("/dev", "/proc", "/sys", "/etc/hosts", "/etc/resolv.conf")
+
+
+@dataclass(frozen=True)
+class PlannedContainer:
+    """Clients talk to a container that `serves`. A job has ended before any run."""
+
+    serves: bool = True
+    is_job: bool = False
+    aliases: Sequence[str] = ()
+    in_memory: Sequence[str] = ()
+
+    def on_node(self, key: str, path: str) -> str:
+        """Return the node's path for one in the container; raises ValueError if that is not on the disk."""
+        for other in filter(Path(path).is_relative_to, (*self.in_memory, *PROVIDED)):
+            raise ValueError(
+                f"{key}: given {path!r}; allowed: a path on the container's disk, unlike {other}"
+            )
+        return f"{ROOT}{path}".rstrip("/")
+
+    def for_mount(self, key: str, path: str) -> str:
+        """Return the same for a path that is covered or damaged, which must contain no other mount."""
+        for other in (each for each in (*self.in_memory, *PROVIDED) if Path(path) in Path(each).parents):
+            raise ValueError(f"{key}: given {path!r}; allowed: a path that does not contain {other}")
+        return self.on_node(key, path)

@@ -1,0 +1,90 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The systemd units of a node's container. They contain no free text of the user or of the image. Pure."""
+
+from __future__ import annotations
+
+from ..paths import AGENT
+from .installed import CRUN, FINISHED, LAYER, PID, ROOT, RUNTIME, UNIT, Spec
+
+ROOT_UNIT = "foundation-testbed-container-root.service"
+HEALTH_UNIT = "foundation-testbed-container-health.service"
+COMMAND = f"/usr/bin/python3 {AGENT} container"
+
+# Faults that damaged the container's files are reverted early in the boot.
+_ROOT = f"""[Unit]
+Description=File system of the container
+DefaultDependencies=no
+After=local-fs.target
+Before=foundation-testbed-recover.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart={COMMAND} mount
+ExecStop=-/bin/umount --lazy {ROOT}
+
+[Install]
+WantedBy=basic.target
+"""
+_HEALTH = f"""[Unit]
+Description=Health check of the container
+
+[Service]
+ExecStart={COMMAND} watch
+Restart=on-failure
+
+[Install]
+WantedBy=multi-user.target
+"""
+
+
+def exec_command(name: str) -> list[str]:
+    """Return what runs one of a spec's `commands` in the container."""
+    return [*CRUN, "exec", f"--process={LAYER}/{name}.json", "main"]
+
+
+def units(spec: Spec) -> dict[str, str]:
+    """Return the text of each unit by its name."""
+    return {ROOT_UNIT: _ROOT, HEALTH_UNIT: _HEALTH, UNIT: _container(spec)}
+
+
+def _container(spec: Spec) -> str:
+    run = f"{' '.join(CRUN)} run --no-new-keyring --bundle={LAYER} --pid-file={PID}"
+    # A program cannot open /dev/stdout if that is the journal's socket, so the output goes through a pipe.
+    relay = "(trap '' TERM; exec cat)"
+    hooks = (" ".join(exec_command(name)) for name in spec["commands"] if name != "health")
+    job = [
+        "Type=oneshot",
+        f'ExecStart=/bin/bash -o pipefail -c "{run} main 2>&1 | {relay}"',
+        f"ExecStartPost=/bin/dd if=/dev/null of={FINISHED} conv=fsync status=none",
+    ]
+    server = [
+        "Type=forking",
+        f"PIDFile={PID}",
+        f'ExecStart=/bin/bash -c "exec {run} --detach main > >{relay} 2>&1"',
+        *(f"ExecStartPost={hook}" for hook in hooks),
+    ]
+    # Only the first process gets the stop signal, and systemd waits for the relay's last lines.
+    own = "\n".join(job if spec["is_job"] else server)
+    return f"""[Unit]
+Description=Container of {spec["system"]}
+After=network-online.target {ROOT_UNIT}
+ConditionPathExists=!{FINISHED}
+StartLimitIntervalSec=0
+
+[Service]
+{own}
+ExecStop=-/bin/sh -c "test -z $$MAINPID || kill -{spec["stop_signal"]} $$MAINPID"
+KillSignal=SIGCONT
+TimeoutStopSec={spec["stop_s"]:.3f}
+Restart={spec["restart"]}
+RestartSec=0.5
+RuntimeDirectory={RUNTIME.name}
+SyslogIdentifier={spec["node"]}
+LimitNOFILE=524288
+TasksMax=infinity
+
+[Install]
+WantedBy=multi-user.target
+"""

@@ -1,0 +1,56 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The keys of `system.yml` that follow from `container` or `compose`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from ...module_utils.oci.installed import HOME, IMAGES, ROOT, UNIT
+from ..images.containers import RENEW, Containers
+from ..images.reading import Compose, ComposeFile, of_container
+from ..inputs.validation import Source
+
+if TYPE_CHECKING:
+    from .systems import System
+
+PACKAGES = ("crun", "tini", "umoci")
+TEMPLATED = ("command", "entrypoint", "environment", "healthcheck", "post_start")
+"""The keys of `container` that may use a node's variables."""
+
+
+def with_unit(data: Any, source: Source) -> Any:
+    """Return the data of a `system.yml` with the container's unit, if it has one; raises InputError."""
+    if not isinstance(data, dict) or not (
+        given := [key for key in ("container", "compose") if data.get(key) is not None]
+    ):
+        return data
+    if others := [*given[1:], *(key for key in ("units", "data_paths") if key in data)]:
+        raise source.refused(f"{key}: given together with {given[0]}; allowed: one of them" for key in others)
+    return {**data, "units": [UNIT]}
+
+
+def read_compose(compose: Compose, role: Path, source: Source, variables: Mapping[str, str]) -> Containers:
+    """Return the services of a system, resolved with further variables; raises InputError."""
+    file = ComposeFile([role / name for name in compose.files], compose.profiles, variables)
+    return file.containers(role.name, compose, source)
+
+
+def complete(system: System, role: Path, source: Source) -> Containers | None:
+    """Add what a system's containers need to its description, and return them; raises InputError."""
+    if system.compose:
+        containers = read_compose(system.compose, role, source, {})
+    elif system.container:
+        containers = of_container(system.container.model_copy(deep=True), role, source)
+    else:
+        return None
+    if system.compose and "self_contained" not in system.model_fields_set:
+        system.self_contained = not (role / "tasks").exists()
+    system.packages += PACKAGES
+    system.reset = [RENEW, *containers.start_steps, *system.reset]
+    system.data_paths = [str(HOME), str(IMAGES)]
+    system.config_paths.append(f"/etc/systemd/system/{UNIT}")
+    system.log_paths = [f"{ROOT}/{path.lstrip('/')}" for path in system.log_paths]
+    return containers

@@ -1,0 +1,110 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Give each service of a Compose file a node, with its names and its fixed address."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Mapping
+from hashlib import sha256
+from pathlib import Path
+from typing import Any
+
+from ...module_utils.linux.files import read_json, write_json
+from ...module_utils.values import not_allowed
+from ..images.store import user_cache
+from ..inputs.hand_written import as_declared
+from ..inputs.validation import Source
+from .description import Cluster
+from .systems import System
+
+Addresses = Mapping[str, str]
+"""The node of each service, with its fixed address or an empty one."""
+
+
+def named_systems(data: Any) -> list[str]:
+    """Return the `applications` of a cluster file that is not checked yet."""
+    given = as_declared(data.get("applications"), list[str]) if isinstance(data, dict) else None
+    return [name for name in given if isinstance(name, str)] if isinstance(given, list) else []
+
+
+def service_addresses(system: System | None, role: Path) -> Addresses:
+    """Return the nodes of a system. Those of one that cannot be read now are the last known, for `heal`."""
+    record = user_cache() / f"nodes-{sha256(bytes(role)).hexdigest()[:16]}.json"
+    members = system.containers.nodes if system and system.containers else {}
+    addresses = {name: each.address for name, each in members.items()}
+    with contextlib.suppress(OSError, ValueError):
+        if not system:
+            return dict(read_json(record) or {})
+        if addresses:
+            record.parent.mkdir(parents=True, exist_ok=True)
+            write_json(record, addresses)
+        else:
+            record.unlink(missing_ok=True)
+    return addresses
+
+
+def with_services(data: Any, services: Mapping[str, Addresses], source: Source) -> Any:
+    """Return a cluster file in which each service has a node of its own; raises InputError."""
+    owners = {node: system for system, nodes in services.items() for node in nodes}
+    listed = as_declared(data.get("nodes", []), list[dict[str, Any]]) if owners else None
+    if not isinstance(listed, list) or not all(isinstance(each, dict) for each in listed):
+        return data
+    others, names = (
+        [name for name in named_systems(data) if not services.get(name)],
+        [each.get("name") for each in listed],
+    )
+    missing = [name for name in owners if name not in names]
+    if missing and data.get("provider") == "baremetal":
+        raise source.refused([f"nodes: given no host named {missing[0]}; allowed: one for each service"])
+    nodes = [*listed, *({"name": name} for name in missing)]
+    for place, node in enumerate(nodes):
+        if str(node.get("name")) in owners:
+            nodes[place] = {"applications": [owners[node["name"]]], **node}
+        elif not others and "applications" not in node:
+            problem = f"{not_allowed(node.get('name'), owners)}; or a node with `applications` of its own"
+            raise source.refused([f"nodes[{place}].name: {problem}"])
+    return {"node_count": max(2, len(nodes)), **data, "applications": others, "nodes": nodes}
+
+
+def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: Addresses) -> Iterator[str]:
+    """Yield what keeps the containers from running on this cluster."""
+    runs = {
+        node.name: cluster.applications if node.applications is None else node.applications
+        for node in cluster.node_specs()
+    }
+    for name, containers in ((name, each.containers) for name, each in systems.items() if each.containers):
+        nodes = {node for node in runs if name in runs[node]}
+        if any(runs[node] != [name] for node in nodes):
+            yield f"applications: given {name} and another system on one node; allowed: an image alone"
+        if containers.nodes and not nodes == containers.nodes.keys() <= fixed.keys():
+            yield f"nodes: given nodes for {name}; allowed: `applications: [{name}]` for the whole cluster"
+    for node, address in ((node, address) for node, address in fixed.items() if address):
+        if host := cluster.existing_hosts().get(node):
+            if str(host.address) != address:
+                yield f"nodes: given {host.address} for {node}; allowed: its fixed address, {address}"
+        elif address not in cluster.subnet or address in (str(cluster.subnet[place]) for place in (0, 1, -1)):
+            yield f"subnet: given {cluster.subnet}; allowed: one in which {node} can have {address}"
+
+
+def add_container_vars(hosts: list[dict[str, Any]], systems: Mapping[str, System]) -> None:
+    """Give the nodes with a container their steps, and all hosts the lines for /etc/hosts."""
+    aliases = {}
+    for host in hosts:
+        for containers in filter(
+            None, (systems[name].containers for name in host["vars"]["testbed_applications"])
+        ):
+            member = containers.on(host["name"])
+            host["vars"] |= {
+                "testbed_serves": member.serves,
+                "testbed_container_start": containers.start_steps,
+            }
+            aliases[host["name"]] = member.aliases
+    lines = [
+        " ".join([host["vars"]["testbed_address"], host["name"], *aliases[host["name"]]])
+        for host in hosts
+        if host["name"] in aliases
+    ]
+    for host in hosts if lines else ():
+        host["vars"]["testbed_host_lines"] = lines
+        host["vars"]["testbed_config_paths"].append("/etc/hosts")

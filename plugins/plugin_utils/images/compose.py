@@ -1,0 +1,120 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Check that a resolved Compose file can run with one node for each service. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from graphlib import CycleError, TopologicalSorter
+from itertools import combinations
+from typing import Annotated, Any
+
+from pydantic import Field, model_validator
+
+from ...module_utils.values import not_allowed, quoted
+from ...module_utils.words import listed
+from ..inputs.fields import Strict
+from ..inputs.validation import Mistakes, word
+from .service import HostName, Service
+
+LIMITS = "set resource_limits in cluster.yml"
+INSTEAD = {
+    "deploy": f"write one service for each replica, and {LIMITS}",
+    **dict.fromkeys(("cpus", "mem_limit", "mem_reservation", "pids_limit"), LIMITS),
+    **dict.fromkeys(("configs", "secrets"), "use a bind mount"),
+    "env_file": "give the Compose file itself, or its resolved output",
+    "links": "use depends_on and the aliases of a network",
+}
+
+
+class Project(Strict):
+    """The output of `docker compose config`."""
+
+    services: Annotated[dict[HostName, Service], Field(min_length=1, max_length=250)]
+    networks: dict[str, dict[str, Any] | None] = Field(default={})
+    volumes: dict[str, dict[str, Any] | None] = Field(default={})
+
+    @model_validator(mode="before")
+    @classmethod
+    def _only_supported_keys(cls, given: dict[str, Any]) -> dict[str, Any]:
+        parts = {key: given[key] for key in cls.model_fields if given.get(key)}
+        if isinstance(services := parts.get("services"), dict) and all(
+            isinstance(each, dict) for each in services.values()
+        ):
+            parts["services"] = {
+                name: _own_keys(each, f"{given.get('built_as', '')}{name}") for name, each in services.items()
+            }
+            if problems := list(_unsupported(parts["services"])):
+                raise Mistakes(problems)
+        return parts
+
+    @model_validator(mode="after")
+    def _consistent(self) -> Project:
+        problems = [*self._dependency_problems(), *self._address_problems(), *self._volume_problems()]
+        if problems:
+            raise Mistakes(problems)
+        return self
+
+    def _dependency_problems(self) -> Iterator[str]:
+        for name, service in self.services.items():
+            for other, how in service.depends_on.items():
+                if how.required and other not in self.services:
+                    yield f"services.{name}.depends_on: {not_allowed(other, self.services)}"
+        try:
+            TopologicalSorter({name: each.depends_on for name, each in self.services.items()}).prepare()
+        except CycleError as error:
+            cycle = error.args[1]
+            yield f"services.{cycle[0]}.depends_on: given a cycle, {' -> '.join(cycle)}; allowed: none"
+
+    def _address_problems(self) -> Iterator[str]:
+        for name, service in self.services.items():
+            if len(service.addresses) > 1:
+                yield f"services.{name}.networks: given {listed(service.addresses)}; allowed: one address"
+        for (name, one), (other, two) in combinations(self.services.items(), 2):
+            if one.addresses and one.addresses == two.addresses:
+                yield f"services.{other}.networks: given the address of {name}; allowed: one of its own"
+
+    def _volume_problems(self) -> Iterator[str]:
+        for name, service in self.services.items():
+            for volume in (each.source for each in service.volumes if each.type == "volume"):
+                own = self.volumes.get(volume) or {}
+                if own.get("external") or own.get("driver_opts") or own.get("driver", "local") != "local":
+                    given = f"given {quoted(volume)}, which is external or has a driver"
+                    yield f"services.{name}.volumes: {given}; allowed: a plain volume, or a bind mount"
+
+    @property
+    def ignored(self) -> list[str]:
+        """What the file sets, but the testbed does not use."""
+        services = self.services.values()
+        networks = [set(each.networks or ["default"]) for each in services]
+        parts = {
+            **{key: any(getattr(each, key) for each in services) for key in ("ports", "expose", "labels")},
+            "the number of restarts": any(":" in each.restart for each in services),
+            "the separation of networks": any(not one & other for one, other in combinations(networks, 2)),
+        }
+        return [name for name, is_set in parts.items() if is_set]
+
+    def awaited(self, condition: str) -> set[str]:
+        """Return the services that others wait for with this condition."""
+        pairs = (pair for each in self.services.values() for pair in each.depends_on.items())
+        return {name for name, how in pairs if how.condition == condition and name in self.services}
+
+
+def _own_keys(service: Mapping[str, Any], built_as: str) -> dict[str, Any]:
+    keys = {key: each for key, each in service.items() if each is not None and not str(key).startswith("x-")}
+    return {"image": built_as, **keys} if "build" in keys else keys
+
+
+def _unsupported(services: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
+    for name, service in services.items():
+        for key in (key for key in service if key not in Service.model_fields and service[key] is not False):
+            allowed = "the keys in docs/images.md" + (f"; {INSTEAD[key]}" if key in INSTEAD else "")
+            yield f"services.{word(name)}.{word(key)}: is not supported; allowed: {allowed}"
+
+
+def node_name(service: str, system: str) -> str:
+    """Return the name of a service's node: the same, if a node may have it."""
+    name = re.sub(r"[^a-z0-9]", "-", service.lower())[-31:].strip("-")
+    is_taken = re.fullmatch(rf"|\d.*|all|ungrouped|localhost|nodes|observer(s|\d)|hypervisor|{system}", name)
+    return f"node-{name[-26:]}".strip("-") if is_taken else name

@@ -1,0 +1,122 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The containers of one system: the same one on every node, or one for each service of a Compose file."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from hashlib import sha256
+from pathlib import Path
+
+from ...module_utils.oci.installed import NODE, UNIT, Spec
+from ...module_utils.oci.planned import PlannedContainer
+from ...module_utils.oci.units import COMMAND
+from ...module_utils.values import quoted
+from ..inputs.validation import Source
+from . import copies, origin
+from .service import Container
+from .spec import merge
+from .start_order import start_order
+from .store import Image, Store
+
+EVERY_NODE = "*"
+RENEW = f"{COMMAND} renew"
+STEPS = {"start": f"systemctl start --no-block {UNIT}", "wait": f"{COMMAND} wait"}
+
+
+@dataclass(frozen=True)
+class Member:
+    """What one node runs; `key` is its place in the user's file."""
+
+    key: str
+    container: Container
+    serves: bool = True
+    is_job: bool = False
+    hostname: str = ""
+    aliases: tuple[str, ...] = ()
+    address: str = ""
+    needs: Mapping[str, bool] = field(default_factory=dict)
+
+    @property
+    def planned(self) -> PlannedContainer:
+        """What the planner needs to know."""
+        return PlannedContainer(self.serves, self.is_job, self.aliases, list(self.container.in_memory))
+
+
+@dataclass(frozen=True)
+class Containers:
+    """The members by node; paths are relative to `folder`."""
+
+    members: Mapping[str, Member]
+    folder: Path
+    source: Source
+    warnings: list[str] = field(default_factory=list)
+    build_command: str = ""
+    words: frozenset[str] = frozenset()
+    """The words of the Compose files, which include the variables that they use."""
+
+    @property
+    def nodes(self) -> Mapping[str, Member]:
+        """The members that need a node of a certain name."""
+        return {} if EVERY_NODE in self.members else self.members
+
+    def on(self, node: str) -> Member:
+        """Return what a node runs."""
+        return self.members.get(node) or self.members[EVERY_NODE]
+
+    @property
+    def start_steps(self) -> list[str]:
+        """The commands that start all containers. Every node runs each; some have nothing to do."""
+        jobs = [name for name, each in self.members.items() if each.is_job]
+        return [
+            STEPS[verb]
+            if len(nodes) == len(self.members)
+            else shlex.join(["sh", "-c", f'! grep -qxE "{"|".join(nodes)}" {NODE} || {STEPS[verb]}'])
+            for verb, nodes in start_order({name: each.needs for name, each in self.members.items()}, jobs)
+        ]
+
+    @cached_property
+    def checksum(self) -> str:
+        """A checksum of the descriptions, the images and the copied files."""
+        containers = [each.container for each in self.members.values()]
+        parts = [repr(self.members).replace(str(self.folder), "")]
+        for each in {(each.image, each.pull_policy): each for each in containers}.values():
+            with contextlib.suppress(OSError):  # the deployment reports it
+                parts.append(origin.find(each, self.folder).stamp)
+        with contextlib.suppress(OSError):
+            parts += map(
+                copies.checksum, sorted({path for each in containers for path in copies.sources(each)})
+            )
+        return sha256(ascii(parts).encode()).hexdigest()
+
+    def unbuilt(self) -> Iterator[str]:
+        """Yield a problem for each service with `build` whose image does not exist."""
+        for member in (each for each in self.members.values() if getattr(each.container, "build", None)):
+            try:
+                origin.find(member.container, self.folder)
+            except OSError:
+                missing = f"the image {quoted(member.container.image)} is not built"
+                yield f"{member.key}.build: {missing}; first run: {self.build_command}"
+
+    def prepare(self, node: str, store: Store, unpack: bool) -> tuple[Image, Spec]:
+        """Fetch a node's image, and merge it with its container; raises InputError."""
+        member = self.on(node)
+        container, is_awaited = member.container, any(each.needs.get(node) for each in self.members.values())
+        try:
+            image = store.fetch(origin.find(container, self.folder), container.platform)
+            spec = merge(container, image, member.is_job)
+            if unpack:
+                store.unpack(image)
+        except (OSError, ValueError) as error:
+            problem = f"{member.key}.image: given {quoted(container.image)}, which cannot be used: {error}"
+            raise self.source.refused(list(self.unbuilt()) or [problem]) from None
+        if is_awaited and not (member.is_job or spec["health"]):
+            raise self.source.refused(
+                [f"{member.key}.healthcheck: is required but missing; others wait for it"]
+            )
+        own_part = {"node": node, "hostname": member.hostname or node, "serves": member.serves}
+        return image, {**spec, **own_part, "is_awaited": is_awaited}

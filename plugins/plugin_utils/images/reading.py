@@ -1,0 +1,139 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the containers of a system from the keys `container` and `compose` of its `system.yml`."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Annotated
+
+from pydantic import Field
+
+from ...module_utils.values import not_allowed
+from ...module_utils.words import listed
+from ..inputs.hand_written import HandWritten
+from ..inputs.source_file import read_source
+from ..inputs.validation import InputError, Source, parse_model
+from . import copies
+from .compose import Project, node_name
+from .containers import EVERY_NODE, Containers, Member
+from .resolving import is_resolved, resolve, with_override
+from .service import Container, Reference
+
+JOB = "service_completed_successfully"
+
+
+class Compose(HandWritten):
+    """`compose` in `system.yml`; `files` are relative to the role, all other paths to the first file."""
+
+    files: Annotated[list[str], Field(min_length=1)]
+    clients_use: Annotated[list[str], Field(min_length=1)]
+    jobs: list[str] = Field(default=[])
+    profiles: list[str] = Field(default=[])
+    copy_from: list[str] = Field(default=[])
+    images: dict[str, Reference] = Field(default={})
+
+
+def of_container(container: Container, role: Path, source: Source) -> Containers:
+    """Return the containers of a system with one image; raises InputError."""
+    containers = Containers({EVERY_NODE: Member("container", container)}, role, source)
+    _check_volumes(containers, [Path("/")])  # the user has written these paths for the testbed
+    return containers
+
+
+class ComposeFile:
+    """A Compose file with its overrides, resolved and checked; raises InputError."""
+
+    def __init__(self, files: Sequence[Path], profiles: Sequence[str], variables: Mapping[str, str]):
+        paths = [path.parent.resolve() / path.name for path in files]
+        self.files = paths if paths[1:] else with_override(paths[0])
+        self.folder, self.source = paths[0].parent, Source(os.path.relpath(paths[0]))
+        data, self._unset = resolve(self.files, profiles, variables)
+        with contextlib.suppress(InputError):  # only for the lines of errors
+            self.source = Source(self.source.name, read_source(paths[0])[1].lines)
+        if isinstance(data, dict):  # Compose 1 prints no name, and joins those of built images differently
+            default = re.sub(r"[^a-z0-9_-]", "", self.folder.name.lower())
+            data["built_as"] = f"{data['name']}-" if "name" in data else f"{default}_"
+        self.project = parse_model(Project, data, self.source)
+
+    def containers(self, system: str, settings: Compose, source: Source) -> Containers:
+        """Return one member for each service; `source` is that of the settings. Raises InputError."""
+        services, jobs = self.project.services, {*settings.jobs, *self.project.awaited(JOB)}
+        if problems := list(self._setting_problems(settings, jobs)):
+            raise source.refused(problems)
+        nodes, members = {name: node_name(name, system) for name in services}, dict[str, Member]()
+        for name, service in sorted(services.items()):
+            if nodes[name] in members:
+                twin = members[nodes[name]].key
+                raise self.source.refused(
+                    [f"services.{name}: its node would have the name of {twin}; rename one"]
+                )
+            if name in jobs and service.post_start:
+                raise self.source.refused(
+                    [f"services.{name}.post_start: given for a job; allowed: for a server"]
+                )
+            needs = {nodes[other]: how for other, how in service.depends_on.items() if other in nodes}
+            replaced = (
+                {"image": settings.images[service.image], "build": None}
+                if service.image in settings.images
+                else {}
+            )
+            members[nodes[name]] = Member(
+                key=f"services.{name}",
+                container=service.model_copy(update=replaced),
+                serves=name in settings.clients_use,
+                is_job=name in jobs,
+                hostname=service.hostname or name,
+                aliases=tuple(
+                    each for each in dict.fromkeys([name, *service.aliases]) if each != nodes[name]
+                ),
+                address="".join(service.addresses),
+                needs={node: how.condition != "service_started" for node, how in needs.items()},
+            )
+        build = shlex.join(
+            ["docker", "compose", *(f"--file={os.path.relpath(path)}" for path in self.files), "build"]
+        )
+        texts = [] if is_resolved(self.files) else [path.read_text("latin-1") for path in self.files]
+        words = frozenset(re.findall(r"\w+", " ".join(texts)))
+        containers = Containers(members, self.folder, self.source, list(self._warnings()), build, words)
+        allowed = (self.folder / Path(path).expanduser() for path in (".", *settings.copy_from))
+        _check_volumes(containers, [path.resolve() for path in allowed])
+        return containers
+
+    def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
+        services = self.project.services
+        allowed = {
+            "clients_use": services.keys() - jobs,
+            "jobs": set(services),
+            "images": {each.image for each in services.values()},
+            "profiles": {name for each in services.values() for name in each.profiles},
+        }
+        for key, names in allowed.items():
+            for name in sorted(set(getattr(settings, key)) - names):
+                yield f"compose.{key}: {not_allowed(name, names)}"
+
+    def _warnings(self) -> Iterator[str]:
+        if ignored := self.project.ignored:
+            yield f"{self.source.name}: the testbed ignores {listed(ignored)}"
+        if self._unset:
+            yield f"{self.source.name}: variables that are not set are empty: {', '.join(self._unset)}"
+
+
+def _check_volumes(containers: Containers, allowed: Sequence[Path]) -> None:
+    by_key = {each.key: each.container for each in containers.members.values()}
+    for container in by_key.values():
+        copies.locate(container, containers.folder)
+    sources = {path: key for key, container in reversed(by_key.items()) for path in copies.sources(container)}
+    problems = [*copies.shared_folders(by_key).items()]
+    problems += [(key, why) for path, key in sources.items() if (why := copies.source_problem(path, allowed))]
+    if problems:
+        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
+    if missing := sorted(os.path.relpath(path) for path in sources if not path.exists()):
+        containers.warnings.append(
+            f"{containers.source.name}: bind mounts that do not exist are empty folders: {', '.join(missing)}"
+        )

@@ -1,0 +1,206 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One container as a user describes it: a service of a Compose file, or `container` in `system.yml`."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import re
+import shlex
+import signal
+from typing import Annotated, Any, Literal
+
+from pydantic import BeforeValidator, Field, model_validator
+
+from ...module_utils.values import parse_instant, quoted, text
+from ..inputs.hand_written import HandWritten
+
+
+def _text(value: Any) -> Any:
+    return json.dumps(value) if isinstance(value, (bool, int, float)) else value
+
+
+def _words(value: Any) -> Any:
+    try:
+        return shlex.split(value) if isinstance(value, str) else value
+    except ValueError as error:
+        raise ValueError(f"given {quoted(value)}; allowed: a command ({error})") from None
+
+
+def _variables(value: Any) -> Any:
+    if not isinstance(value, list):
+        return value
+    return {name: rest if sign else None for name, sign, rest in (str(each).partition("=") for each in value)}
+
+
+def _target(value: Any) -> str:
+    path: str = posixpath.normpath("/" + text(r"/[^\x00-\x1f]*", "an absolute path")(value).lstrip("/"))
+    if path in ("/", "/etc/hosts", "/etc/resolv.conf") or re.match(r"/(proc|sys|dev(?!/shm$))(/|$)", path):
+        raise ValueError(f"given {quoted(value)}; allowed: a path that the testbed does not provide itself")
+    return path
+
+
+def signal_number(value: Any) -> int:
+    """Parse a signal such as SIGINT, INT, RTMIN+3 or 2; raises ValueError."""
+    name, _, offset = str(value).upper().removeprefix("SIG").partition("+")
+    number = int(name) if name.isdecimal() else signal.Signals.__members__.get(f"SIG{name}", 0)
+    if not 0 < number <= 64 or not re.fullmatch(r"\d?\d?", offset):
+        raise ValueError(f"given {quoted(value)}; allowed: a signal such as SIGINT")
+    return number + int(offset or 0)
+
+
+def _test(value: Any) -> Any:
+    is_marked = isinstance(value, list) and (value == ["NONE"] or value[:-1][:1] in (["CMD"], ["CMD-SHELL"]))
+    if not (isinstance(value, str) or is_marked):
+        raise ValueError(f"given {quoted(value)}; allowed: a shell command, [CMD, ...] or [CMD-SHELL, ...]")
+    return value if is_marked else ["CMD-SHELL", value]
+
+
+def _restart(value: Any) -> str:
+    parse = text(r"no|always|unless-stopped|on-failure(:\d+)?", "no, always, unless-stopped, on-failure")
+    return str(parse("no" if value is False else value))
+
+
+OCTET = r"(25[0-5]|(2[0-4]|1[0-9]|[1-9])?[0-9])"
+Text = Annotated[str, BeforeValidator(_text)]
+# `| None` keeps HandWritten from taking a string for a list of one word.
+Words = Annotated[list[Text] | None, BeforeValidator(_words)]
+Variables = Annotated[dict[str, Text | None], BeforeValidator(_variables)]
+Seconds = Annotated[float, BeforeValidator(parse_instant)]
+HostName = Annotated[str, BeforeValidator(text(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}", "a host name"))]
+Reference = Annotated[str, BeforeValidator(text(r"\w[^\x00-\x1f]*", "an image, such as postgres:17"))]
+Platform = Annotated[str, BeforeValidator(text(r"linux(/\w+){0,2}", "a platform such as linux/amd64"))]
+
+
+class HealthCheck(HandWritten):
+    """A health check. What is zero or missing comes from the image, or else is Docker's default."""
+
+    test: Annotated[list[Text] | None, BeforeValidator(_test)] = None
+    interval: Seconds = 0
+    timeout: Seconds = 0
+    start_period: Seconds = 0
+    start_interval: Seconds = 0
+    retries: Annotated[int, Field(ge=0)] = 0
+    disable: bool = False
+
+
+class Volume(HandWritten):
+    """A volume, a bind mount or a tmpfs, in Compose's long or short form."""
+
+    type: Literal["volume", "bind", "tmpfs"]
+    target: Annotated[str, BeforeValidator(_target)]
+    source: str = ""
+    read_only: bool = False
+    consistency: str = ""
+    bind: dict[Literal["create_host_path", "selinux"], Any] = Field(default={})
+    volume: dict[Literal["nocopy"], bool] = Field(default={})
+    tmpfs: dict[Literal["size", "mode"], int | str] = Field(default={})
+
+    @model_validator(mode="before")
+    @classmethod
+    def _from_short_form(cls, given: Any) -> Any:
+        if not isinstance(given, str):
+            return given
+        source, target, *rest = given.split(":") if ":" in given else ("", given)
+        modes = {mode for part in rest for mode in part.split(",")}
+        if modes - {"ro", "rw", "z", "Z", "nocopy", "cached", "delegated", "consistent"}:
+            raise ValueError(f"given {quoted(given)}; allowed: TARGET, SOURCE:TARGET or SOURCE:TARGET:ro")
+        return {
+            "type": "bind" if re.search(r"^[.~]|/", source) else "volume", "source": source, "target": target,
+            "read_only": "ro" in modes, "volume": {"nocopy": "nocopy" in modes},
+        }  # fmt: skip
+
+
+class Process(HandWritten):
+    """What the first process and a hook have in common."""
+
+    command: Words = None
+    environment: Variables = Field(default={})
+    user: Text = ""
+    working_dir: str = ""
+
+
+class Container(Process):
+    """The keys that mean the same with and without a Compose file."""
+
+    image: Reference
+    platform: Platform = "linux"
+    pull_policy: Literal["missing", "if_not_present", "always", "never", "build"] = "missing"
+    entrypoint: Words = None
+    group_add: list[Text] = Field(default=[])
+    volumes: list[Volume] = Field(default=[])
+    tmpfs: list[str] | str = Field(default=[])
+    healthcheck: HealthCheck = HealthCheck()
+    init: bool = False
+    restart: Annotated[str, BeforeValidator(_restart)] = "no"
+    post_start: list[Process] = Field(default=[])
+    stop_signal: Annotated[int, BeforeValidator(signal_number)] = 0
+    stop_grace_period: Seconds = 10
+
+    @model_validator(mode="after")
+    def _mounts_fit(self) -> Container:
+        for place, volume in enumerate(self.volumes):
+            key = f"volumes[{place}]: given {quoted(volume.target)}"
+            if volume.type != "tmpfs" and f"{volume.target}/".startswith(
+                (*map("{}/".format, self.in_memory), "/dev/")
+            ):
+                raise ValueError(f"{key}; allowed: a path outside of any tmpfs")
+            if volume.type == "bind" and not volume.source:
+                raise ValueError(f"{key} without a source; allowed: a bind mount with one")
+        if not all(hook.command for hook in self.post_start):
+            raise ValueError("post_start: given a hook without a command; allowed: hooks with one")
+        _ = self.in_memory
+        return self
+
+    @property
+    def in_memory(self) -> dict[str, str]:
+        """The mount options of each tmpfs, by path."""
+        short = (
+            each.partition(":") for each in ([self.tmpfs] if isinstance(self.tmpfs, str) else self.tmpfs)
+        )
+        mounts = {_target(path): options or "mode=1777" for path, _, options in short}
+        for each in (each for each in self.volumes if each.type == "tmpfs"):
+            mode, size = int(each.tmpfs.get("mode", 0o1777)), each.tmpfs.get("size", "50%")
+            mounts[each.target] = f"mode={mode:o},size={size}" + ",ro" * each.read_only
+        return mounts
+
+
+class Dependency(HandWritten):
+    """One entry of `depends_on`."""
+
+    condition: Literal["service_started", "service_healthy", "service_completed_successfully"]
+    required: bool = True
+    restart: bool = False
+
+
+class Network(HandWritten):
+    """A service's names and address in one network."""
+
+    aliases: list[HostName] = Field(default=[])
+    ipv4_address: Annotated[str, BeforeValidator(text(rf"{OCTET}(\.{OCTET}){{3}}", "an IPv4 address"))] = ""
+
+
+class Service(Container):
+    """A service as Compose has resolved it."""
+
+    hostname: HostName = ""
+    container_name: HostName = ""
+    depends_on: dict[str, Dependency] = Field(default={})
+    networks: dict[str, Network | None] = Field(default={})
+    profiles: list[str] = Field(default=[])
+    build: Any = None
+    ports: list[Any] = Field(default=[])
+    expose: list[Any] = Field(default=[])
+    labels: Any = None
+
+    @property
+    def aliases(self) -> list[str]:
+        """The names by which others reach the service, besides its own."""
+        own = (name for each in self.networks.values() if each for name in each.aliases)
+        return list(filter(None, [self.hostname, self.container_name, *own]))
+
+    @property
+    def addresses(self) -> list[str]:
+        """The service's fixed addresses."""
+        return [each.ipv4_address for each in self.networks.values() if each and each.ipv4_address]

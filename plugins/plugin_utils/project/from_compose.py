@@ -1,0 +1,124 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The first files of a system whose nodes are the services of a Compose file."""
+
+from __future__ import annotations
+
+import ipaddress
+import os
+import re
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+
+from ..images.compose import Project, node_name
+from ..images.reading import JOB, Compose, ComposeFile
+from ..images.service import Service
+from ..inputs.validation import Source
+
+SYSTEM = """---
+# All keys: docs/images.md, docs/adding-a-system.md and docs/clients.md.
+title: {name}
+compose:
+  files: {files}
+  clients_use: {clients_use} # FILL IN: the services that clients talk to
+  jobs: {jobs} # FILL IN: the services that run once and exit
+{more}ports: {{client: {port}}} # FILL IN: the port inside those containers
+log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
+"""
+CLUSTER = """---
+# Each service of the Compose file is a node. All keys: docs/cluster.md.
+plugin: foundation.testbed.cluster
+testbed_id: {name}
+subnet: none # each cluster on this machine needs its own
+applications: [{name}]
+partition_tolerance: {tolerance} # how many nodes faults may take down at once
+resource_limits: {{memory: 1G}} # of each node
+"""
+
+
+@dataclass(frozen=True)
+class ComposeRequest:
+    """The options of `testbed new` for a Compose file; paths are relative to the project."""
+
+    files: Sequence[str]
+    profiles: Sequence[str] = ()
+    copy_from: Sequence[str] = ()
+    warn: Callable[[str], object] = print
+
+
+def from_compose(
+    name: str, project: Path, request: ComposeRequest, example: Mapping[str, str]
+) -> tuple[dict[str, str], str]:
+    """Return the text of each file, and the subnet that fixed addresses need; raises InputError."""
+    paths = [project / each for each in request.files]
+    file = ComposeFile(paths, request.profiles, {})
+    if not (serving := front_services(file.project)):
+        raise file.source.refused(["services: given only jobs; allowed: at least one server"])
+    settings = Compose(
+        files=[os.path.relpath(path, project / "roles" / name) for path in paths],
+        clients_use=serving,
+        jobs=sorted(file.project.awaited(JOB)),
+        profiles=list(request.profiles),
+        copy_from=[
+            each if Path(each).is_absolute() else os.path.relpath(project / each, file.folder)
+            for each in request.copy_from
+        ],
+    )
+    containers = file.containers(name, settings, Source(file.source.name))
+    if problems := list(containers.unbuilt()):
+        raise file.source.refused(problems)
+    for warning in containers.warnings:
+        request.warn(warning)
+    lists = {key: _line(value) for key, value in settings}
+    more = "".join(f"  {key}: {lists[key]}\n" for key in ("profiles", "copy_from") if getattr(settings, key))
+    port = _port(file.project.services[serving[0]]) or 8080
+    system, scenario = f"roles/{name}/system.yml", f"scenarios/{name}_killed.yml"
+    client = example[system][example[system].index("\nworkloads:") + 1 :]
+    return {
+        system: SYSTEM.format(name=name, more=more, port=port, **lists) + client,
+        f"inventories/{name}/cluster.yml": CLUSTER.format(
+            name=name, tolerance=max(1, (len(serving) - 1) // 2)
+        ),
+        scenario: example[scenario].replace("[n1]", _line([node_name(serving[0], name)])),
+    }, _subnet(file.project)
+
+
+def front_services(project: Project) -> list[str]:
+    """Guess which services clients use: of one image, with ports, many, and waiting for the others."""
+    servers = {
+        name: each for name, each in sorted(project.services.items()) if name not in project.awaited(JOB)
+    }
+    count = Counter(each.image for each in servers.values())
+    best = max(
+        servers.values(),
+        key=lambda each: (bool(_port(each)), count[each.image], len(each.depends_on)),
+        default=None,
+    )
+    return [name for name, each in servers.items() if best and each.image == best.image]
+
+
+def _port(service: Service) -> int:
+    given = (
+        each.get("target") if isinstance(each, dict) else each for each in (*service.ports, *service.expose)
+    )
+    matches = (re.match(r"\d+", str(each).rpartition(":")[2]) for each in given)
+    return next((int(match[0]) for match in matches if match), 0)
+
+
+def _subnet(project: Project) -> str:
+    """Return the smallest network of at least 256 addresses that has all fixed ones; empty without any."""
+    fixed = [
+        ipaddress.IPv4Address(address) for each in project.services.values() for address in each.addresses
+    ]
+    networks = (
+        ipaddress.IPv4Network((each, length), False) for each in fixed[:1] for length in range(24, 15, -1)
+    )
+    return next((str(network) for network in networks if all(each in network for each in fixed)), "")
+
+
+def _line(value: object) -> str:
+    return yaml.safe_dump(value, default_flow_style=True, width=10**6, allow_unicode=True).strip()

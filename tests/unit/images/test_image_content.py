@@ -1,0 +1,102 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Images are fetched and unpacked without trusting them, and merged with a container by Docker's rules."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.oci.root import resolve
+from ansible_collections.foundation.testbed.plugins.module_utils.oci.runtime_config import Accounts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.images.origin import find
+from ansible_collections.foundation.testbed.plugins.plugin_utils.images.service import Container
+from ansible_collections.foundation.testbed.plugins.plugin_utils.images.spec import merge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.images.store import Image, Store
+from ansible_collections.foundation.testbed.tests.support.oci_images import tar_of, write_image
+from hypothesis import given
+from hypothesis import strategies as st
+
+DEFAULTS = {
+    "Entrypoint": ["entry"], "Cmd": ["cmd"], "Env": ["A=1=2", "B=2"], "StopSignal": "SIGINT",
+    "Healthcheck": {"Test": ["CMD-SHELL", "check"], "Interval": 2 * 10**9},
+}  # fmt: skip
+ACCOUNTS = Accounts("root:x:0:0::/root:\nbroken\npg:x:70:71::/pg:", "pg:x:71:\nssl:x:9:a,pg")
+
+
+@pytest.fixture
+def store(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    return Store(tmp_path)
+
+
+def fetch(store, folder, name="docker-archive:a.tar"):
+    return store.fetch(find(Container(image=name), folder), "linux")
+
+
+def test_an_archive_keeps_its_health_check_and_is_fetched_again_when_it_changes(store, tmp_path):
+    for content in (b"1", b"2"):
+        own = write_image(tmp_path / "a.tar", [tar_of({"file": content})], **DEFAULTS)
+        image = fetch(store, tmp_path)
+        assert (image.digest, image.config["config"]) == (f"sha256:{own}", DEFAULTS)
+    assert (
+        fetch(store, tmp_path, f"oci:{store.layout(image)}:image").config["rootfs"] == image.config["rootfs"]
+    )
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root unpacks on the controller")
+def test_unpacking_writes_nothing_outside_its_folder(store, tmp_path):
+    (outside := tmp_path / "outside").mkdir()
+    files = {"link": outside, "link/one": b"", f"../../../../../../../../../..{outside}/two": b""}
+    write_image(tmp_path / "a.tar", [tar_of(files)])
+    store.unpack(image := fetch(store, tmp_path))
+    assert not list(outside.iterdir()) and resolve("/link/one", store.unpacked / image.id).exists()
+
+
+PATHS = st.lists(st.sampled_from(["a", "b", "c", "..", ".", ""]), max_size=5).map("/".join)
+
+
+@given(st.dictionaries(st.sampled_from("ab"), PATHS.filter(bool)), PATHS)
+def test_no_link_leads_out_of_a_container(tmp_path_factory, links, path):
+    root = tmp_path_factory.mktemp("root")
+    for name, target in links.items():
+        (root / name).symlink_to(target)
+    with contextlib.suppress(RuntimeError):  # a loop
+        assert resolve(path, root).resolve().is_relative_to(root)
+
+
+@pytest.mark.parametrize(
+    ("keys", "expected"),
+    [
+        ({}, {"arguments": ["entry", "cmd"], "stop_signal": 2, "working_dir": "/"}),
+        ({"command": "a 'b c'"}, {"arguments": ["entry", "a", "b c"]}),
+        ({"command": ["sleep", 5]}, {"arguments": ["entry", "sleep", "5"]}),
+        ({"entrypoint": "own"}, {"arguments": ["own"]}),
+        ({"entrypoint": "", "command": "a"}, {"arguments": ["a"]}),
+        ({"environment": ["B", "C=x=y"]}, {"environment": {"A": "1=2", "C": "x=y"}}),
+        ({"environment": {"A": True}}, {"environment": {"A": "true", "B": "2"}}),
+        (
+            {"healthcheck": {"retries": 1}},
+            {"commands": {"health": {"arguments": ["/bin/sh", "-c", "check"]}}},
+        ),
+        ({"healthcheck": {"disable": True}}, {"commands": {}, "health": None}),
+        ({"restart": False}, {"restart": "no"}),
+    ],
+)
+def test_a_container_overrides_its_image(keys, expected):
+    spec = merge(Container.model_validate({"image": "a", **keys}), Image("", "", {"config": DEFAULTS}))
+    assert {key: spec[key] for key in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("user", "uid", "gids", "home"),
+    [("", 0, [0], "/root"), ("pg", 70, [71, 9], "/pg"), ("70:ssl", 70, [9], "/pg"), ("5", 5, [0], "/")],
+)
+def test_a_user_comes_from_the_accounts_of_the_image(user, uid, gids, home):
+    assert ACCOUNTS.look_up(user, []) == ({"uid": uid, "gid": gids[0], "additionalGids": gids}, home)
+
+
+def test_an_unknown_user_is_not_taken_for_root():
+    with pytest.raises(ValueError, match="user: given 'postgres'"):
+        ACCOUNTS.look_up("postgres", [])
