@@ -61,7 +61,9 @@ def plan_of(**fault):
     convert()
     return json.loads(
         compile_scenario(
-            {"node_count": 3, "partition_tolerance": 3}, conditions=[{"at": "1s", "for": "5s", **fault}]
+            {"node_count": 3, "partition_tolerance": 3},
+            success_criteria={"data_consistency": 1},
+            conditions=[{"at": "1s", "for": "5s", **fault}],
         ).text
     )
 
@@ -108,7 +110,7 @@ def test_compose_resolves_variables_overrides_and_profiles():
 def test_what_cannot_run_is_refused_by_service_and_key(keys, message):
     Path("link").symlink_to("/etc/passwd")
     write_compose(app=keys, main_db={"volumes": ["shared:/data", "./logs:/logs"]})
-    with pytest.raises(InputError, match=rf"compose.json:1: services\.\w+\.{next(iter(keys))}") as error:
+    with pytest.raises(InputError, match=rf"compose.json:\S* services\.\w+\.{next(iter(keys))}") as error:
         convert()
     assert message in str(error.value) and not Path("roles").exists()
 
@@ -150,17 +152,17 @@ def test_clients_talk_to_the_application_and_faults_spare_the_job():
 
 def test_a_name_fault_covers_all_names_of_a_service():
     fault = plan_of(type="name_service", action="nothing", names=["main-db"], nodes=["app"])["faults"][0]
-    assert set(fault["programs"]["app"]["names"]) == {"main-db", "main_db", "pg"}
+    assert set(fault["nodes"]["app"]["names"]) == {"main-db", "main_db", "pg"}
 
 
 def test_the_path_of_a_fault_is_one_in_the_container():
     fault = plan_of(type="storage", action="read_only", path="/usr/data", nodes=["app"])["faults"][0]
-    assert fault["programs"]["app"]["path"] == f"{ROOT}/usr/data"
+    assert fault["nodes"]["app"]["path"] == f"{ROOT}/usr/data"
 
 
 def test_a_disk_fault_cannot_reach_a_tmpfs():
     with pytest.raises(InputError, match="unlike /run"):
-        plan_of(type="disk_fill", path="/run/x", nodes=["main-db"])
+        plan_of(type="disk_fill", target=90, path="/run/x", nodes=["main-db"])
 
 
 @given(st.text("aB1_.-", min_size=1, max_size=63) | st.sampled_from([*RESERVED_NAMES, "own", "observer1"]))
