@@ -9,7 +9,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS
+from ..plugin_utils.cluster.service_nodes import remember_services
+from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems
 from ..plugin_utils.images.store import Store
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
@@ -27,4 +28,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                     containers.prepare(node, store, task_vars["testbed_provider"] == "container")
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        for name, system in CLUSTER_SYSTEMS.items():
+            if system.compose and not self._task.check_mode:
+                remember_services(system, all_systems()[name])
         return {**result, "changed": False}

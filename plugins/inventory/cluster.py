@@ -252,28 +252,36 @@ class InventoryModule(BaseInventoryPlugin):
 
 def read_cluster(data, source, roles, folder):
     """Return a cluster with a node for each Compose service, its systems, and the fixed addresses."""
-    read = functools.cache(lambda name: system_of(name, data.get("provider")))
+    stopping = is_stopping(isinstance(data, dict) and data.get("provider"))
+    read = functools.cache(lambda name: system_of(name, stopping))
     services = {
-        name: service_addresses(read(name), roles[name]) for name in named_systems(data) if name in roles
+        name: service_addresses(read(name), roles[name], stopping)
+        for name in named_systems(data)
+        if name in roles
     }
-    cluster = parse_cluster(with_services(data, services, source), source, set(roles), folder)
+    cluster = parse_cluster(with_services(data, services, source, stopping), source, set(roles), folder)
     systems = {
         name: read(name) or System(title=name, units=[], workloads=[]) for name in cluster.system_names()
     }
     fixed = {node: address for own in services.values() for node, address in own.items()}
-    if problems := list(container_problems(cluster, systems, fixed)):
+    if not stopping and (problems := list(container_problems(cluster, systems, fixed))):
         raise source.refused(problems)
     return cluster, systems, fixed
 
 
-def system_of(name, provider):
-    """Read a system. A mistake in it must not block a login, the end of faults or the removal of a lab."""
+def is_stopping(provider):
+    """Whether this is a login, the end of faults or the removal of a lab, which no mistake may block."""
+    stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
+    given = (Path(each).name.removesuffix(".yml") for each in context.CLIARGS.get("args") or [""])
+    return HOSTS_ONLY in os.environ or stopping.issuperset(map(short_name, given))
+
+
+def system_of(name, stopping):
+    """Read a system; returns None for one with a mistake that must not block the command."""
     try:
         system = read_system(name)
     except InputError as error:
-        stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
-        given = (Path(each).name.removesuffix(".yml") for each in context.CLIARGS.get("args") or [""])
-        if HOSTS_ONLY not in os.environ and not stopping.issuperset(map(short_name, given)):
+        if not stopping:
             raise
         Display().warning(str(error))
         return None

@@ -88,8 +88,7 @@ class ClusterView:
 
     def units_on(self, node: str) -> list[str]:
         """Return the units that run a node's systems."""
-        systems = () if node in self.jobs else self.systems.get(node, ())
-        return [unit for system in systems for unit in self.units.get(system, ())]
+        return [unit for system in self.systems.get(node, ()) for unit in self.units.get(system, ())]
 
     def disk_path(self, node: str, given: Optional[str]) -> Optional[str]:
         """Return a node's path on the disk of a given one, by default that of its data; raises ValueError."""

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import time
 
 import yaml
 from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, tar_of, write_image
@@ -50,7 +51,7 @@ FAULTS = {
     "kill": ({"type": "process", "action": "kill"}, "restart"),
     "pause": ({"type": "process", "action": "pause"}, "pause"),
     "descriptors": ({"type": "pressure", "resource": "descriptors"}, "few descriptors"),
-    "pids": ({"type": "pressure", "resource": "pids"}, "no thread"),
+    "pids": ({"type": "pressure", "resource": "pids", "left": 4}, "no thread"),
     "full disk": ({"type": "disk_fill", "target": 95}, "full disk"),
     "slow disk": ({"type": "disk", "action": "slow", "iops": 5}, "slow disk"),
     "power": ({"type": "power", "action": "crash", "lose_unsynced": True}, "restart"),
@@ -107,5 +108,5 @@ def assert_felt(folder, address, name, **keys):
     felt(address)
     run_fault(folder, fault, **keys)
     assert feeling in felt(address)
-    call(folder, "heal")
+    time.sleep(1)  # every sense looks again
     assert feeling not in felt(address)

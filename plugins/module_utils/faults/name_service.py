@@ -23,6 +23,7 @@ from typing import Any, ClassVar, Optional
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Variant
 from ..oci import inside
+from ..oci.installed import main_process
 from ..values import Parameter, choice, flag, many, name, not_allowed
 from . import _hosts_files, _lookups
 
@@ -169,7 +170,7 @@ class NameService(Fault):
             reasons.append("mounting needs root")
         if not _hosts_files.HOSTS.is_file():
             reasons.append(f"there is no {_hosts_files.HOSTS} to cover")
-        if not inside.sees(_hosts_files.HOSTS):
+        if main_process() and not inside.sees(_hosts_files.HOSTS):
             reasons.append(f"{_hosts_files.HOSTS} was replaced since the container started; restart that")
         looked = sources(inside.inside(_nsswitch) or _nsswitch())
         if "files" not in looked:

@@ -11,7 +11,6 @@ from ..oci.installed import spec_of
 
 FRAMING_HEADERS = ("content-length", "transfer-encoding")
 """Headers that a user cannot set, as the HTTP client decides where a body ends."""
-"""The endpoints of a node's health check."""
 PROGRAM = "the client program"
 """The start of each error that a client program has caused itself."""
 REPLACED = ("tls", "login")

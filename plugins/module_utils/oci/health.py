@@ -14,12 +14,11 @@ from pathlib import Path
 
 from ..linux.files import read_json, write_json
 from ..linux.processes import Process, lives
-from .installed import FINISHED, HEALTH, RUNTIME, Spec, main_process
+from .installed import FINISHED, HEALTH, PASSED, RUNTIME, Spec, main_process
 from .units import exec_command
 
 POLL_S = 0.1
 CHECK_PID = RUNTIME / "check.pid"
-NOT_RUNNING = "the container is not running"
 
 
 def trouble(spec: Spec) -> str:
@@ -27,24 +26,28 @@ def trouble(spec: Spec) -> str:
     if spec["is_job"]:
         return "" if FINISHED.exists() else "the job has not succeeded"
     process = main_process()
-    if not process or process.stopped:
-        return "the container is paused" if process else NOT_RUNNING
+    if not process:
+        return "the container is not running" + " (if it runs only once, add it to jobs)" * (
+            not spec["serves"]
+        )
+    if process.stopped:
+        return "the container is paused"
     if not spec["health"]:
         return ""
     last = read_json(HEALTH) or {}
     return str(last["error"]) if last.get("pid") == process.pid else "its health check has not run yet"
 
 
-def pause_s(spec: Spec, age_s: float, is_healthy: bool) -> float:
-    """Return the time until the next check. Pure.
+def _pause_s(spec: Spec, age_s: float, is_healthy: bool) -> float:
+    """Return the time until the next check.
 
-    A container that others wait for keeps Docker's pace: many pass too early, on a temporary server.
+    While others wait for it, a container keeps Docker's pace: many pass too early, on a temporary server.
     """
     health = spec["health"]
     if is_healthy:
         return float(health["interval"])
     pace_s: float = health["start_interval" if age_s < health["start_period"] else "interval"]
-    return pace_s if spec["is_awaited"] else min(pace_s, POLL_S + age_s / 10)
+    return pace_s if spec["is_awaited"] and not PASSED.exists() else min(pace_s, POLL_S + age_s / 10)
 
 
 def watch(spec: Spec) -> None:
@@ -59,10 +62,12 @@ def watch(spec: Spec) -> None:
 def _watch_process(spec: Spec, process: Process) -> None:
     since_s, retries = time.monotonic(), spec["health"]["retries"]
     failures = retries
-    while _survives(process, pause_s(spec, time.monotonic() - since_s, failures < retries)):
+    while _survives(process, _pause_s(spec, time.monotonic() - since_s, failures < retries)):
         error = _check(spec["health"]["timeout"])
         failures = failures + 1 if error else 0
         write_json(HEALTH, {"pid": process.pid, "error": error if failures >= retries else ""})
+        if not (error or PASSED.exists()):
+            PASSED.touch()
         since_s = time.monotonic() if failures == retries else since_s
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar
 
 from ..linux import processes
-from .installed import UNIT, main_process
+from .installed import SPEC, UNIT, main_process
 
 Result = TypeVar("Result")
 CLONE_FS, CLONE_NEWNS = 0x200, 0x20000
@@ -50,9 +50,9 @@ def inside(function: Callable[[], Result]) -> Optional[Result]:
 
 
 def sees(path: Path) -> bool:
-    """Whether the container has the node's own file at a path; also true if none runs."""
+    """Whether the container has the node's own file at a path; also true on a node without one."""
     own = inside(path.stat)
-    return os.path.samestat(own, path.stat()) if own else not main_process()
+    return os.path.samestat(own, path.stat()) if own else not SPEC.exists()
 
 
 def _set_attributes(folder: int, path: bytes, switch_on: int, switch_off: int) -> int:

@@ -16,13 +16,12 @@ from ..linux import processes, service_units
 from ..linux.files import read_json, write_json
 from . import health, root
 from .installed import CONFIG, COPIES, HOME, IMAGES, NODE, SPEC, UNIT, Spec, spec_of
-from .units import HEALTH_UNIT, ROOT_UNIT, units
+from .units import HEALTH_UNIT, LONGEST_WAIT_S, ROOT_UNIT, units
 
 UNITS = Path("/etc/systemd/system")
 PACKED_IMAGE, PACKED_COPIES = HOME / "image.tar", HOME / "copies.tar"
 ARCHITECTURES = {"x86_64": ("amd64", "386"), "aarch64": ("arm64", "arm")}
-# Less than a step of a reset may take.
-LONGEST_WAIT_S = 280.0
+LOW_PORTS = Path("/proc/sys/net/ipv4/ip_unprivileged_port_start")
 
 
 def compare(spec: Spec) -> dict[str, bool]:
@@ -77,6 +76,13 @@ def _kill() -> None:
     service_units.systemctl("stop", UNIT)
 
 
+def boot(spec: Spec) -> None:
+    """Prepare the node after a boot or an installation."""
+    root.mount(spec)
+    if spec["opens_low_ports"]:
+        LOW_PORTS.write_text("0", encoding="ascii")
+
+
 def renew(spec: Spec) -> None:
     """Kill the container, and give it the files of its image again."""
     _kill()
@@ -115,7 +121,7 @@ def main(verb: str) -> int:
     try:
         if not (spec := read_json(SPEC)):
             raise RuntimeError("this node has no container yet; run `testbed up`")
-        {"mount": root.mount, "renew": renew, "wait": wait, "watch": health.watch}[verb](spec)
+        {"boot": boot, "renew": renew, "wait": wait, "watch": health.watch}[verb](spec)
     except (OSError, RuntimeError, ValueError) as error:
         print(error, file=sys.stderr)
         return 1

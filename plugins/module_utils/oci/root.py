@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ..linux import mounts
 from ..linux.files import write_json
-from .installed import CONFIG, COPIES, IMAGES, LAYER, ROOT, Spec
+from .installed import CONFIG, COPIES, EMPTY, IMAGES, LAYER, ROOT, Spec
 from .runtime_config import Accounts, process, runtime_config
 
 MOST_LINKS = 40
@@ -82,7 +82,7 @@ def erase() -> None:
 
 def create(spec: Spec) -> None:
     """Create the file system and crun's files, so that they survive a power cut."""
-    for folder in (ROOT, LAYER / "upper", LAYER / "work"):
+    for folder in (ROOT, EMPTY, LAYER / "upper", LAYER / "work"):
         folder.mkdir(parents=True, exist_ok=True)
     _mount_layer(spec)
     _vacated("/etc/hostname").write_text(f"{spec['hostname']}\n", encoding="utf-8")

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..values import not_allowed
-from .installed import ROOT, Spec
+from .installed import EMPTY, ROOT, Spec
 
 # Docker's defaults without MKNOD: no control group keeps this container from the node's devices.
 CAPABILITIES = (
@@ -19,6 +19,7 @@ INIT = "/dev/init"
 KERNEL_MOUNTS = (
     ("/proc", "proc", "proc", "nosuid,noexec,nodev"),
     ("/sys", "sysfs", "sysfs", "nosuid,noexec,nodev,ro"),
+    ("/sys/fs/cgroup", "bind", "/sys/fs/cgroup", "rbind,rro"),  # runtimes size themselves by the limits
     ("/dev", "tmpfs", "tmpfs", "nosuid,mode=755,size=64m"),
     ("/dev/pts", "devpts", "devpts", "nosuid,noexec,newinstance,ptmxmode=0666,mode=0620"),
     ("/dev/shm", "tmpfs", "shm", "nosuid,noexec,nodev,mode=1777,size=64m"),
@@ -83,13 +84,15 @@ def runtime_config(spec: Spec, accounts: Accounts, resolver: str) -> dict[str, A
         files[INIT] = "/usr/bin/tini-static"
         spec = {**spec, "arguments": [INIT, "--", *spec["arguments"]]}
     mounts = [
+        # crun cuts its root off from later mounts, and allows devices there. So that is an empty folder.
+        ("/", "bind", str(ROOT), "rbind,rslave,nodev"),
         *KERNEL_MOUNTS,
         *((path, "tmpfs", "tmpfs", f"nosuid,noexec,{more},nodev") for path, more in spec["tmpfs"].items()),
         *((path, "bind", source, "bind,ro,rslave") for path, source in files.items()),
     ]
     return {
         "ociVersion": "1.0.2",
-        "root": {"path": str(ROOT)},
+        "root": {"path": str(EMPTY)},
         "hostname": spec["hostname"],
         "process": process(spec, accounts),
         "mounts": [

@@ -10,6 +10,8 @@ from .installed import CRUN, FINISHED, LAYER, PID, ROOT, RUNTIME, UNIT, Spec
 ROOT_UNIT = "foundation-testbed-container-root.service"
 HEALTH_UNIT = "foundation-testbed-container-health.service"
 COMMAND = f"/usr/bin/python3 {AGENT} container"
+# Less than a step of a reset may take.
+LONGEST_WAIT_S = 280
 
 # Faults that damaged the container's files are reverted early in the boot.
 _ROOT = f"""[Unit]
@@ -21,7 +23,7 @@ Before=foundation-testbed-recover.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart={COMMAND} mount
+ExecStart={COMMAND} boot
 ExecStop=-/bin/umount --lazy {ROOT}
 
 [Install]
@@ -56,6 +58,7 @@ def _container(spec: Spec) -> str:
     hooks = (" ".join(exec_command(name)) for name in spec["commands"] if name != "health")
     job = [
         "Type=oneshot",
+        f"TimeoutStartSec={LONGEST_WAIT_S}",
         f'ExecStart=/bin/bash -o pipefail -c "{run} main 2>&1 | {relay}"',
         f"ExecStartPost=/bin/dd if=/dev/null of={FINISHED} conv=fsync status=none",
     ]
@@ -64,8 +67,10 @@ def _container(spec: Spec) -> str:
         f"PIDFile={PID}",
         f'ExecStart=/bin/bash -c "exec {run} --detach main > >{relay} 2>&1"',
         *(f"ExecStartPost={hook}" for hook in hooks),
+        # Only the first process gets the stop signal, and systemd waits for the relay's last lines.
+        f'ExecStop=-/bin/sh -c "test -z $$MAINPID || kill -{spec["stop_signal"]} $$MAINPID"',
+        "KillSignal=SIGCONT",
     ]
-    # Only the first process gets the stop signal, and systemd waits for the relay's last lines.
     own = "\n".join(job if spec["is_job"] else server)
     return f"""[Unit]
 Description=Container of {spec["system"]}
@@ -75,8 +80,7 @@ StartLimitIntervalSec=0
 
 [Service]
 {own}
-ExecStop=-/bin/sh -c "test -z $$MAINPID || kill -{spec["stop_signal"]} $$MAINPID"
-KillSignal=SIGCONT
+OOMPolicy=continue
 TimeoutStopSec={spec["stop_s"]:.3f}
 Restart={spec["restart"]}
 RestartSec=0.5

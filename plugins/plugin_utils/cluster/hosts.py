@@ -41,7 +41,7 @@ def expand(
     """
     nodes, topology = cluster.node_specs(), cluster.laid_out
     linked = group_names(topology)
-    addresses = _with_fixed(_addresses(cluster), fixed or {})
+    addresses = _with_fixed(_addresses(cluster), {} if cluster.provider == "baremetal" else fixed or {})
     hosts = [
         _host(
             cluster,
@@ -133,7 +133,7 @@ def _addresses(cluster: Cluster) -> dict[str, str]:
 
 def _with_fixed(usual: Addresses, fixed: Addresses) -> dict[str, str]:
     """Return the usual addresses with the fixed ones; a host whose address is taken gets a vacated one."""
-    free = (usual[name] for name in fixed if fixed[name] and usual[name] not in fixed.values())
+    free = (usual[name] for name in usual if fixed.get(name) and usual[name] not in fixed.values())
     return {
         name: fixed.get(name) or (next(free) if own in fixed.values() else own) for name, own in usual.items()
     }

@@ -28,23 +28,27 @@ def named_systems(data: Any) -> list[str]:
     return [name for name in given if isinstance(name, str)] if isinstance(given, list) else []
 
 
-def service_addresses(system: System | None, role: Path) -> Addresses:
-    """Return the nodes of a system. Those of one that cannot be read now are the last known, for `heal`."""
-    record = user_cache() / f"nodes-{sha256(bytes(role)).hexdigest()[:16]}.json"
+def service_addresses(system: System | None, role: Path, stopping: bool = False) -> Addresses:
+    """Return the nodes of a system. To stop them, those of the last `up` count, whatever was edited since."""
     members = system.containers.nodes if system and system.containers else {}
-    addresses = {name: each.address for name, each in members.items()}
     with contextlib.suppress(OSError, ValueError):
-        if not system:
-            return dict(read_json(record) or {})
-        if addresses:
-            record.parent.mkdir(parents=True, exist_ok=True)
-            write_json(record, addresses)
-        else:
-            record.unlink(missing_ok=True)
-    return addresses
+        if stopping and (members or not system) and (last := read_json(_record(role))):
+            return dict(last)
+    return {name: each.address for name, each in members.items()}
 
 
-def with_services(data: Any, services: Mapping[str, Addresses], source: Source) -> Any:
+def remember_services(system: System, role: Path) -> None:
+    """Record the nodes that a system is about to get."""
+    with contextlib.suppress(OSError):  # then the Compose file counts
+        user_cache().mkdir(parents=True, exist_ok=True)
+        write_json(_record(role), list(service_addresses(system, role).items()))
+
+
+def _record(role: Path) -> Path:
+    return user_cache() / f"nodes-{sha256(bytes(role)).hexdigest()[:16]}.json"
+
+
+def with_services(data: Any, services: Mapping[str, Addresses], source: Source, stopping: bool) -> Any:
     """Return a cluster file in which each service has a node of its own; raises InputError."""
     owners = {node: system for system, nodes in services.items() for node in nodes}
     listed = as_declared(data.get("nodes", []), list[dict[str, Any]]) if owners else None
@@ -56,12 +60,14 @@ def with_services(data: Any, services: Mapping[str, Addresses], source: Source) 
     )
     missing = [name for name in owners if name not in names]
     if missing and data.get("provider") == "baremetal":
-        raise source.refused([f"nodes: given no host named {missing[0]}; allowed: one for each service"])
+        if not stopping:
+            raise source.refused([f"nodes: given no host named {missing[0]}; allowed: one for each service"])
+        missing = []
     nodes = [*listed, *({"name": name} for name in missing)]
     for place, node in enumerate(nodes):
         if str(node.get("name")) in owners:
             nodes[place] = {"applications": [owners[node["name"]]], **node}
-        elif not others and "applications" not in node:
+        elif not (others or stopping) and "applications" not in node:
             problem = f"{not_allowed(node.get('name'), owners)}; or a node with `applications` of its own"
             raise source.refused([f"nodes[{place}].name: {problem}"])
     return {"node_count": max(2, len(nodes)), **data, "applications": others, "nodes": nodes}
@@ -94,6 +100,8 @@ def add_container_vars(hosts: list[dict[str, Any]], systems: Mapping[str, System
         for containers in filter(
             None, (systems[name].containers for name in host["vars"]["testbed_applications"])
         ):
+            if containers.nodes and host["name"] not in containers.nodes:
+                continue  # a former service, which is being stopped
             member = containers.on(host["name"])
             host["vars"] |= {
                 "testbed_serves": member.serves,

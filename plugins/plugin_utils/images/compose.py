@@ -24,6 +24,7 @@ INSTEAD = {
     **dict.fromkeys(("cpus", "mem_limit", "mem_reservation", "pids_limit"), LIMITS),
     **dict.fromkeys(("configs", "secrets"), "use a bind mount"),
     "env_file": "give the Compose file itself, or its resolved output",
+    "shm_size": "mount a tmpfs at /dev/shm",
     "links": "use depends_on and the aliases of a network",
 }
 
@@ -69,6 +70,12 @@ class Project(Strict):
 
     def _address_problems(self) -> Iterator[str]:
         for name, service in self.services.items():
+            for alias in service.aliases:
+                if alias in self.services.keys() - {name} or re.fullmatch(r"(?i)localhost|observer\d", alias):
+                    key = {service.container_name: "container_name", service.hostname: "hostname"}.get(
+                        alias, "networks"
+                    )
+                    yield f"services.{name}.{key}: given {alias!r}; allowed: a name that no other host has"
             if len(service.addresses) > 1:
                 yield f"services.{name}.networks: given {listed(service.addresses)}; allowed: one address"
         for (name, one), (other, two) in combinations(self.services.items(), 2):
@@ -90,6 +97,9 @@ class Project(Strict):
         networks = [set(each.networks or ["default"]) for each in services]
         parts = {
             **{key: any(getattr(each, key) for each in services) for key in ("ports", "expose", "labels")},
+            "`required` and `restart` of depends_on": any(
+                how.restart or not how.required for each in services for how in each.depends_on.values()
+            ),
             "the number of restarts": any(":" in each.restart for each in services),
             "the separation of networks": any(not one & other for one, other in combinations(networks, 2)),
         }

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import tarfile
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 from itertools import combinations, islice
@@ -15,14 +16,19 @@ from ...module_utils.values import quoted
 from .service import Container, Volume
 
 MOST_FILES, MOST_BYTES = 20_000, 256 * 2**20
-# The testbed's own output changes with every run.
-OUTPUT = ("runs", "findings")
+# A mount of the whole project leaves these out: they change often, and may have secrets.
+OF_THE_PROJECT = (".git", "findings", "inventories", "runs", "scenarios")
 
 
 def locate(container: Container, folder: Path) -> None:
     """Replace the source of each bind mount with its absolute path, without links."""
     for volume in (each for each in container.volumes if each.type == "bind"):
-        volume.source = os.path.realpath(folder / os.path.expanduser(volume.source))  # noqa: PTH111  # never raises
+        volume.source = str(absolute(volume.source, folder))
+
+
+def absolute(path: str, folder: Path) -> Path:
+    """Return a path without links or `~`; unlike Path's own methods, this never raises."""
+    return Path(os.path.realpath(folder / os.path.expanduser(path)))  # noqa: PTH111
 
 
 def sources(container: Container) -> list[Path]:
@@ -36,7 +42,7 @@ def entries(path: Path) -> Iterator[Path]:
         yield path
     elif path.is_dir():
         yield path
-        for each in sorted(set(path.iterdir()) - {Path(name).absolute() for name in OUTPUT}):
+        for each in sorted(set(path.iterdir()) - {Path(name).absolute() for name in OF_THE_PROJECT}):
             yield from entries(each)
 
 
@@ -75,6 +81,15 @@ def shared_folders(containers: Mapping[str, Container]) -> dict[str, str]:
                 "`:ro` for all, as each node gets a copy"
             )
     return problems
+
+
+def shared_files(containers: Mapping[str, Container]) -> list[str]:
+    """Return the writable sources that are mounted more than once."""
+    binds = [each for own in containers.values() for each in own.volumes if each.type == "bind"]
+    count = Counter(each.source for each in binds)
+    return sorted(
+        {os.path.relpath(each.source) for each in binds if count[each.source] > 1 and not each.read_only}
+    )
 
 
 def _overlap(written: Volume, other: Volume) -> bool:

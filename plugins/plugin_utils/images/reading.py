@@ -101,8 +101,9 @@ class ComposeFile:
         texts = [] if is_resolved(self.files) else [path.read_text("latin-1") for path in self.files]
         words = frozenset(re.findall(r"\w+", " ".join(texts)))
         containers = Containers(members, self.folder, self.source, list(self._warnings()), build, words)
-        allowed = (self.folder / Path(path).expanduser() for path in (".", *settings.copy_from))
-        _check_volumes(containers, [path.resolve() for path in allowed])
+        _check_volumes(
+            containers, [copies.absolute(path, self.folder) for path in (".", *settings.copy_from)]
+        )
         return containers
 
     def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
@@ -133,6 +134,10 @@ def _check_volumes(containers: Containers, allowed: Sequence[Path]) -> None:
     problems += [(key, why) for path, key in sources.items() if (why := copies.source_problem(path, allowed))]
     if problems:
         raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
+    if shared := copies.shared_files(by_key):
+        containers.warnings.append(
+            f"{containers.source.name}: each service gets its own copy of {listed(shared)}"
+        )
     if missing := sorted(os.path.relpath(path) for path in sources if not path.exists()):
         containers.warnings.append(
             f"{containers.source.name}: bind mounts that do not exist are empty folders: {', '.join(missing)}"

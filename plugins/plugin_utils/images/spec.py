@@ -86,8 +86,7 @@ def _arguments(container: Container, defaults: _Defaults) -> list[str]:
             *(container.command or ()),
         ]
     else:
-        command = defaults.cmd if container.command is None else container.command
-        arguments = [*(defaults.entrypoint or ()), *(command or ())]
+        arguments = [*(defaults.entrypoint or ()), *(container.command or defaults.cmd or ())]
     if not arguments:
         raise ValueError("it has no command, and none is given")
     return arguments

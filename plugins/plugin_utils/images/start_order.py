@@ -13,7 +13,7 @@ Step = tuple[Literal["start", "wait"], list[str]]
 def start_order(needs: Mapping[str, Mapping[str, bool]], jobs: Collection[str]) -> Iterator[Step]:
     """Yield the steps; `needs` has, for each service, whether each dependency must be ready or only started.
 
-    A wait comes only when nothing else can start, as a member may need its peers to become healthy.
+    A wait comes only when nothing else can start, as a member may need its peers or a job to be healthy.
     """
     started, ready = set[str](), set[str]()
     while missing := {
@@ -25,7 +25,8 @@ def start_order(needs: Mapping[str, Mapping[str, bool]], jobs: Collection[str]) 
             started.update(free)
             yield "start", free
         else:
-            ready |= (fewest := min(missing.values(), key=len))
-            yield "wait", sorted(fewest)
+            *_, first = min((name not in jobs, len(missing[name]), name) for name in missing)
+            ready |= missing[first]
+            yield "wait", sorted(missing[first])
     if rest := set(jobs) - ready:
         yield "wait", sorted(rest)

@@ -140,9 +140,11 @@ def _states(condition: Condition, system: str, cluster: ClusterView) -> Iterator
 def _chosen(
     condition: Condition, system: str, cluster: ClusterView, draw: random.Random, down: set[str]
 ) -> list[str]:
-    """Return the nodes of a fault, without jobs and those in `down` unless the condition names them."""
+    """Return the nodes of a fault, without jobs, and without those in `down` unless they are named."""
     if condition.nodes in ("leader", "followers"):
         return list(cluster.endpoints(system))
+    if isinstance(condition.nodes, list) and (jobs := cluster.jobs & set(condition.nodes)):
+        raise ValueError(f"nodes: given {min(jobs)}, a job that ends before the run; allowed: a server")
     down = down | cluster.jobs
     if down and not isinstance(condition.nodes, list):
         up = {name: address for name, address in cluster.nodes.items() if name not in down}

@@ -36,7 +36,7 @@ testbed_id: {name}
 subnet: none # each cluster on this machine needs its own
 applications: [{name}]
 partition_tolerance: {tolerance} # how many nodes faults may take down at once
-resource_limits: {{memory: 1G}} # of each node
+resource_limits: {{memory: 1G}} # FILL IN: of each node; a JVM often needs more
 """
 
 
@@ -98,7 +98,16 @@ def front_services(project: Project) -> list[str]:
         key=lambda each: (bool(_port(each)), count[each.image], len(each.depends_on)),
         default=None,
     )
-    return [name for name, each in servers.items() if best and each.image == best.image]
+    stems = {_stem(name) for name, each in servers.items() if _port(each)}
+    return [
+        name
+        for name, each in servers.items()
+        if best and each.image == best.image and (_port(each) or not _port(best) or _stem(name) in stems)
+    ]
+
+
+def _stem(name: str) -> str:
+    return name.rstrip("0123456789")
 
 
 def _port(service: Service) -> int:

@@ -52,8 +52,8 @@ SENSES = {
 
 def can_start_threads():
     with contextlib.suppress(RuntimeError):
-        for _ in range(24):
-            threading.Thread(target=time.sleep, args=[0.2]).start()
+        for _ in range(6):
+            threading.Thread(target=time.sleep, args=[0.02]).start()
         return True
 
 

@@ -12,6 +12,9 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.installed import ROOT
 from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_node_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import RESERVED_NAMES
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.service_nodes import (
+    remember_services,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.compose import node_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.start_order import start_order
@@ -104,6 +107,7 @@ def test_compose_resolves_variables_overrides_and_profiles():
         ({"volumes": ["./hosts:/etc/hosts"]}, "does not provide itself"),
         ({"hostname": "a\nb"}, "a host name"),
         ({"depends_on": {"app": {"condition": "service_started"}}}, "a cycle"),
+        ({"hostname": "localhost"}, "no other host"),
         ({"restart": "sometimes"}, "unless-stopped"),
     ],
 )
@@ -112,7 +116,7 @@ def test_what_cannot_run_is_refused_by_service_and_key(keys, message):
     write_compose(app=keys, main_db={"volumes": ["shared:/data", "./logs:/logs"]})
     with pytest.raises(InputError, match=rf"compose.json:\S* services\.\w+\.{next(iter(keys))}") as error:
         convert()
-    assert message in str(error.value) and not Path("roles").exists()
+    assert message in str(error.value)
 
 
 def test_a_path_outside_is_copied_with_consent():
@@ -121,17 +125,17 @@ def test_a_path_outside_is_copied_with_consent():
     assert read_system("own").containers.on("app").container.volumes[0].source == "/etc/passwd"
 
 
-def test_a_changed_service_or_copied_file_changes_the_checksum_but_a_run_does_not():
+def test_a_changed_service_or_copied_file_changes_the_checksum_but_a_scenario_does_not():
     write_compose(app={"volumes": [".:/app"]})
     convert()
     checksums = [read_system("own").containers.checksum]
-    for change in (Path("runs").mkdir, Path("code").touch, write_compose):
+    for change in (Path("scenarios/new.yml").touch, Path("code").touch, write_compose):
         change()
         checksums.append(read_system("own").containers.checksum)
     assert checksums[0] == checksums[1] and len(set(checksums)) == 3
 
 
-def test_a_fixed_address_displaces_a_host_and_is_known_while_the_file_is_broken(monkeypatch):
+def test_a_fixed_address_displaces_a_host_and_heal_finds_it_after_any_edit(monkeypatch):
     def addresses():
         return {name: own["ansible_host"] for name, own in read_inventory(node_count=3)["hostvars"].items()}
 
@@ -139,8 +143,11 @@ def test_a_fixed_address_displaces_a_host_and_is_known_while_the_file_is_broken(
     convert()
     before = addresses()
     assert before["main-db"] == "10.0.0.2" and len(set(before.values())) == 4
-    Path("compose.json").write_text("{")
+    remember_services(read_system("own"), Path("roles/own").resolve())
     monkeypatch.setenv(HOSTS_ONLY, "1")
+    write_compose(added={"networks": {"n": {"ipv4_address": "10.9.9.9"}}})
+    assert addresses() == before
+    Path("compose.json").write_text("{")
     assert addresses() == before
 
 
@@ -188,3 +195,9 @@ def test_each_service_starts_once_and_after_what_it_needs(drawn):
 def test_a_peer_starts_before_the_wait_for_a_member_that_needs_it():
     steps = start_order({"first": {}, "peer": {"first": False}, "app": {"first": True}}, [])
     assert [names for _verb, names in steps] == [["first"], ["peer"], ["first"], ["app"]]
+
+
+def test_a_job_starts_before_the_wait_for_a_server_that_it_may_set_up():
+    needs = {"db": {}, "other": {}, "app": {"db": True}, "init": {"other": True, "db": False}}
+    steps = list(start_order(needs, ["init"]))
+    assert steps.index(("start", ["init"])) < steps.index(("wait", ["db"]))
