@@ -26,19 +26,19 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 0.6.0
+    version_added: 0.7.0
   profiles:
     description: Profiles of the Compose file to switch on.
     type: list
     elements: str
     default: []
-    version_added: 0.6.0
+    version_added: 0.7.0
   copy_from:
     description: Paths outside the Compose file's folder that bind mounts may copy to the nodes.
     type: list
     elements: str
     default: []
-    version_added: 0.6.0
+    version_added: 0.7.0
 """
 
 EXAMPLES = r"""

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: oci_container
 short_description: Install the container that a node runs (internal)
-version_added: 0.6.0
+version_added: 0.7.0
 description:
   - Installs the image, the units and the copies of bind mounts. A container that differs is erased.
   - The steps of the system's reset then create and start it.

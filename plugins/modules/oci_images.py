@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: oci_images
 short_description: Fetch the images of the cluster's systems (internal)
-version_added: 0.6.0
+version_added: 0.7.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Fetches each image into the controller's cache, and checks that its container can be made from it.

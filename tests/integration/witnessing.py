@@ -91,12 +91,12 @@ def felt(address):
         return set(json.load(answer)["felt"])
 
 
-def run_fault(folder, fault, status=0, node="n1", seconds=5, **keys):
+def run_fault(folder, fault, status=0, node="n1", seconds=5, more=(), **keys):
     scenario = {
         "name": "one fault", "system": "witness", "duration": f"{2 * seconds + 1}s",
         "workload": {"type": "unique_ids", "rate": 15, "minimum_operations": 10},
         "success_criteria": {"data_consistency": 1},
-        "conditions": [{**fault, "nodes": [node], "at": "1s", "for": f"{seconds}s"}], **keys,
+        "conditions": [{**fault, "nodes": [node], "at": "1s", "for": f"{seconds}s"}, *more], **keys,
     }  # fmt: skip
     write_yaml(folder / "fault.yml", scenario)
     return call(folder, "run", "fault.yml", status=status)

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..linux import mounts
+from ..oci.installed import SPEC
 from ._active import ActiveFaults
 
 TRACE_PREFIX = "foundation_testbed_name_service_"
@@ -55,6 +56,10 @@ def _ours(path: Path) -> Path:
     return ACTIVE.folder / path.name
 
 
+def _before(path: Path) -> Path:
+    return ACTIVE.folder / f"{path.name}.before"
+
+
 def covered(path: Path) -> bool:
     """Whether the testbed's file is mounted on top at a path."""
     top = mounts.on_top(mounts.mounts(), str(path.resolve()))
@@ -66,7 +71,7 @@ def covered(path: Path) -> bool:
 
 def base() -> str:
     """Return the hosts file without the testbed's changes."""
-    kept = ACTIVE.folder / "hosts.before"
+    kept = _before(HOSTS)
     return (kept if kept.exists() and covered(HOSTS) else HOSTS).read_text(encoding="utf-8")
 
 
@@ -93,37 +98,41 @@ def traces() -> list[str]:
 
 def bring_about() -> None:
     """Update the mounts to match the records; the caller holds the lock."""
-    active, before = records(), base()
-    if active and not covered(HOSTS):
-        (ACTIVE.folder / "hosts.before").write_text(before, encoding="utf-8")
-    _cover(HOSTS, compose(before, [record["names"] for record in active]) if active else None)
+    active = records()
+    _cover(HOSTS, compose(base(), [record["names"] for record in active]) if active else None)
     _cover(RESOLVER, DEAD_RESOLVER if any(record["dns"] for record in active) else None)
-    if not active:
-        (ACTIVE.folder / "hosts.before").unlink(missing_ok=True)
 
 
 def _cover(path: Path, content: Optional[str]) -> None:
-    """Mount a file with this content over a path; without content, unmount it."""
-    ours, is_covered = _ours(path), covered(path)
+    """Mount a file with this content over a path; without content, unmount it.
+
+    A container that starts meanwhile keeps the testbed's file, so there the file stays, with the old content.
+    """
+    ours, before, is_covered = _ours(path), _before(path), covered(path)
     if content is not None:
-        _overwrite(ours, content)
         if not is_covered:
+            before.write_bytes(path.read_bytes())
+            _overwrite(ours, before.read_bytes())
             mounts.bind(str(ours), str(path.resolve()))
+        _overwrite(ours, content.encode())
         return
     if is_covered:
+        if before.exists():
+            _overwrite(ours, before.read_bytes())
         mounts.unmount(str(path.resolve()))
     elif any(_is_ours(mount, path) for mount in mounts.mounts()):
         raise RuntimeError(f"another mount covers the testbed's mount at {path}: unmount it first")
-    ours.unlink(missing_ok=True)
+    before.unlink(missing_ok=True)
+    if not SPEC.exists():
+        ours.unlink(missing_ok=True)
 
 
 def _is_ours(mount: mounts.Mount, path: Path) -> bool:
     return mount.point == str(path.resolve()) and "/name_service/" in mount.root
 
 
-def _overwrite(path: Path, content: str) -> None:
+def _overwrite(path: Path, data: bytes) -> None:
     """Overwrite a file that may be mounted, in one write and never shorter: readers see no partial file."""
-    data = content.encode()
     handle = os.open(path, os.O_WRONLY | os.O_CREAT, 0o644)
     try:
         os.fchmod(handle, 0o644)

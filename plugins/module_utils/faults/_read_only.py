@@ -82,14 +82,17 @@ def _bring_about() -> None:
     for path in make:
         ours.append({"path": path, "under": _top_number(path), "number": None})
         _write(ours)  # recorded first, in case the agent dies before it can record the mount's id
-        if path_inside(path):
-            inside.bind_read_only(path)
-        else:
-            mounts.bind(path, path)
+        mounts.bind(path, path)
         ours[-1]["number"] = _top_number(path)
         _write(ours)
-        mounts.remount(path, read_only=True)
+        _remount(path, read_only=True)
     _write(ours)
+
+
+def _remount(path: str, read_only: bool) -> None:
+    mounts.remount(path, read_only)
+    if own := path_inside(path):
+        inside.set_read_only(own, read_only)
 
 
 def _write(ours: list[Entry]) -> None:
@@ -115,9 +118,7 @@ def _unmount(entry: Entry) -> None:
     path = entry["path"]
     if entry["number"] not in (None, _top_number(path)):
         raise RuntimeError(f"another mount covers the testbed's mount at {path}: unmount it first")
-    mounts.remount(path, read_only=False)  # for processes that still use the mount
-    if own := path_inside(path):
-        inside.make_writable(own)
+    _remount(path, read_only=False)  # for processes that still use the mount
     mounts.unmount(path)
 
 

@@ -208,12 +208,6 @@ class Node:
             )
         return unit_group(self.unit)
 
-    def lose_unsynced(self) -> None:
-        """Discard the unwritten data of a node after a power cut, and mount its disk again."""
-        if os.path.ismount(self.paths.disk):
-            disk.shut_down(self.paths)
-        self.mount_anew()
-
     def mount_anew(self) -> None:
         """Unmount and mount the disk of a node that is off, as a booting machine would; raises LabError."""
         self.unmount()

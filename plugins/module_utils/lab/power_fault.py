@@ -82,8 +82,8 @@ class PowerFault(ProviderFault[Switch]):
         with switch.cutting():
             if switch.running():
                 witness.write()
-            killed = switch.cut()
-            switch.lose_unsynced()
+            with switch.losing_unsynced():
+                killed = switch.cut()
             return {"killed": killed, "disk": witness.read() if witness.needs_no_node else None}
 
     def _keep(self, switch: Switch, entry: Record) -> None:

@@ -81,8 +81,10 @@ class Switch:
         """Return the test files on the node's disk that show whether a cut lost data not fsynced."""
         raise NotImplementedError
 
-    def lose_unsynced(self) -> None:
-        """Discard data not fsynced, if the cut alone does not; the node is off."""
+    @contextlib.contextmanager
+    def losing_unsynced(self) -> Iterator[None]:
+        """Discard data not fsynced after the cut in this block, if the cut alone does not."""
+        yield
 
     @contextlib.contextmanager
     def exclusively(self) -> Iterator[None]:

@@ -14,7 +14,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from . import bridge
+from . import bridge, disk
 from .cgroup import Hierarchy, Limits, parse_hierarchies
 from .command import LabError, run
 from .lab import Lab
@@ -94,9 +94,17 @@ class ContainerSwitch(Switch):
         """Return the test files on the node's disk, outside its root."""
         return DiskWitness(self.node.paths.disk / name)
 
-    def lose_unsynced(self) -> None:
-        """Discard data on the node's own disk that was not fsynced; the node is off."""
-        self.node.lose_unsynced()
+    @contextlib.contextmanager
+    def losing_unsynced(self) -> Iterator[None]:
+        """Keep the node's mounts until its disk is shut down: unmounting an overlay would flush the disk."""
+        with contextlib.ExitStack() as held:
+            with contextlib.suppress(OSError):
+                if init := self._init():
+                    held.enter_context(Path(f"/proc/{init}/ns/mnt").open("rb"))
+            yield
+            if os.path.ismount(self.node.paths.disk):
+                disk.shut_down(self.node.paths)
+        self.node.mount_anew()
 
     @contextlib.contextmanager
     def exclusively(self) -> Iterator[None]:

@@ -1,14 +1,16 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Look at files and mounts as the container's processes see them."""
+"""Look at and change files and mounts as the container's processes see them."""
 
 from __future__ import annotations
 
 import contextlib
 import ctypes
+import errno
 import os
 import re
 import signal
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar
@@ -18,9 +20,8 @@ from .installed import SPEC, UNIT, main_process
 
 Result = TypeVar("Result")
 CLONE_FS, CLONE_NEWNS = 0x200, 0x20000
-# These system calls have the same numbers on all common processors.
-OPEN_TREE, MOVE_MOUNT, MOUNT_SETATTR = 428, 429, 442
-AT_FDCWD, AT_EMPTY_PATH, OPEN_TREE_CLONE, MOVE_MOUNT_F_EMPTY_PATH, MOUNT_ATTR_RDONLY = -100, 0x1000, 1, 4, 1
+MS_RDONLY, MS_NODEV, MS_REMOUNT, MS_BIND, MNT_DETACH = 0x1, 0x4, 0x20, 0x1000, 0x2
+START_S = 10
 _LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -31,8 +32,8 @@ def _call(name: str, *arguments: Any) -> int:
     return result
 
 
-def inside(function: Callable[[], Result]) -> Optional[Result]:
-    """Call a function in a thread with the container's mounts; None after an OSError or if none runs.
+def _call_inside(function: Callable[[], Result]) -> Optional[Result]:
+    """Call a function in a thread with the container's mounts; None if no container runs.
 
     The function must neither import nor start anything: that would come from the image.
     """
@@ -42,37 +43,51 @@ def inside(function: Callable[[], Result]) -> Optional[Result]:
         _call("setns", namespace, CLONE_NEWNS)
         return function()
 
-    with contextlib.suppress(OSError, RuntimeError):  # a node may have no thread left
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
         if process := main_process():
             with Path(f"/proc/{process.pid}/ns/mnt").open("rb") as file, ThreadPoolExecutor(1) as thread:
                 return thread.submit(enter, file.fileno()).result()
     return None
 
 
+def inside(function: Callable[[], Result]) -> Optional[Result]:
+    """Return a function's result with the container's mounts; None after an error or if none runs."""
+    with contextlib.suppress(OSError, RuntimeError):  # a node may have no thread left
+        return _call_inside(function)
+    return None
+
+
 def sees(path: Path) -> bool:
-    """Whether the container has the node's own file at a path; also true on a node without one."""
-    own = inside(path.stat)
-    return os.path.samestat(own, path.stat()) if own else not SPEC.exists()
+    """Whether a file has the same words in the container as on the node; also true on a node without one."""
+    own = inside(path.read_bytes)
+    return not SPEC.exists() if own is None else own.split() == path.read_bytes().split()
 
 
-def _set_attributes(folder: int, path: bytes, switch_on: int, switch_off: int) -> int:
-    attributes = (ctypes.c_uint64 * 4)(switch_on, switch_off)
-    return _call("syscall", MOUNT_SETATTR, folder, path, AT_EMPTY_PATH, attributes, ctypes.sizeof(attributes))
+def set_read_only(path: str, read_only: bool) -> None:
+    """Mount a path of the container on itself, or remove that mount; raises OSError or RuntimeError.
+
+    A container copies the node's mounts when it starts, and crun keeps later changes from it.
+    """
+    deadline = time.monotonic() + START_S
+    while not main_process() and processes.of_units([UNIT]):
+        if time.monotonic() > deadline:
+            raise RuntimeError(f"the container has neither started nor ended within {START_S} s")
+        time.sleep(0.02)
+    _call_inside(lambda: _set_read_only(os.fsencode(path), read_only))
 
 
-def bind_read_only(path: str) -> None:
-    """Mount a path on itself, read-only from the start: a later change would not reach the container."""
-    tree = _call("syscall", OPEN_TREE, AT_FDCWD, os.fsencode(path), OPEN_TREE_CLONE | os.O_CLOEXEC)
+def _set_read_only(path: bytes, read_only: bool) -> None:
+    if bool(os.statvfs(path).f_flag & os.ST_RDONLY) == read_only:
+        return
+    if read_only:
+        _call("mount", path, path, None, MS_BIND, None)
     try:
-        _set_attributes(tree, b"", MOUNT_ATTR_RDONLY, 0)
-        _call("syscall", MOVE_MOUNT, tree, b"", AT_FDCWD, os.fsencode(path), MOVE_MOUNT_F_EMPTY_PATH)
-    finally:
-        os.close(tree)
-
-
-def make_writable(path: str) -> None:
-    """Make the container's mount at one of its paths writable, for the processes that still use it."""
-    inside(lambda: _set_attributes(AT_FDCWD, os.fsencode(path), 0, MOUNT_ATTR_RDONLY))
+        _call("mount", None, path, None, MS_REMOUNT | MS_BIND | MS_NODEV | MS_RDONLY * read_only, None)
+        if not read_only:
+            _call("umount2", path, MNT_DETACH)
+    except OSError as error:
+        if read_only or error.errno != errno.EINVAL:  # no mount point: another fault covers a parent
+            raise
 
 
 def ignores_sigterm(units: list[str]) -> bool:

@@ -17,7 +17,7 @@ HOME, IMAGES = CONTAINER, CONTAINER_IMAGES
 ROOT, SPEC, NODE, COPIES = (HOME / name for name in ("root", "spec.json", "node", "copies"))
 LAYER = HOME / "layer"
 """Everything that a reset erases."""
-CONFIG, EMPTY, FINISHED, PASSED = (LAYER / name for name in ("config.json", "empty", "finished", "passed"))
+CONFIG, FINISHED, PASSED = (LAYER / name for name in ("config.json", "finished", "passed"))
 RUNTIME = Path("/run/testbed-container")
 PID, HEALTH = RUNTIME / "pid", RUNTIME / "health.json"
 CRUN = ("/usr/bin/crun", f"--root={RUNTIME}", "--cgroup-manager=disabled")

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ..linux import mounts
 from ..linux.files import write_json
-from .installed import CONFIG, COPIES, EMPTY, IMAGES, LAYER, ROOT, Spec
+from .installed import CONFIG, COPIES, IMAGES, LAYER, ROOT, Spec
 from .runtime_config import Accounts, process, runtime_config
 
 MOST_LINKS = 40
@@ -51,7 +51,7 @@ def remove(path: Path) -> None:
 def _mount_layer(spec: Spec) -> None:
     folders = f"lowerdir={IMAGES / spec['image_id']},upperdir={LAYER}/upper,workdir={LAYER}/work"
     # With redirect_dir, a folder of the image can be renamed, as it can in a volume.
-    run("mount", "-t", "overlay", "overlay", "--make-shared", "-o", f"nodev,redirect_dir=on,{folders}", ROOT)
+    run("mount", "-t", "overlay", "overlay", "-o", f"nodev,redirect_dir=on,{folders}", ROOT)
 
 
 def _protect(spec: Spec) -> None:
@@ -82,7 +82,7 @@ def erase() -> None:
 
 def create(spec: Spec) -> None:
     """Create the file system and crun's files, so that they survive a power cut."""
-    for folder in (ROOT, EMPTY, LAYER / "upper", LAYER / "work"):
+    for folder in (ROOT, LAYER / "upper", LAYER / "work"):
         folder.mkdir(parents=True, exist_ok=True)
     _mount_layer(spec)
     _vacated("/etc/hostname").write_text(f"{spec['hostname']}\n", encoding="utf-8")

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..values import not_allowed
-from .installed import EMPTY, ROOT, Spec
+from .installed import ROOT, Spec
 
 # Docker's defaults without MKNOD: no control group keeps this container from the node's devices.
 CAPABILITIES = (
@@ -24,6 +24,8 @@ KERNEL_MOUNTS = (
     ("/dev/pts", "devpts", "devpts", "nosuid,noexec,newinstance,ptmxmode=0666,mode=0620"),
     ("/dev/shm", "tmpfs", "shm", "nosuid,noexec,nodev,mode=1777,size=64m"),
 )
+# crun mounts the root without `nodev`, and an image may bring device files.
+NO_DEVICES = {"path": "/bin/mount", "args": ["mount", "-n", "-o", "remount,bind,nodev", str(ROOT)]}
 MASKED = ("/proc/acpi", "/proc/kcore", "/proc/keys", "/proc/scsi", "/proc/timer_list", "/sys/firmware")
 READ_ONLY = ("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger")
 
@@ -78,21 +80,20 @@ def process(spec: Spec, accounts: Accounts) -> dict[str, Any]:
 
 
 def runtime_config(spec: Spec, accounts: Accounts, resolver: str) -> dict[str, Any]:
-    """Return `config.json`. The container has the node's network, and receives the mounts of faults."""
+    """Return `config.json`. The container has the node's network and name service."""
     files = {"/etc/hosts": "/etc/hosts", "/etc/resolv.conf": resolver}
     if spec["init"]:
         files[INIT] = "/usr/bin/tini-static"
         spec = {**spec, "arguments": [INIT, "--", *spec["arguments"]]}
     mounts = [
-        # crun cuts its root off from later mounts, and allows devices there. So that is an empty folder.
-        ("/", "bind", str(ROOT), "rbind,rslave,nodev"),
         *KERNEL_MOUNTS,
         *((path, "tmpfs", "tmpfs", f"nosuid,noexec,{more},nodev") for path, more in spec["tmpfs"].items()),
         *((path, "bind", source, "bind,ro,rslave") for path, source in files.items()),
     ]
     return {
         "ociVersion": "1.0.2",
-        "root": {"path": str(EMPTY)},
+        "root": {"path": str(ROOT)},
+        "hooks": {"createContainer": [NO_DEVICES]},
         "hostname": spec["hostname"],
         "process": process(spec, accounts),
         "mounts": [

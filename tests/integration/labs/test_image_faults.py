@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_kinds
-from ansible_collections.foundation.testbed.plugins.module_utils.oci.installed import ROOT
+from ansible_collections.foundation.testbed.plugins.module_utils.oci.installed import PID, ROOT
 from own_project import call, cluster
 from witnessing import FAULTS, READ_ONLY, assert_felt, felt, run_fault, write_project
 
@@ -30,6 +30,16 @@ def test_the_witness_knows_every_fault_type():
 @pytest.mark.parametrize("name", [name for name in FAULTS if name != "clock"])  # machines/ has that one
 def test_the_container_feels_the_fault(project, name):
     assert_felt(project, N1, name)
+
+
+@pytest.mark.parametrize("name", ["read-only", "no names"])
+def test_a_container_that_restarts_during_a_fault_feels_its_end_and_the_next_fault(project, name):
+    assert_felt(project, N1, name, more=[{**FAULTS["kill"][0], "nodes": ["n1"], "at": "2s", "for": "1s"}])
+    assert_felt(project, N1, name)
+
+
+def test_device_files_of_the_image_do_not_work(project):
+    call(project, "ssh", "n1", f"findmnt --task $(cat {PID}) --noheadings --output OPTIONS / | grep nodev")
 
 
 @pytest.mark.parametrize(
