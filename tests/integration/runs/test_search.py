@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import copy_of
+from own_project import call
 from power_lab import paths_of
 from searching import Searching, is_clean
 from support import NODES, PLAYBOOK_TIMEOUT_S, kill_tree, left_on_machine, traces_on_machine, wait_until
@@ -79,3 +80,15 @@ def test_a_copy_of_the_lab_is_removed_when_ansible_is_killed(whole, tmp_path):
     assert left_on_machine(before, copy.testbed_id) == []
     wait_until(lambda: is_clean(whole), "the end of the last episode")
     assert whole.playbook("healthy").status == 0
+
+
+@pytest.mark.slow
+def test_shards_draw_different_plans_and_pass_only_together(whole, tmp_path):
+    seeds = []
+    for number in (1, 2):
+        (folder := tmp_path / f"shards/{number}").mkdir(parents=True)
+        with Searching(whole, folder, f"shard={number}/2", "budget=1m", search=STALE["search"]) as search:
+            assert search.process.wait(PLAYBOOK_TIMEOUT_S) == 0, search.output
+        seeds += [each["seed"] for each in search.episodes()]
+        output = call(tmp_path, "merge", "shards", status=11 if number == 1 else 0)
+    assert f"{len(set(seeds))} episodes searched" in output

@@ -1,9 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`python3 -S -m minikv FOLDER OWN_INDEX ADDRESS:PORT,... ELECTION_TIMEOUT_MS [BUG ...]`."""
+"""`python3 -S -m minikv FOLDER OWN_INDEX HOST:PORT,... ELECTION_TIMEOUT_MS [BUG ...]`."""
 
 from __future__ import annotations
 
+import socket
 import sys
 
 from .raft import BUGS, Settings
@@ -14,7 +15,8 @@ def main(folder: str, me: str, members: str, election_timeout_ms: str, *bugs: st
     """Run one node."""
     if unknown := sorted(set(bugs) - set(BUGS)):
         sys.exit(f"error: given the bugs {', '.join(unknown)}; allowed: {', '.join(BUGS)}")
-    addresses = [(host, int(port)) for host, port in (member.split(":") for member in members.split(","))]
+    places = (member.split(":") for member in members.split(","))
+    addresses = [(socket.gethostbyname(host), int(port)) for host, port in places]
     settings = Settings(int(me), len(addresses), int(election_timeout_ms) / 1000, frozenset(bugs))
     Server(settings, addresses, folder).run()
 
