@@ -24,8 +24,11 @@ KERNEL_MOUNTS = (
     ("/dev/pts", "devpts", "devpts", "nosuid,noexec,newinstance,ptmxmode=0666,mode=0620"),
     ("/dev/shm", "tmpfs", "shm", "nosuid,noexec,nodev,mode=1777,size=64m"),
 )
-# crun mounts the root without `nodev`, and an image may bring device files.
-NO_DEVICES = {"path": "/bin/mount", "args": ["mount", "-n", "-o", "remount,bind,nodev", str(ROOT)]}
+# crun mounts the root without `nodev`, and an image may bring device files. A hook must read its input.
+NO_DEVICES = {
+    "path": "/bin/sh",
+    "args": ["sh", "-c", f"while read -r _; do :; done; exec /bin/mount -n -o remount,bind,nodev {ROOT}"],
+}
 MASKED = ("/proc/acpi", "/proc/kcore", "/proc/keys", "/proc/scsi", "/proc/timer_list", "/sys/firmware")
 READ_ONLY = ("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger")
 
