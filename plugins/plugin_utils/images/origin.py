@@ -60,7 +60,7 @@ def find(container: Container, folder: Path) -> Origin:
             with contextlib.suppress(OSError):
                 own = rest if transport in STORES else name
                 known = output_of(store, "image", "inspect", "--format={{.Id}}", "--", own, timeout_s=30)
-                return Origin(own, known.decode(), store)
+                return Origin(own, known.decode().strip(), store)
     if only_local:
         raise OSError("neither Docker nor Podman has it")
     # skopeo refuses a tag beside a digest.

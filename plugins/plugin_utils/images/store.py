@@ -72,7 +72,8 @@ class Store:
     def _copy(self, origin: Origin, platform: str, work: Path) -> Image:
         name, digest, verify = origin.name, "", origin.verifies_tls
         if origin.store:
-            output_of(origin.store, "save", f"--output={work}/saved.tar", "--", name)
+            # By its id: given a name without a tag, Docker saves every tag.
+            output_of(origin.store, "save", f"--output={work}/saved.tar", "--", origin.stamp)
             name = f"docker-archive:{work}/saved.tar"
         elif name.startswith("docker://"):
             digest = origin.stamp or manifest_digest(origin)

@@ -122,10 +122,8 @@ def test_a_run_passes_and_no_record_has_a_secret(project, system):
 
 @pytest.mark.parametrize("system", SECURED)
 def test_a_server_with_another_name_gets_no_operation(project, system):
-    assert (
-        "certificate"
-        in run(project, system, status=11, tls=TLS | {"server_name": "other.test"}).split("errors")[-1]
-    )
+    output = run(project, system, status=11, tls=TLS | {"server_name": "other.test"})
+    assert "certificate" in output.split("errors")[-1].lower()
 
 
 def test_the_trial_takes_a_url_and_the_vault(project):

@@ -45,6 +45,16 @@ def test_an_archive_keeps_its_health_check_and_is_fetched_again_when_it_changes(
     )
 
 
+def test_an_image_in_dockers_store_is_saved_by_its_id(store, tmp_path, monkeypatch):
+    own = write_image(tmp_path / "id1", [tar_of({"file": b""})])
+    (docker := tmp_path / "docker").write_text(
+        f'#!/bin/sh\nif [ "$1" = save ]; then cp "{tmp_path}/$4" "${{2#*=}}"; else echo id1; fi'
+    )
+    docker.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    assert fetch(store, tmp_path, "docker-daemon:shop").id == own
+
+
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root unpacks on the controller")
 def test_unpacking_writes_nothing_outside_its_folder(store, tmp_path):
     (outside := tmp_path / "outside").mkdir()
