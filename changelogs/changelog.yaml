@@ -671,3 +671,20 @@ releases:
     fragments:
       - gallery.yml
     release_date: '2026-12-27'
+  0.7.0:
+    changes:
+      major_changes:
+        - A system can be a container image or a Compose file (``docs/images.md``,
+          ``testbed new NAME --compose compose.yaml``).
+      minor_changes:
+        - minikv's members can be given by host name.
+    fragments:
+      - images.yml
+    modules:
+      - description: Install the container that a node runs (internal)
+        name: oci_container
+        namespace: ''
+      - description: Fetch the images of the cluster's systems (internal)
+        name: oci_images
+        namespace: ''
+    release_date: '2026-12-27'
