@@ -18,6 +18,8 @@ from .installed import FINISHED, HEALTH, PASSED, RUNTIME, Spec, main_process
 from .units import exec_command
 
 POLL_S = 0.1
+# Without a health check or a client, only its age tells a container from one in a crash loop.
+STEADY_S = 2
 CHECK_PID = RUNTIME / "check.pid"
 
 
@@ -33,7 +35,8 @@ def trouble(spec: Spec) -> str:
     if process.stopped:
         return "the container is paused"
     if not spec["health"]:
-        return ""
+        is_steady = spec["serves"] or time.clock_gettime(time.CLOCK_BOOTTIME) - process.started_s >= STEADY_S
+        return "" if is_steady else f"the container has not stayed up for {STEADY_S} s"
     last = read_json(HEALTH) or {}
     return str(last["error"]) if last.get("pid") == process.pid else "its health check has not run yet"
 

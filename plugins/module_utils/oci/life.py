@@ -94,7 +94,7 @@ def wait(spec: Spec) -> None:
     """Wait until the container is healthy, or until the job has succeeded; raises RuntimeError."""
     check, began_s = spec["health"], time.monotonic()
     patience_s = check and check["start_period"] + check["retries"] * (check["interval"] + check["timeout"])
-    deadline = began_s + min(max(patience_s or LONGEST_WAIT_S, 60), LONGEST_WAIT_S)
+    deadline = began_s + (LONGEST_WAIT_S if spec["is_job"] else min(max(patience_s or 0, 60), LONGEST_WAIT_S))
     while health.trouble(spec) and time.monotonic() < deadline and not _has_ended():
         time.sleep(health.POLL_S)
     if trouble := health.trouble(spec):
@@ -111,6 +111,7 @@ def _has_ended() -> bool:
 def _last_lines(spec: Spec) -> str:
     command = ["journalctl", "--lines=5", "--output=cat", f"--identifier={spec['node']}"]
     with contextlib.suppress(OSError, subprocess.CalledProcessError):
+        command.append(f"--since=@{CONFIG.stat().st_mtime:.3f}")  # not the lines of an earlier container
         return f"Its last output: {subprocess.check_output(command, errors='replace').strip()[-1000:]}"
     return ""
 

@@ -76,8 +76,10 @@ def shared_folders(containers: Mapping[str, Container]) -> dict[str, str]:
                 if volume.type == "bind"
                 else volume.source
             )
+            is_missing = volume.type == "bind" and not os.path.lexists(volume.source)
+            what = "which does not exist and so is " * is_missing + "a folder"
             problems[name] = (
-                f"given {quoted(shown)}, a folder that is shared with {other}; allowed: one of its own, or "
+                f"given {quoted(shown)}, {what} that is shared with {other}; allowed: one of its own, or "
                 "`:ro` for all, as each node gets a copy"
             )
     return problems

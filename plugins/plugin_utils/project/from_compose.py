@@ -26,7 +26,8 @@ compose:
   files: {files}
   clients_use: {clients_use} # FILL IN: the services that clients talk to
   jobs: {jobs} # FILL IN: the services that run once and exit
-{more}ports: {{client: {port}}} # FILL IN: the port inside those containers
+{more}  # images: {{"app:dev": "docker-archive:app.tar"}} # for images that are in no registry or local store
+ports: {{client: {port}}} # FILL IN: the port inside those containers
 log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
 """
 CLUSTER = """---

@@ -139,3 +139,19 @@ def test_an_application_loses_data_once_its_database_commits_asynchronously(tmp_
         assert "syntax error" in call(folder, "run", scenario.stem, status=2)
         replace(folder / "compose.yaml", "services:", "services: [")
         call(folder, "heal")
+
+
+def test_a_service_in_a_crash_loop_stops_the_run_and_shows_its_output(tmp_path):
+    write_image(tmp_path / "image.tar", debian_layers())
+    image = {"image": "docker-archive:image.tar", "restart": "always"}
+    services = {
+        "app": {**image, "command": "python3 -m http.server 80", "ports": ["8080:80"]},
+        "worker": {**image, "command": "sh -c 'echo no queue; sleep infinity; exit 1'"},
+    }
+    (tmp_path / "compose.yaml").write_text(yaml.safe_dump({"services": services}))
+    scenario = new_project(tmp_path, "loop", workloads=["set"], client=SHOP_CLIENT)
+    with cluster(tmp_path, "loop"):
+        inside = ["crun", "--root=/run/testbed-container", "exec", "main", "cat", "/proc/1/cmdline"]
+        assert "no queue" in call(tmp_path, "ssh", "worker", "--", *inside)
+        replace(tmp_path / "compose.yaml", "infinity", "1")
+        assert "Its last output: no queue" in call(tmp_path, "run", scenario.stem, status=2)

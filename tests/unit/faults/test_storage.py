@@ -122,10 +122,6 @@ def test_plans():
         ({"action": "truncate", "file": "/srv/a"}, "size: given 0 of size and bytes for truncate"),
         ({"action": "truncate", "file": "/srv/a", "size": 1, "bytes": 1}, "size: given 2 of size and bytes"),
         ({"action": "truncate", "file": "/srv/a", "size": -1}, "size: given -1; allowed: bytes as"),
-        (
-            {"action": "truncate", "file": "/usr/bin/etcd", "size": 1},
-            "file: given '/usr/bin/etcd'; allowed: n",
-        ),
         ({"action": "bit_flip", "file": "/srv/a", "bits": 0}, "bits: given 0; allowed: a whole number"),
         ({"action": "bit_flip", "file": "/srv/a", "unit": "a b"}, "unit: given 'a b'; allowed: the name of"),
         ({"action": "bit_flip", "file": "/srv/a", "unit": "ssh"}, "unit: given 'ssh'; allowed: any service"),
@@ -137,6 +133,11 @@ def test_plans():
 )
 def test_mistakes(message, problem):
     assert [line for line in wrong(**message) if line.startswith(problem)], wrong(**message)
+
+
+def test_no_plan_damages_a_file_that_the_node_needs():
+    with pytest.raises(ValueError, match="file: given '/usr/bin/etcd'; allowed: nothing of /usr"):
+        plan(action="truncate", file="/usr/bin/etcd", size=1)
 
 
 @pytest.mark.parametrize(("given_", "size"), [(0, 0), ("0", 0), (7, 7), ("4K", 4096), ("1M", 2**20)])

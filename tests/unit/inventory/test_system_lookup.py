@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible import constants, context
-from ansible_collections.foundation.testbed.plugins.inventory.cluster import system_of
+from ansible_collections.foundation.testbed.plugins.inventory.cluster import is_stopping, system_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system, role_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import contract_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -96,9 +96,9 @@ def test_the_nodes_of_a_collections_system_are_in_the_group_of_its_short_name(pr
 def test_a_broken_system_does_not_disable_the_emergency_stop(project, monkeypatch):
     write(project, {"roles/kv/system.yml": "titel: KV"})
     monkeypatch.setattr(context, "CLIARGS", {"args": ["foundation.testbed.heal", "playbooks/destroy.yml"]})
-    assert system_of("kv", "container")
+    assert system_of("kv", is_stopping("container")) is None
     with pytest.raises(InputError):
-        system_of("kv", "baremetal")  # releasing a host needs the system's paths
+        system_of("kv", is_stopping("baremetal"))  # releasing a host needs the system's paths
 
 
 def test_a_changed_role_is_not_run_before_it_is_deployed(project):
