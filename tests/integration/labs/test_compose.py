@@ -150,6 +150,7 @@ def test_a_service_in_a_crash_loop_stops_the_run_and_shows_its_output(tmp_path):
     }
     (tmp_path / "compose.yaml").write_text(yaml.safe_dump({"services": services}))
     scenario = new_project(tmp_path, "loop", workloads=["set"], client=SHOP_CLIENT)
+    edit(scenario, workload={"type": "set", "rate": 100})
     with cluster(tmp_path, "loop"):
         inside = ["crun", "--root=/run/testbed-container", "exec", "main", "cat", "/proc/1/cmdline"]
         assert "no queue" in call(tmp_path, "ssh", "worker", "--", *inside)
