@@ -311,6 +311,7 @@ def held_down(tmp_path, monkeypatch):
     program = {"action": "kill", "hold": True, "units": [UNIT]}
     first = process.ProcessFault(Context("run", "first", program, 0, 2 * 10**8, True))
     first.apply()
+    assert first.evidence()["present"]  # waits for the thread that stops the unit
     return first, systemd
 
 
