@@ -37,7 +37,7 @@ class Ids:
         if self._lease is None or time.monotonic() - self._granted_s > REMEMBERED_S - SLACK_S:
             raise Refused("no-lease")
         key = PREFIX + event_id
-        both = when([absent(key)], [event, put(key, "", self._lease)], [get(key).step], key)
+        both = when([absent(key)], [event, put(key, "", self._lease)], [get(key).step])
         try:
             step = await self._store.do_alone(both)
         except LeaseNotFound:

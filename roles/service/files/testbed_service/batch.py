@@ -3,8 +3,8 @@
 """Many operations in one etcd transaction: pure functions that build the request and split the answer.
 
 Each operation becomes one step of the transaction. A step with a comparison is a nested transaction, which
-compares the state before the whole batch. So a batch may write each key only once, and reads come first. It
-then has the same result as its operations one after the other.
+compares the state before the whole batch. So reads come first, and no other step touches a key that an
+earlier one writes. The batch then has the same result as its operations one after the other.
 """
 
 from __future__ import annotations
@@ -15,26 +15,39 @@ from typing import Any, NamedTuple
 
 from testbed_service.etcd import encoded
 
-MAX_STEPS = 100
-"""Maximum number of steps in one batch. etcd allows 128 (--max-txn-ops), including nested ones."""
-
-
+MAX_STEPS = 128
+"""etcd's limit (--max-txn-ops) for the steps of a batch plus the longest list in any of its steps."""
 MAX_BYTES = 1_000_000
 """Maximum bytes of all values in one batch. etcd allows 1.5 MiB (--max-request-bytes) per request."""
 
 
 class Operation(NamedTuple):
-    """One operation on one key: its transaction step, whether it writes, and the bytes of its value."""
+    """A step of a transaction, with its encoded keys, the bytes of its values, and its longest list."""
 
-    key: str
     step: dict[str, Any]
-    writes: bool
-    size: int = 0
+    touches: set[str]
+    writes: set[str]
+    size: int
+    width: int
+
+    @classmethod
+    def of(cls, step: dict[str, Any]) -> Operation:
+        """Describe a request on one key, or a transaction of such requests."""
+        nested = step.get("requestTxn", {})
+        requests = nested["success"] + nested["failure"] if nested else [step]
+        parts = [part for each in requests for part in each.items()]
+        return cls(
+            step,
+            {each["key"] for each in nested.get("compare", ())} | {body["key"] for _kind, body in parts},
+            {body["key"] for kind, body in parts if kind != "requestRange"},
+            sum(len(body.get("value", "")) for _kind, body in parts),
+            max(map(len, nested.values()), default=0),
+        )
 
 
 def get(key: str) -> Operation:
     """Return the operation that reads a key."""
-    return Operation(key, {"requestRange": {"key": encoded(key)}}, writes=False)
+    return Operation.of({"requestRange": {"key": encoded(key)}})
 
 
 def put(key: str, value: str, lease: str | None = None) -> dict[str, Any]:
@@ -57,27 +70,19 @@ def unchanged(key: str, revision: int) -> dict[str, Any]:
 
 def create(key: str, value: str, lease: str | None = None) -> Operation:
     """Return the operation that creates a key, or reads it if it already exists."""
-    operation = when([absent(key)], [put(key, value, lease)], [get(key).step], key)
-    return operation._replace(size=len(value.encode()))
+    return when([absent(key)], [put(key, value, lease)], [get(key).step])
 
 
 def when(
-    compare: list[dict[str, Any]],
-    then: list[dict[str, Any]],
-    otherwise: list[dict[str, Any]],
-    key: str = "",
+    compare: list[dict[str, Any]], then: list[dict[str, Any]], otherwise: list[dict[str, Any]]
 ) -> Operation:
-    """Return the operation that does `then` if all comparisons hold, else `otherwise`.
-
-    If it writes any other key than `key`, it must be done with `Store.do_alone`.
-    """
-    step = {"compare": compare, "success": then, "failure": otherwise}
-    return Operation(key, {"requestTxn": step}, writes=True)
+    """Return the operation that does `then` if all comparisons hold, else `otherwise`."""
+    return Operation.of({"requestTxn": {"compare": compare, "success": then, "failure": otherwise}})
 
 
 def remove(key: str) -> Operation:
     """Return the operation that removes a key and returns its last value."""
-    return Operation(key, {"requestDeleteRange": {"key": encoded(key), "prev_kv": True}}, writes=True)
+    return Operation.of({"requestDeleteRange": {"key": encoded(key), "prev_kv": True}})
 
 
 class Step(NamedTuple):
@@ -89,34 +94,36 @@ class Step(NamedTuple):
 
 
 def fitting(waiting: Iterable[Operation], most: int = MAX_STEPS) -> list[int]:
-    """Return the indexes of the operations that go into the next batch, in order.
-
-    A batch has at most one write of a key, the first one, and any number of reads, which share one step.
-    """
-    chosen, reads, writes, size = [], set(), set(), 0  # type: list[int], set[str], set[str], int
+    """Return the indexes of the operations that go into the next batch; reads of a key share one step."""
+    chosen: list[int] = []
+    read: set[str] = set()
+    written: set[str] = set()
+    writers = size = width = 0
     for place, operation in enumerate(waiting):
-        size += operation.size
-        if len(reads) + len(writes) >= most or (chosen and size > MAX_BYTES):
-            break
-        if operation.writes and operation.key in writes:
+        if not operation.writes:
+            read |= operation.touches
+        elif written.isdisjoint(operation.touches):
+            written |= operation.writes
+            writers, size, width = writers + 1, size + operation.size, max(width, operation.width)
+        else:
             continue
-        (writes if operation.writes else reads).add(operation.key)
+        if chosen and (len(read) + writers + width > most or size > MAX_BYTES):
+            break
         chosen.append(place)
     return chosen
 
 
 def request(batch: list[Operation]) -> tuple[dict[str, Any], list[int]]:
     """Return the transaction of a batch, and the index of each operation's step."""
-    reads = list(dict.fromkeys(one.key for one in batch if not one.writes))
-    of_read = {key: place for place, key in enumerate(reads)}
-    steps = [get(key).step for key in reads]
-    places = []
+    reads = {str(one.step): one.step for one in batch if not one.writes}
+    of_read = {text: place for place, text in enumerate(reads)}
+    steps, places = list(reads.values()), []
     for one in batch:
         if one.writes:
             places.append(len(steps))
             steps.append(one.step)
         else:
-            places.append(of_read[one.key])
+            places.append(of_read[str(one.step)])
     return {"success": steps}, places
 
 

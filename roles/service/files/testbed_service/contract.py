@@ -140,7 +140,15 @@ def _plainly_right(schema: Mapping[str, Any], value: Any) -> bool:
             or key in _ANNOTATIONS
             or (key == "pattern" and _matcher(wanted)(value) is not None)
             or (key == "enum" and value in wanted)
+            or (key == "minLength" and len(value) >= wanted)
+            or (key == "maxLength" and len(value) <= wanted)
             for key, wanted in schema.items()
+        )
+    if kind in ("integer", "number") and type(value) is int:
+        return bool(
+            schema.keys() <= {"type", "minimum", "exclusiveMinimum", "maximum", *_ANNOTATIONS}
+            and schema.get("minimum", value) <= value <= schema.get("maximum", value)
+            and value > schema.get("exclusiveMinimum", -math.inf)
         )
     if kind == "object" and type(value) is dict and schema.get("additionalProperties") is False:
         if not schema.keys() <= {"type", "required", "additionalProperties", "properties", *_ANNOTATIONS}:

@@ -36,15 +36,15 @@ class Ring:
     def __init__(self, prefix: str, source: str) -> None:
         self._prefix, self._source, self._next = f"{prefix}{source}/", source, 0
 
-    def put(self, topic: str, payload: dict[str, Any]) -> tuple[str, dict[str, Any]]:
-        """Return the next key, and the request that writes an event to it."""
+    def put(self, topic: str, payload: dict[str, Any]) -> dict[str, Any]:
+        """Return the request that writes an event to the next key."""
         number, self._next = self._next, self._next + 1
         key = f"{self._prefix}{number % SLOTS:04d}"
         value = {
             "topic": topic, "payload": payload, "source": self._source, "number": number,
             "published_s": time.time(),
         }  # fmt: skip
-        return key, put(key, json.dumps(value))
+        return put(key, json.dumps(value))
 
     async def go_on(self, gateway: Gateway) -> None:
         """Continue after the last event of an earlier process, so that the oldest is overwritten first."""
@@ -75,7 +75,7 @@ class Publisher:
 
     def event(self, topic: str, payload: dict[str, Any]) -> dict[str, Any]:
         """Return the request that publishes an event."""
-        return self._events.put(topic, payload)[1]
+        return self._events.put(topic, payload)
 
     def telemetry(
         self,
@@ -85,11 +85,12 @@ class Publisher:
         metadata: dict[str, Any] | None = None,
     ) -> dict[str, Any]:
         """Return the request that records a step of a workflow, which is an event too."""
-        return self.recording(workflow, step, measurements, metadata).step
+        payload = {"workflow": workflow, "step": step, "measurements": measurements or {}}
+        return self._telemetry.put(workflow_topic(workflow), payload | {"metadata": metadata or {}})
 
     def publishing(self, topic: str, payload: dict[str, Any]) -> Operation:
         """Return the operation that publishes an event and does nothing else."""
-        return _operation(*self._events.put(topic, payload))
+        return Operation.of(self.event(topic, payload))
 
     def recording(
         self,
@@ -99,15 +100,9 @@ class Publisher:
         metadata: dict[str, Any] | None = None,
     ) -> Operation:
         """Return the operation that records a step of a workflow and does nothing else."""
-        payload = {"workflow": workflow, "step": step, "measurements": measurements or {}}
-        payload["metadata"] = metadata or {}
-        return _operation(*self._telemetry.put(workflow_topic(workflow), payload))
+        return Operation.of(self.telemetry(workflow, step, measurements, metadata))
 
     async def go_on(self, gateway: Gateway) -> None:
         """Continue the rings of an earlier process of this service, then wait forever."""
         await asyncio.gather(self._events.go_on(gateway), self._telemetry.go_on(gateway))
         await asyncio.Event().wait()
-
-
-def _operation(key: str, step: dict[str, Any]) -> Operation:
-    return Operation(key, step, writes=True, size=len(step["requestPut"]["value"]))

@@ -192,7 +192,6 @@ class Feed:
         create = {
             **self._keys,
             "start_revision": str(self.revision + 1),
-            "prev_kv": True,
             "progress_notify": True,
         }
         async for part in self._gateway.stream("/v3/watch", {"create_request": create}):
@@ -211,7 +210,7 @@ class Feed:
     def _take(self, result: dict[str, Any]) -> None:
         events = result.get("events", [])
         for event in events:
-            change = change_of(event)
+            change = change_of(event, self.view)
             if change.now is None:
                 self.view.pop(change.key, None)
             else:
@@ -257,8 +256,8 @@ async def _heard(news: asyncio.Event, wait_s: float) -> None:
             await news.wait()
 
 
-def change_of(event: dict[str, Any]) -> Change:
-    """Convert an event of an etcd watch."""
-    kv, before = event["kv"], event.get("prev_kv")
-    now = None if event.get("type") == "DELETE" else held_of(kv)
-    return Change(int(kv["mod_revision"]), decoded(kv["key"]), held_of(before) if before else None, now)
+def change_of(event: dict[str, Any], view: dict[str, Held]) -> Change:
+    """Convert an event of an etcd watch; the view has the keys as they were before."""
+    kv = event["kv"]
+    key, now = decoded(kv["key"]), None if event.get("type") == "DELETE" else held_of(kv)
+    return Change(int(kv["mod_revision"]), key, view.get(key), now)

@@ -23,8 +23,9 @@ PACE_S = 0.02
 BUSY_PACE_S = 0.04
 """The same after a transaction of at least `BUSY` operations, which take most of etcd's time."""
 BUSY = 5
+OVERTAKE_S = 0.1
+"""Seconds after which the next transaction starts anyway; on a slow network, several are under way."""
 PROBE_S = 0.5
-PROBE_TIMEOUT_S = 1.0
 
 
 class NoMajority(Refused):
@@ -53,6 +54,7 @@ class Store:
         self._observe_batch = observe_batch
         self._line: deque[_Waiting] = deque()
         self._sending: asyncio.Task[None] | None = None
+        self._sent: set[asyncio.Task[None]] = set()
         self._next_s = 0.0
         self._majority_s: float | None = None
 
@@ -68,7 +70,7 @@ class Store:
 
     async def do(self, operation: Operation) -> Step:
         """Do one operation, batched with others."""
-        self._admit(operation.writes)
+        self._admit(bool(operation.writes))
         waiting = _Waiting(operation, time.monotonic() + self.timeout_s)
         self._line.append(waiting)
         if self._sending is None:
@@ -77,7 +79,7 @@ class Store:
 
     async def do_alone(self, operation: Operation) -> Step:
         """Do one operation in its own transaction, because it could make etcd refuse a whole batch."""
-        self._admit(operation.writes)
+        self._admit(bool(operation.writes))
         return (await self._transact([operation]))[0]
 
     async def ask(self, path: str, body: dict[str, Any], writes: bool) -> dict[str, Any]:
@@ -102,7 +104,10 @@ class Store:
             for one in late:
                 _fail(one, Refused("waited-too-long"))
             if batch:
-                await self._send(batch)
+                sent = asyncio.ensure_future(self._send(batch))
+                self._sent.add(sent)
+                sent.add_done_callback(self._sent.discard)
+                await asyncio.wait([sent], timeout=OVERTAKE_S)
         self._sending = None
 
     async def _send(self, batch: list[_Waiting]) -> None:
@@ -141,7 +146,7 @@ class Store:
             began, age_s = time.monotonic(), self.majority_age_s
             if age_s is None or age_s >= PROBE_S:
                 try:
-                    await self.gateway.ask("/v3/kv/range", body, PROBE_TIMEOUT_S, writes=False)
+                    await self.gateway.ask("/v3/kv/range", body, self.limits.detect_s / 3, writes=False)
                     self._proved(began)
                 except StoreError:
                     pass

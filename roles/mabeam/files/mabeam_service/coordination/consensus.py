@@ -47,7 +47,7 @@ class Consensus:
         }
         key = key_of(CONSENSUS, name, "proposal")
         event = self._base.publisher.event("coordination.consensus.initiated", {"consensus_id": name})
-        step = await self._store.do_alone(when([absent(key)], [put(key, json.dumps(proposal)), event], []))
+        step = await self._store.do(when([absent(key)], [put(key, json.dumps(proposal)), event], []))
         if not step.succeeded:
             raise exists("consensus", name)
         return Answer(201, {"id": name, **proposal})
@@ -66,7 +66,7 @@ class Consensus:
         ends = [key_of(CONSENSUS, name, part) for part in (OUTCOME, "closing")]
         compare = [present(key_of(CONSENSUS, name, "proposal")), absent(key), *map(absent, ends)]
         requests = [get(each).step for each in (key, *ends)]
-        operation = when(compare, [put(key, json.dumps({"vote": choice}))], requests, key)
+        operation = when(compare, [put(key, json.dumps({"vote": choice}))], requests)
         step = await self._store.do(operation)
         if step.succeeded:
             return Answer(200, {"id": name, "agent": agent, "vote": choice})

@@ -88,7 +88,7 @@ class Work:
         compare = [] if self._unfenced else [self._election.fence(coordinator), *act.compare]
         events = [self._base.publisher.event(topic, payload) for topic, payload in act.events]
         try:
-            step = await self._base.store.do_alone(when(compare, [*act.writes, *events], []))
+            step = await self._base.store.do(when(compare, [*act.writes, *events], []))
         except StoreError as error:
             LOG.info("%s %s: failed, or the outcome is unknown: %s", *name, error)
             return
@@ -106,6 +106,6 @@ class Work:
             parts = sorted(await read(self._base.store, *old), key=lambda part: part == "outcome")
             keys = [key_of(*old, part) for part in parts[:MOST_DELETES]]
             deletes = [delete(key) for key in keys]
-            await self._base.store.do_alone(when([self._election.fence(coordinator)], deletes, []))
+            await self._base.store.do(when([self._election.fence(coordinator)], deletes, []))
         except StoreError as error:
             LOG.info("%s %s: not removed: %s", *old, error)

@@ -46,7 +46,7 @@ class Groups:
         event = self._base.publisher.event(
             "coordination.group.initiated", {"group": name, "agents": asked["agents"]}
         )
-        step = await self._store.do_alone(
+        step = await self._store.do(
             when(
                 [absent(key), *agents.compare],
                 [put(key, json.dumps(plan)), event],
@@ -96,7 +96,7 @@ class Groups:
             unchanged(key, before.revision) if before else absent(key),
             absent(key_of(GROUPS, name, OUTCOME)),
         ]
-        step = await self._store.do_alone(when(compare, [put(key, json.dumps({"done": done}))], []))
+        step = await self._store.do(when(compare, [put(key, json.dumps({"done": done}))], []))
         if not step.succeeded:
             raise conflict(
                 "superseded",

@@ -80,7 +80,7 @@ class Resources:
         key, taken = key_of(ALLOCATIONS, name, "plan"), key_of(POOLS, plan["pool"], "allocation")
         payload = {"allocation": name, "pool": plan["pool"]}
         event = self._base.publisher.event("coordination.resources.requested", payload)
-        step = await self._store.do_alone(
+        step = await self._store.do(
             when(
                 [absent(key), absent(taken), *agents.compare],
                 [put(key, json.dumps(plan)), put(taken, json.dumps({"id": name})), event],
@@ -116,7 +116,7 @@ class Resources:
         _require_in_pool(plan["capacity"], demand)
         key = key_of(ALLOCATIONS, name, "usage", agent)
         compare = [present(key_of(ALLOCATIONS, name, "plan")), absent(key_of(ALLOCATIONS, name, OUTCOME))]
-        step = await self._store.do(when(compare, [put(key, json.dumps({"demand": demand}))], [], key))
+        step = await self._store.do(when(compare, [put(key, json.dumps({"demand": demand}))], []))
         if not step.succeeded:
             raise has_ended("allocation", name)
         return Answer(200, {"id": name, "agent": agent, "demand": demand})
@@ -149,7 +149,7 @@ class Resources:
             "coordination.resources.released", {"allocation": name, "pool": pool}
         )
         writes = [put(ended, json.dumps({"state": "released"})), delete(taken), event]
-        step = await self._store.do_alone(when([absent(ended)], writes, []))
+        step = await self._store.do(when([absent(ended)], writes, []))
         if not step.succeeded:
             raise has_ended("allocation", name)
         return Answer(204)

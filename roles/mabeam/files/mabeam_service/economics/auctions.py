@@ -62,7 +62,7 @@ class Auctions:
             ],
             [],
         )
-        step = await self._store.do_alone(operation)
+        step = await self._store.do(operation)
         if not step.succeeded:
             raise refusal("already-exists", f"the auction {name} already exists")
         return Answer(201, {**auction, "revision": step.revision})
@@ -146,7 +146,7 @@ class Auctions:
         key = auction_key(name)
         change = [put(key, json.dumps(auction)), *requests]
         try:
-            step = await self._store.do_alone(when([unchanged(key, held.revision)], change, [get(key).step]))
+            step = await self._store.do(when([unchanged(key, held.revision)], change, [get(key).step]))
         except StoreError as error:
             for one, result in zip(
                 line, results, strict=True
