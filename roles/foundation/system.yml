@@ -26,6 +26,28 @@ options:
     default: 2000
     minimum: 100
     maximum: 60000
+  detect_after:
+    about: time without an answer of a majority after which a node refuses writes
+    variable: foundation_detect_ms
+    type: duration
+    default: 3000
+    minimum: 1500
+    maximum: 120000
+  safe_after:
+    about: time without an answer of a majority after which a node also refuses reads
+    variable: foundation_safe_ms
+    type: duration
+    default: 8000
+    minimum: 1500
+    maximum: 120000
+    at_least: {times: 1, option: detect_after}
+  election_timeout:
+    about: election timeout of the etcd members on foundation's nodes
+    variable: etcd_election_timeout_ms
+    type: duration
+    default: 1000
+    minimum: 500
+    maximum: 50000
 client_options:
   consistency:
     about: a node answers lookups from its own data, which may be old

@@ -5,6 +5,11 @@
     fail_msg: "{{ inventory_hostname }}: given applications {{ testbed_applications }}; allowed: etcd before foundation"
     quiet: true
 
+- name: Apply or remove a scenario's options for etcd
+  ansible.builtin.include_role:
+    name: foundation.testbed.etcd
+  when: "'etcd' not in testbed_deploying | default(['etcd'])"
+
 - name: Install the service
   ansible.builtin.include_role:
     name: foundation.testbed.service

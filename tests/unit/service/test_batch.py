@@ -16,6 +16,7 @@ from testbed_service.batch import (
     MAX_BYTES,
     MAX_STEPS,
     Operation,
+    absent,
     answers,
     create,
     fitting,
@@ -27,18 +28,20 @@ from testbed_service.batch import (
     unchanged,
     when,
 )
+from testbed_service.etcd import encoded
 from testbed_service.events import PREFIX, Publisher
 from testbed_service.feed import held_of
 
 KEYS = st.sampled_from(["a", "b", "c"])
-OPERATIONS = st.lists(
-    st.one_of(
-        st.builds(get, KEYS),
-        st.builds(create, KEYS, st.integers(0, 99).map(str)),
-        st.builds(remove, KEYS),
-    ),
-    max_size=12,
+VALUES = st.integers(0, 99).map(str)
+ON_ONE_KEY = st.builds(get, KEYS) | st.builds(create, KEYS, VALUES) | st.builds(remove, KEYS)
+ON_SEVERAL_KEYS = st.builds(
+    when,
+    st.lists(KEYS.map(absent), max_size=2),
+    st.dictionaries(KEYS, VALUES, min_size=1).map(lambda values: [put(*each) for each in values.items()]),
+    st.lists(KEYS.map(lambda key: get(key).step), max_size=2),
 )
+OPERATIONS = st.lists(ON_ONE_KEY | ON_SEVERAL_KEYS, max_size=12)
 
 
 class Waiting(NamedTuple):
@@ -50,67 +53,46 @@ def line(operations):
     return deque(Waiting(number, operation) for number, operation in enumerate(operations))
 
 
-@given(OPERATIONS, st.integers(1, 5))
+@given(st.lists(ON_ONE_KEY, max_size=12), st.integers(1, 5))
 def test_taking_batches_empties_the_line_and_keeps_the_order_of_the_writes_of_a_key(operations, most):
     waiting, taken = line(operations), []
     while waiting:
         batch = take(waiting, most)
-        writes = [one.operation.key for one in batch if one.operation.writes]
+        writes = [key for one in batch for key in one.operation.writes]
         assert batch and len(set(writes)) == len(writes)
         assert len(request([one.operation for one in batch])[0]["success"]) <= most
         taken += batch
     assert sorted(taken) == sorted(line(operations))
     for key in "abc":
-        numbers = [one.number for one in taken if one.operation.writes and one.operation.key == key]
+        numbers = [one.number for one in taken if encoded(key) in one.operation.writes]
         assert numbers == sorted(numbers)
 
 
 def test_a_batch_is_never_larger_than_etcd_takes():
-    assert len(fitting([create(f"k{i}", "v") for i in range(500)])) == MAX_STEPS
+    assert len(fitting([create(f"k{i}", "v") for i in range(500)])) == MAX_STEPS - 1
+    wide = [when([absent(f"other{j}") for j in range(60)], [put(f"k{i}", "v")], []) for i in range(200)]
+    assert len(fitting(wide)) == MAX_STEPS - 60
     assert len(fitting([get("k")] * 500)) == 500  # equal reads share one step
-    large = [create(f"k{i}", "v" * (MAX_BYTES // 3)) for i in range(9)]
+    large = [create(f"k{i}", "v" * (MAX_BYTES // 5)) for i in range(9)]
     assert len(fitting(large)) == 3 and len(fitting([create("k", "v" * 2 * MAX_BYTES)])) == 1
 
 
-def one_after_the_other(held, operations):
-    """Return what each operation gives when sent alone: whether it succeeded, and what it found."""
-    result = []
-    for operation in operations:
-        before = held.get(operation.key)
-        if not operation.writes:
-            result.append((before is not None, before))
-        elif "requestDeleteRange" in operation.step:
-            held.pop(operation.key, None)
-            result.append((before is not None, before))
-        else:
-            held.setdefault(operation.key, value_of(operation))
-            result.append((before is None, before))
-    return result
+async def outcome_of(batches):
+    """Return whether each operation succeeded and what it found, and the values at the end."""
+    etcd, steps = FakeEtcd(), []
+    for body, places in map(request, batches):
+        steps += answers(await etcd.ask("/v3/kv/txn", json.loads(json.dumps(body)), 1.0, True), places)
+    found = [(step.succeeded, [kv["value"] for kv in step.kvs]) for step in steps]
+    return found, {key: kv["value"] for key, kv in etcd.kvs.items()}
 
 
-def value_of(operation):
-    put = operation.step["requestTxn"]["success"][0]["requestPut"]
-    return held_of({"value": put["value"], "mod_revision": "1"}).value
-
-
-@given(OPERATIONS, OPERATIONS)
-def test_a_batch_answers_as_if_its_operations_came_alone(before, operations):
-    etcd, held = FakeEtcd(), {}
-
-    async def go():
-        for operation in before:
-            await etcd.ask("/v3/kv/txn", request([operation])[0], 1.0, True)
-        one_after_the_other(held, before)
-        batch = [one.operation for one in take(line(operations))]
-        batch.sort(key=lambda operation: operation.writes)
-        body, places = request(batch)
-        json.dumps(body)
-        steps = answers(await etcd.ask("/v3/kv/txn", body, 1.0, True), places)
-        answer = [(step.succeeded, held_of(step.kvs[0]).value if step.kvs else None) for step in steps]
-        assert answer == one_after_the_other(held, batch)
-
-    if operations:
-        asyncio.run(go())
+@given(OPERATIONS)
+def test_a_batch_answers_as_if_its_operations_came_alone(operations):
+    waiting, batches = line(operations), []
+    while waiting:
+        batches.append(sorted((one.operation for one in take(waiting)), key=lambda each: bool(each.writes)))
+    alone = [[operation] for batch in batches for operation in batch]
+    assert asyncio.run(outcome_of(batches)) == asyncio.run(outcome_of(alone))
 
 
 def test_several_writes_hang_on_all_comparisons():

@@ -76,12 +76,19 @@ def test_an_answer_that_makes_no_sense_leaves_writes_in_doubt_and_the_next_ones_
 
 def test_what_waited_too_long_was_certainly_not_sent():
     async def scenario(store, etcd):
-        first = asyncio.ensure_future(outcome(store.do(create("k", "1"))))
-        await asyncio.sleep(0)
-        late = await outcome(store.do(create("k", "2")))
-        return await first, late, len(etcd.asked)
+        return await outcome(store.do(create("k", "1"))), len(etcd.asked)
 
-    assert with_store(scenario, timeout_s=1, delay_s=1.1) == ("done", "Refused", 1)
+    assert with_store(scenario, timeout_s=0) == ("Refused", 0)
+
+
+def test_a_slow_transaction_does_not_hold_up_the_next():
+    async def scenario(store, etcd):
+        slow = asyncio.ensure_future(store.do(create("a", "1")))
+        await eventually(lambda: etcd.asked, "the first transaction")
+        etcd.delay_s = 0
+        return await outcome(store.do(create("b", "1"))), slow.done()
+
+    assert with_store(scenario, delay_s=SLOW_MACHINE_S) == ("done", False)
 
 
 def test_without_a_majority_nothing_is_sent_and_a_proof_lets_it_through_again():

@@ -11,7 +11,8 @@ import pytest
 from aiohttp.test_utils import TestClient, TestServer
 from hypothesis import given
 from hypothesis import strategies as st
-from testbed_service.contract import Contract, Invalid, merged
+from jsonschema import Draft202012Validator
+from testbed_service.contract import Contract, Invalid, _plainly_right, merged
 from testbed_service.web import MAX_BODY_BYTES, Answer, application
 
 DOCUMENT = {
@@ -168,3 +169,17 @@ def test_parts_make_one_description_and_must_not_differ():
     assert merged(parts) == {"paths": {"/a": 1, "/b": 2}, "tags": ["x"]}
     with pytest.raises(ValueError, match="/a"):
         merged([*parts, {"paths": {"/a": 2}}])
+
+
+LIMITS = st.sampled_from(
+    ["minimum", "exclusiveMinimum", "maximum", "exclusiveMaximum", "minLength", "maxLength"]
+)
+
+
+@given(
+    st.sampled_from(["integer", "number", "string"]), st.dictionaries(LIMITS, st.integers(0, 2), max_size=2)
+)
+def test_the_quick_check_accepts_only_what_the_validator_accepts(kind, limits):
+    schema = {"type": kind, **limits}
+    for value in (*range(-1, 4), 0.5, True, None, "", "a", "ab", "abc"):
+        assert not _plainly_right(schema, value) or Draft202012Validator(schema).is_valid(value)
