@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from typing import Any
 
 from mabeam_service.coordination.keys import AGENTS, COORDINATOR, ENDING, OUTCOME, Parts, Place, place_of
@@ -98,7 +99,8 @@ class Board:
         return held is not None and held.lease == lease
 
 
-def document(held: Held) -> dict[str, Any]:
-    """Return the document that a key holds."""
+@lru_cache(maxsize=8192)
+def document(held: Held) -> Mapping[str, Any]:
+    """Return the document that a key holds; cached, as every round and heartbeat reads all open groups."""
     document: dict[str, Any] = json.loads(held.value)
     return document

@@ -80,7 +80,7 @@ class Consensus:
         held = held or (await read(self._store, CONSENSUS, name)).get("proposal")
         if held is None:
             raise not_found("consensus", name)
-        return document(held)
+        return dict(document(held))
 
     async def status(self, arguments: Arguments) -> Answer:
         """Return a proposal, its votes, and the decision."""
