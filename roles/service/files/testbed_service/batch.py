@@ -13,7 +13,7 @@ from collections import deque
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
-from testbed_service.etcd import encoded
+from testbed_service.etcd import after_prefix, encoded
 
 MAX_STEPS = 128
 """etcd's limit (--max-txn-ops) for the steps of a batch plus the longest list in any of its steps."""
@@ -32,7 +32,7 @@ class Operation(NamedTuple):
 
     @classmethod
     def of(cls, step: dict[str, Any]) -> Operation:
-        """Describe a request on one key, or a transaction of such requests."""
+        """Describe a read, a write of one key, or a transaction of requests on single keys."""
         nested = step.get("requestTxn", {})
         requests = nested["success"] + nested["failure"] if nested else [step]
         parts = [part for each in requests for part in each.items()]
@@ -48,6 +48,13 @@ class Operation(NamedTuple):
 def get(key: str) -> Operation:
     """Return the operation that reads a key."""
     return Operation.of({"requestRange": {"key": encoded(key)}})
+
+
+def get_all(prefix: str) -> Operation:
+    """Return the operation that reads all keys with a prefix."""
+    return Operation.of(
+        {"requestRange": {"key": encoded(prefix), "range_end": encoded(after_prefix(prefix))}}
+    )
 
 
 def put(key: str, value: str, lease: str | None = None) -> dict[str, Any]:

@@ -19,13 +19,15 @@ from testbed_service.etcd import Gateway, Refused, StoreError, failure
 from testbed_service.mode import Limits, admits, mode_of
 
 PACE_S = 0.02
-"""Minimum seconds between the starts of two transactions; under load, this makes them fewer and larger."""
-BUSY_PACE_S = 0.04
-"""The same after a transaction of at least `BUSY` operations, which take most of etcd's time."""
-BUSY = 5
+"""Minimum seconds between the starts of two transactions."""
 OVERTAKE_S = 0.1
 """Seconds after which the next transaction starts anyway; on a slow network, several are under way."""
 PROBE_S = 0.5
+
+
+def pace_s(took_s: float) -> float:
+    """Return the seconds from the start of a transaction to the next; a busy etcd gets fewer, larger ones."""
+    return min(max(2 * took_s, PACE_S), OVERTAKE_S)
 
 
 class NoMajority(Refused):
@@ -98,7 +100,7 @@ class Store:
             if early_s > 0:
                 await asyncio.sleep(early_s)
             batch = take(self._line)
-            self._next_s = time.monotonic() + (BUSY_PACE_S if len(batch) >= BUSY else PACE_S)
+            began_s, backlog = time.monotonic(), bool(self._line)
             late = [one for one in batch if one.until_s <= time.monotonic()]
             batch = [one for one in batch if one not in late]
             for one in late:
@@ -108,6 +110,7 @@ class Store:
                 self._sent.add(sent)
                 sent.add_done_callback(self._sent.discard)
                 await asyncio.wait([sent], timeout=OVERTAKE_S)
+            self._next_s = began_s + (PACE_S if backlog else pace_s(time.monotonic() - began_s))
         self._sending = None
 
     async def _send(self, batch: list[_Waiting]) -> None:

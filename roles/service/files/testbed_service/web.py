@@ -11,9 +11,11 @@ from __future__ import annotations
 import json
 import logging
 import math
+import re
 import time
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import Any, NamedTuple
+from urllib.parse import unquote
 
 from aiohttp import web
 from testbed_service import problems
@@ -55,11 +57,47 @@ def application(
     different = set(contract.operations) ^ set(handlers)
     if different:
         raise ValueError(f"operations without a handler, or handlers without an operation: {different}")
-    app = web.Application(middlewares=[_as_problems], client_max_size=MAX_BODY_BYTES)
-    for name, operation in contract.operations.items():
-        face = _Face(operation, handlers[name], observe, check_answers)
-        app.router.add_route(operation.method, operation.path, face.serve)
+    router = _Router(
+        _Face(operation, handlers[name], observe, check_answers)
+        for name, operation in contract.operations.items()
+    )
+    app = web.Application(client_max_size=MAX_BODY_BYTES)
+    app.router.add_route("*", r"/{path:[\s\S]*}", router.serve)
     return app
+
+
+class _Router:
+    """Finds the operation of a request. The routes and middleware of aiohttp 3.8 take a third of its time."""
+
+    def __init__(self, faces: Iterable[_Face]) -> None:
+        self._paths: dict[re.Pattern[str], dict[str, _Face]] = {}
+        for face in faces:
+            pattern = re.sub(r"\\{(\w+)\\}", r"(?P<\1>[^/]+)", re.escape(face.operation.path))
+            self._paths.setdefault(re.compile(pattern), {})[face.operation.method] = face
+
+    async def serve(self, request: web.Request) -> web.Response:
+        """Answer one request; errors of the framework and unexpected ones become problem documents, too."""
+        try:
+            return await self._route(request)
+        except web.HTTPRequestEntityTooLarge:
+            return _problem(Problem("too-large", f"a body may have at most {MAX_BODY_BYTES} bytes"))
+        except Exception:
+            LOG.exception("%s %s", request.method, request.path)
+            return _problem(Problem("internal", "see the journal of the service"))
+
+    async def _route(self, request: web.Request) -> web.Response:
+        path = request.rel_url.raw_path
+        for pattern, faces in self._paths.items():
+            if not (match := pattern.fullmatch(path)):
+                continue
+            if request.method in faces:
+                in_path = {name: unquote(text) for name, text in match.groupdict().items()}
+                return await faces[request.method].serve(request, in_path)
+            allowed = ",".join(sorted(faces))
+            response = _problem(Problem("method-not-allowed", f"allowed: {allowed}"))
+            response.headers["Allow"] = allowed
+            return response
+        return _problem(Problem("unknown-path", "Not Found"))
 
 
 class _Face:
@@ -71,11 +109,11 @@ class _Face:
         self.operation, self.handler = operation, handler
         self.observe, self.check_answers = observe, check_answers
 
-    async def serve(self, request: web.Request) -> web.Response:
-        """Answer one request."""
+    async def serve(self, request: web.Request, in_path: dict[str, str]) -> web.Response:
+        """Answer one request, given the parameters in its path."""
         began = time.perf_counter()
         try:
-            answer = await self.handler(await self._arguments(request))
+            answer = await self.handler(await self._arguments(request, in_path))
             response = _json(answer.status, answer.body)
         except Problem as problem:
             response = _problem(problem)
@@ -84,12 +122,12 @@ class _Face:
         self.observe(self.operation.name, response.status, time.perf_counter() - began)
         return response
 
-    async def _arguments(self, request: web.Request) -> Arguments:
+    async def _arguments(self, request: web.Request, in_path: dict[str, str]) -> Arguments:
         try:
             query: dict[str, list[str]] = {}
             for name, value in request.query.items():
                 query.setdefault(name, []).append(value)
-            parameters = self.operation.arguments(request.match_info, query)
+            parameters = self.operation.arguments(in_path, query)
             body = await self._body(request)
         except Invalid as invalid:
             errors = [{"where": where, "what": what} for where, what in invalid.mistakes]
@@ -150,26 +188,3 @@ def _json(status: int, body: Any) -> web.Response:
 def _problem(problem: Problem) -> web.Response:
     text = json.dumps(problem.document)
     return web.Response(status=problem.status, text=text, content_type=problems.MEDIA_TYPE)
-
-
-@web.middleware
-async def _as_problems(request: web.Request, handler: Any) -> web.StreamResponse:
-    """Convert errors of the framework and unexpected exceptions to problem documents, too."""
-    try:
-        response: web.StreamResponse = await handler(request)
-        return response
-    except Problem as problem:
-        return _problem(problem)
-    except web.HTTPMethodNotAllowed as refused:
-        allowed = refused.headers["Allow"]
-        response = _problem(Problem("method-not-allowed", f"allowed: {allowed}"))
-        response.headers["Allow"] = allowed
-        return response
-    except web.HTTPRequestEntityTooLarge:
-        return _problem(Problem("too-large", f"a body may have at most {MAX_BODY_BYTES} bytes"))
-    except web.HTTPException as refused:
-        kind = "unknown-path" if refused.status == 404 else "invalid-request"
-        return _problem(Problem(kind, refused.reason, status=refused.status))
-    except Exception:
-        LOG.exception("%s %s", request.method, request.path)
-        return _problem(Problem("internal", "see the journal of the service"))

@@ -24,7 +24,7 @@ def make(base: Base) -> Part:
     faulty, board = base.faulty(TWO_COORDINATORS), Board()
     election = Election(base.store, board, base.settings["node"], steadfast=faulty)
     work = Work(base, board, election, unfenced=faulty)
-    agents, groups = Agents(base.store, board), Groups(base)
+    agents, groups = Agents(base.store, board), Groups(base, board)
     consensus, resources = Consensus(base), Resources(base)
 
     async def status(_arguments: Arguments) -> Answer:

@@ -98,9 +98,8 @@ class Work:
 
     async def _forget(self, coordinator: Coordinator) -> None:
         """Remove one object that ended more than `KEPT_S` ago."""
-        now_s = time.monotonic()
-        old = next((name for name, at_s in self._board.ended.items() if now_s - at_s > KEPT_S), None)
-        if old is None:
+        old = next(iter(self._board.ended), None)  # the oldest
+        if old is None or time.monotonic() - self._board.ended[old] <= KEPT_S:
             return
         try:
             parts = sorted(await read(self._base.store, *old), key=lambda part: part == "outcome")

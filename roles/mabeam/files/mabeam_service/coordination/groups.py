@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 from typing import Any
 
-from mabeam_service.coordination.board import document
+from mabeam_service.coordination.board import Board, document
 from mabeam_service.coordination.keys import GROUPS, OUTCOME, Parts, key_of, place_of, read
 from mabeam_service.coordination.refusals import (
     Registered,
@@ -30,8 +31,8 @@ LOCAL = "local"
 class Groups:
     """The operations on groups."""
 
-    def __init__(self, base: Base) -> None:
-        self._base, self._store = base, base.store
+    def __init__(self, base: Base, board: Board) -> None:
+        self._base, self._store, self._board = base, base.store, board
 
     async def coordinate(self, arguments: Arguments) -> Answer:
         """Create a group of registered agents; the coordinator assigns the slots."""
@@ -74,9 +75,14 @@ class Groups:
 
     async def report(self, arguments: Arguments) -> Answer:
         """Record how many steps the holder of a slot has done."""
+        name = arguments.parameters["group"]
+        with contextlib.suppress(Problem):  # the board may be outdated, so its refusals do not count
+            return await self._report(arguments, self._board.open.get((GROUPS, name), Parts()))
+        return await self._report(arguments, await read(self._store, GROUPS, name))
+
+    async def _report(self, arguments: Arguments, parts: Parts) -> Answer:
         name, slot = arguments.parameters["group"], arguments.parameters["slot"]
         done, token = arguments.body["done"], arguments.body["token"]
-        parts = await read(self._store, GROUPS, name)
         if "plan" not in parts or slot >= len(document(parts["plan"])["agents"]):
             raise not_found("slot", f"{slot} of a group {name}")
         if OUTCOME in parts:
@@ -92,6 +98,7 @@ class Groups:
             )
         slot_key, key = key_of(GROUPS, name, "slots", slot), key_of(GROUPS, name, "progress", slot)
         compare = [
+            unchanged(key_of(GROUPS, name, "plan"), parts["plan"].revision),
             unchanged(slot_key, token),  # fails if the agent has lost the slot
             unchanged(key, before.revision) if before else absent(key),
             absent(key_of(GROUPS, name, OUTCOME)),

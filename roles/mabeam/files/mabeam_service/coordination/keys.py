@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
-from testbed_service.batch import absent
-from testbed_service.etcd import after_prefix, decoded, encoded
+from testbed_service.batch import absent, get_all
+from testbed_service.etcd import decoded, encoded
 from testbed_service.feed import Held, held_of
 from testbed_service.store import Store
 
@@ -86,7 +86,4 @@ def parts_of(kvs: Iterable[dict[str, Any]]) -> Parts:
 
 async def read(store: Store, kind: str, name: str) -> Parts:
     """Return a linearizable snapshot of one object; empty if it does not exist."""
-    prefix = f"{key_of(kind, name)}/"
-    body = {"key": encoded(prefix), "range_end": encoded(after_prefix(prefix))}
-    answer = await store.ask("/v3/kv/range", body, writes=False)
-    return parts_of(answer.get("kvs", []))
+    return parts_of((await store.do(get_all(f"{key_of(kind, name)}/"))).kvs)

@@ -58,7 +58,8 @@ class Resources:
     async def allocate(self, arguments: Arguments) -> Answer:
         """Share a pool among registered agents; the coordinator computes and updates the shares."""
         asked, name, pool = arguments.body, name_for(arguments.body), arguments.body["pool"]
-        capacity = document((await self._pool(pool))["plan"])["capacity"]
+        known = self._base.feed.view.get(key_of(POOLS, pool, "plan"))  # a pool never changes
+        capacity = document(known or (await self._pool(pool))["plan"])["capacity"]
         agents = [each["agent"] for each in asked["agents"]]
         if len(set(agents)) < len(agents):
             raise Problem("invalid-request", "an agent is named twice")

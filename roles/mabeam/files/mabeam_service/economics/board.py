@@ -8,6 +8,7 @@ It may be outdated. An auction is in `open` until it is closed, and in `complete
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -28,6 +29,8 @@ class Board:
         self.completed: list[Json] = []
         self.payments = 0
         self.revision = -1
+        self._first_end_s = math.inf
+        """No open auction ends before this time."""
 
     def rebuild(self, view: Mapping[str, Held], revision: int) -> None:
         """Rebuild the board from a view."""
@@ -54,6 +57,7 @@ class Board:
         auction = json.loads(held.value)
         if auction["status"] == OPEN:
             self.open[name] = auction
+            self._first_end_s = min(self._first_end_s, auction["ends_at_s"] or math.inf)
             return
         self.open.pop(name, None)
         if auction["status"] == SETTLED:
@@ -67,4 +71,8 @@ class Board:
 
     def overdue(self, now_s: float) -> list[str]:
         """Return the open auctions whose time is up."""
-        return [name for name, each in self.open.items() if (each["ends_at_s"] or now_s + 1) <= now_s]
+        if now_s < self._first_end_s:
+            return []
+        ends_s = {name: each["ends_at_s"] for name, each in self.open.items() if each["ends_at_s"]}
+        self._first_end_s = min(ends_s.values(), default=math.inf)
+        return [name for name, end_s in ends_s.items() if end_s <= now_s]
