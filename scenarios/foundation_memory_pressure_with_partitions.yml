@@ -5,13 +5,15 @@ description: >-
   Every node's memory is filled to 90 percent, half of the nodes send all packets to their peers with a delay of 0.5
   to 2 seconds, and one node is cut off for ten seconds.
 system: foundation
-options: {request_timeout: 4s}
+# An answer takes 2 to 6 s on these links, and every timer must allow for that.
+options: {request_timeout: 5s, detect_after: 15s, safe_after: 20s, election_timeout: 2500ms}
 seed: 1
 duration: 45s
 
 workload:
   type: registry
   rate: 100
+  users: 500  # enough to keep the rate while every request waits for 5 s
   operation_timeout: 5s
   clients:
     - {to: any}

@@ -3,3 +3,5 @@
 etcd_replace_dead_members: true
 # A returning node then gets a snapshot and the changes since, which is seconds faster than the whole log.
 etcd_snapshot_count: 2000
+# A member that was cut off or slow then does not force an election when it returns.
+etcd_pre_vote: true

@@ -21,7 +21,9 @@ from testbed_service.mode import Limits, admits, mode_of
 PACE_S = 0.02
 """Minimum seconds between the starts of two transactions."""
 OVERTAKE_S = 0.1
-"""Seconds after which the next transaction starts anyway; on a slow network, several are under way."""
+"""Seconds after which the next transaction starts anyway."""
+UNDER_WAY = 4
+"""About this many transactions share a slow round trip; more would fill the links between the members."""
 PROBE_S = 0.5
 
 
@@ -56,7 +58,8 @@ class Store:
         self._observe_batch = observe_batch
         self._line: deque[_Waiting] = deque()
         self._sending: asyncio.Task[None] | None = None
-        self._sent: set[asyncio.Task[None]] = set()
+        self._sent: dict[asyncio.Task[None], float] = {}
+        """The start of each transaction that is under way."""
         self._next_s = 0.0
         self._majority_s: float | None = None
 
@@ -107,9 +110,10 @@ class Store:
                 _fail(one, Refused("waited-too-long"))
             if batch:
                 sent = asyncio.ensure_future(self._send(batch))
-                self._sent.add(sent)
-                sent.add_done_callback(self._sent.discard)
-                await asyncio.wait([sent], timeout=OVERTAKE_S)
+                self._sent[sent] = began_s
+                sent.add_done_callback(self._sent.pop)
+                oldest_s = began_s - min(self._sent.values())
+                await asyncio.wait([sent], timeout=max(OVERTAKE_S, oldest_s / UNDER_WAY))
             self._next_s = began_s + (PACE_S if backlog else pace_s(time.monotonic() - began_s))
         self._sending = None
 
