@@ -1,10 +1,15 @@
 ---
-- name: Copy the membership keeper
-  ansible.builtin.copy:
-    src: etcd_keeper
-    dest: /opt/etcd-keeper/
-    mode: "0644"
-    directory_mode: "0755"
+- name: Create the membership keeper's folder
+  ansible.builtin.file:
+    path: /opt/etcd-keeper
+    state: directory
+    mode: "0755"
+
+- name: Install the membership keeper
+  foundation.testbed.install_packages:
+    dest: /opt/etcd-keeper/keeper.zip
+    sources:
+      - src: "{{ role_path }}/files/etcd_keeper"
   register: etcd_keeper
 
 - name: Write its settings
