@@ -10,5 +10,7 @@ workload:
   type: auctions
   rate: 1600
   users: 200
+  keys: 200  # an account for each user
+  operations_per_key: 100000  # kept for the whole run, so that opening accounts displaces no bids
   mix: {create: 100, bid: 500, market: 1000}
   final_read_timeout: 2m  # for 30,000 auctions

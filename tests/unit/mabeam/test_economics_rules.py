@@ -135,3 +135,14 @@ def test_a_board_made_of_changes_is_the_one_made_of_the_view():
         assert vars(anew) == vars(board)
     assert list(board.open) == ["b"] and board.completed == [done] and board.payments == 1
     assert board.completed_since(5.0) == [done] and board.completed_since(5.1) == []
+
+
+@given(st.lists(st.none() | st.integers(1, 9), max_size=20))
+def test_every_open_auction_is_overdue_from_its_end_on(durations_s):
+    board, ends_s = Board(), {}
+    for now_s, duration_s in enumerate(durations_s):
+        name = f"a{now_s}"
+        auction = auctions.opened(name, {"title": "t", "seller": "s", "duration_s": duration_s}, now_s)
+        board.apply([Change(now_s, auction_key(name), None, Held(json.dumps(auction), now_s, None))], now_s)
+        ends_s[name] = auction["ends_at_s"]
+        assert board.overdue(now_s) == [each for each, end_s in ends_s.items() if end_s and end_s <= now_s]

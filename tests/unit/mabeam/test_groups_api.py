@@ -12,6 +12,7 @@ from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     served,
 )
 from ansible_collections.foundation.testbed.tests.support.waiting import eventually
+from mabeam_service.coordination.board import Board
 from testbed_service.etcd import Refused
 
 
@@ -104,6 +105,19 @@ def test_crashed_agents_are_replaced_and_their_reports_no_longer_count():
         assert sorted(agent for each in failures for agent in each["agents"]) == ["a", "b"]
 
     served(scenario)
+
+
+def test_an_outdated_board_neither_refuses_a_report_nor_loses_progress(monkeypatch):
+    async def scenario(ask, etcd):
+        leases = await register(ask, "a")
+        await ask("POST", f"{COORDINATION}/groups", {"id": "g", "agents": ["a"], "steps": 10})
+        (duty,) = await eventually(lambda: work(ask, "a", leases["a"], steps=1), "work for the agent")
+        monkeypatch.setattr(Board, "apply", lambda *_: None)
+        path = f"{COORDINATION}/groups/g/slots/0/reports"
+        answers = [await ask("POST", path, {"token": duty["token"], "done": done}) for done in (4, 6, 5)]
+        return [each.status for each in answers], (await group_of(ask, "g"))["slots"][0]["done"]
+
+    assert served(scenario) == ([200, 200, 409], 6)
 
 
 def test_a_node_without_a_majority_says_so_in_what_it_knows_of_a_group():

@@ -11,10 +11,10 @@ import aiohttp
 import pytest
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.waiting import SLOW_MACHINE_S, eventually
-from testbed_service.batch import create, get
+from testbed_service.batch import create, get, get_all
 from testbed_service.etcd import Indeterminate, LeaseNotFound, Refused, failure, failure_of, word_of
 from testbed_service.mode import Limits
-from testbed_service.store import NoMajority, Store
+from testbed_service.store import NoMajority, Outdated, Store, pace_s
 
 
 async def outcome(awaitable):
@@ -79,6 +79,32 @@ def test_what_waited_too_long_was_certainly_not_sent():
         return await outcome(store.do(create("k", "1"))), len(etcd.asked)
 
     assert with_store(scenario, timeout_s=0) == ("Refused", 0)
+
+
+def test_an_outdated_operation_is_not_sent_and_its_replacement_joins_the_same_batch():
+    async def scenario(store, etcd):
+        async def replaced():
+            with pytest.raises(Outdated):
+                await store.do(create("old", "1"), outdated=lambda: True)
+            await store.do(create("new", "1"))
+
+        await asyncio.gather(replaced(), store.do(create("other", "1")))
+        return set(etcd.kvs), len(etcd.asked)
+
+    assert with_store(scenario) == ({"new", "other"}, 1)
+
+
+def test_a_snapshot_has_none_of_the_writes_of_its_batch():
+    async def scenario(store, etcd):
+        await store.do(create("a/1", "1"))
+        _, snapshot = await asyncio.gather(store.do(create("a/2", "1")), store.do(get_all("a/")))
+        return len(snapshot.kvs), len(etcd.asked)
+
+    assert with_store(scenario) == (1, 2)
+
+
+def test_slower_transactions_are_further_apart_within_bounds():
+    assert [pace_s(took_s) for took_s in (0.001, 0.03, 5)] == [0.02, 0.06, 0.1]
 
 
 def test_a_slow_transaction_does_not_hold_up_the_next():

@@ -36,11 +36,15 @@ class NoMajority(Refused):
     """The request was not sent, because this node does not reach a majority."""
 
 
+class Outdated(Refused):
+    """The request was not sent, because its comparison would fail."""
+
+
 class _Waiting:
     """A queued operation."""
 
-    def __init__(self, operation: Operation, until_s: float) -> None:
-        self.operation, self.until_s = operation, until_s
+    def __init__(self, operation: Operation, until_s: float, outdated: Callable[[], bool]) -> None:
+        self.operation, self.until_s, self.outdated = operation, until_s, outdated
         self.done: asyncio.Future[Step] = asyncio.get_running_loop().create_future()
 
 
@@ -73,10 +77,10 @@ class Store:
         """Seconds since the start of the latest request that a majority answered."""
         return None if self._majority_s is None else time.monotonic() - self._majority_s
 
-    async def do(self, operation: Operation) -> Step:
-        """Do one operation, batched with others."""
+    async def do(self, operation: Operation, outdated: Callable[[], bool] = lambda: False) -> Step:
+        """Do one operation, batched with others; raises Outdated if `outdated` says so before it is sent."""
         self._admit(bool(operation.writes))
-        waiting = _Waiting(operation, time.monotonic() + self.timeout_s)
+        waiting = _Waiting(operation, time.monotonic() + self.timeout_s, outdated)
         self._line.append(waiting)
         if self._sending is None:
             self._sending = asyncio.ensure_future(self._send_all())
@@ -102,12 +106,10 @@ class Store:
             early_s = self._next_s - time.monotonic()
             if early_s > 0:
                 await asyncio.sleep(early_s)
+            self._refuse_useless()
+            await asyncio.sleep(0)  # so that the replacements of outdated operations join this batch
             batch = take(self._line)
             began_s, backlog = time.monotonic(), bool(self._line)
-            late = [one for one in batch if one.until_s <= time.monotonic()]
-            batch = [one for one in batch if one not in late]
-            for one in late:
-                _fail(one, Refused("waited-too-long"))
             if batch:
                 sent = asyncio.ensure_future(self._send(batch))
                 self._sent[sent] = began_s
@@ -116,6 +118,14 @@ class Store:
                 await asyncio.wait([sent], timeout=max(OVERTAKE_S, oldest_s / UNDER_WAY))
             self._next_s = began_s + (PACE_S if backlog else pace_s(time.monotonic() - began_s))
         self._sending = None
+
+    def _refuse_useless(self) -> None:
+        for one in self._line:
+            if one.until_s <= time.monotonic():
+                _fail(one, Refused("waited-too-long"))
+            elif one.outdated():
+                _fail(one, Outdated("outdated"))
+        self._line = deque(one for one in self._line if not one.done.done())
 
     async def _send(self, batch: list[_Waiting]) -> None:
         try:

@@ -23,6 +23,7 @@ from testbed_service.assembly import Base
 from testbed_service.batch import absent, get, put, unchanged, when
 from testbed_service.etcd import Refused, StoreError, after_prefix, encoded
 from testbed_service.feed import Held, held_of
+from testbed_service.store import Outdated
 from testbed_service.web import Answer, Arguments
 
 MOST_BIDS = 100
@@ -146,7 +147,12 @@ class Auctions:
         key = auction_key(name)
         change = [put(key, json.dumps(auction)), *requests]
         try:
-            step = await self._store.do(when([unchanged(key, held.revision)], change, [get(key).step]))
+            step = await self._store.do(
+                when([unchanged(key, held.revision)], change, [get(key).step]),
+                lambda: self._view.view.get(key, held).revision > held.revision,
+            )
+        except Outdated:
+            return self._view.view.get(key)
         except StoreError as error:
             for one, result in zip(
                 line, results, strict=True
