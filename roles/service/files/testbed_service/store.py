@@ -3,7 +3,7 @@
 """The store of a service: batched operations on etcd, each with one of three outcomes.
 
 An operation succeeds, or raises Refused (certainly no effect) or Indeterminate (unknown). While one
-transaction is running, new operations wait, and then share the next one.
+transaction is running, new operations wait, and then share the next one, which may overtake a slow one.
 """
 
 from __future__ import annotations
