@@ -63,7 +63,9 @@ def test_whatever_is_given_is_wrong_or_within_bounds(options):
 @pytest.mark.parametrize("system", [name for name in all_systems() if read_system(name).options])
 def test_the_default_of_an_option_is_the_roles_own(system):
     """If one option limits another, an option that is not set counts with the role's own default."""
-    defaults = yaml.safe_load((all_systems()[system] / "defaults" / "main.yml").read_text(encoding="utf-8"))
+    defaults = {}
+    for role in ("etcd", system):  # a system that runs on etcd may offer etcd's timers
+        defaults |= yaml.safe_load((all_systems()[role] / "defaults/main.yml").read_text(encoding="utf-8"))
     for option in read_system(system).options.values():
         allowed = {"word": option.words, "words": [[]]}.get(option.type, [option.default])
         assert defaults[option.variable] in allowed
