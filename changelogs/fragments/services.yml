@@ -5,3 +5,4 @@ minor_changes:
   - In ``high_frequency_trading``, each of the 200 users keeps one account.
 bugfixes:
   - The scenario ``foundation_memory_pressure_with_partitions`` has enough users to send its rate.
+  - The final read of the workload ``events`` ends if a client had not subscribed before. Such a run was ``unknown``, and a search reported ``no-answer``.

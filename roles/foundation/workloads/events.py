@@ -22,7 +22,7 @@ class Events(Workload):
       revision in order, and the `revision` to continue from
 
     At the end, one last number is published to each topic, and every subscriber polls until it has received
-    it.
+    it. A client that subscribes only then publishes a last number of its own.
     """
 
     mix = {"publish": 0.5, "poll": 0.5}
@@ -38,8 +38,10 @@ class Events(Workload):
         self._clients: dict[str, None] = {}
         self._places: dict[tuple[str, str], int] = {}
         self._busy: set[tuple[str, str]] = set()
-        self._last: dict[str, int] = {}
-        self._seen: dict[tuple[str, str], set[int]] = {}
+        self._last: dict[int, Optional[tuple[str, str]]] = {}
+        """The last numbers, each with its publisher if that had already subscribed."""
+        self._late: set[tuple[str, str]] = set()
+        self._done: set[tuple[str, str]] = set()
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Publish instead if another poll is still running, and subscribe instead of the first poll."""
@@ -54,37 +56,43 @@ class Events(Workload):
         return "poll", {"subscriber": reader[0], "after": place}
 
     def prepare_final(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
-        """Same as `prepare`."""
-        return self.prepare(number, f, key, client)
+        """Like `prepare`, but publish after subscribing: a subscriber gets no earlier events."""
+        reader = (self._subscriber(client), key)
+        if reader in self._late and reader in self._places:
+            f = "publish"
+        f, value = self.prepare(number, f, key, client)
+        if f == "subscribe":
+            self._late.add(reader)
+        elif f == "publish":
+            self._last[value] = reader if reader in self._places else None
+        return f, value
 
     def _subscriber(self, client: str) -> str:
         """Return a subscriber name that is unique among all generators."""
         return f"{client}-{self._first}"
 
     def observe(self, f: str, key: str, value: Any, outcome: str) -> None:
-        """Store a subscriber's position, and the last number of each topic."""
+        """Store a subscriber's position, and whether it has received a last number."""
         if f == "publish":
             if outcome == "ok":
-                self._last[key] = value
+                self._late.discard(self._last.get(value))
             return
         reader = (value["subscriber"], key)
         self._busy.discard(reader)
         if outcome != "ok":
             return
         self._places[reader] = value["revision"]
-        if f == "poll":
-            self._seen.setdefault(reader, set()).update(value["events"])
+        if f == "poll" and any(event in self._last for event in value["events"]):
+            self._done.add(reader)
 
     def final_reads(self) -> list[tuple[str, ...]]:
         """Publish once more to each topic, and let every subscriber read to the end."""
-        self._last.clear()
         last: list[tuple[str, ...]] = [("publish", key) for key in self.keys]
         return last + [("poll", key, client) for key in self.keys for client in self._clients]
 
     def is_read(self, f: str, key: str, client: str) -> bool:
-        """Whether a subscriber has received the last number of a topic."""
-        seen = self._seen.get((self._subscriber(client), key), set())
-        return f == "publish" or self._last.get(key) in seen
+        """Whether a subscriber has received a last number of a topic."""
+        return f == "publish" or (self._subscriber(client), key) in self._done
 
     @classmethod
     def checkers(cls) -> dict[str, Any]:

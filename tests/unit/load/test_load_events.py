@@ -98,12 +98,30 @@ def test_a_subscriber_has_one_poll_at_a_time_and_keeps_its_place():
 def test_the_last_number_may_come_before_its_answer():
     workload = Events(0, 1)
     reader = {"subscriber": "n1-0", "after": 1}
-    workload.prepare(0, "publish", "a", "n1")
-    workload.final_reads()
-    workload.observe("poll", "a", {**reader, "events": [8], "revision": 2}, "ok")
+    _, earlier = workload.prepare(0, "publish", "a", "n1")
+    _, last = workload.prepare_final(1, "publish", "a", "n1")
+    workload.observe("poll", "a", {**reader, "events": [earlier], "revision": 2}, "ok")
     assert not workload.is_read("poll", "a", "n1")
-    workload.observe("publish", "a", 8, "ok")
+    workload.observe("poll", "a", {**reader, "events": [last], "revision": 3}, "ok")
+    workload.observe("publish", "a", last, "ok")
     assert workload.is_read("poll", "a", "n1") and not workload.is_read("poll", "a", "n2")
+
+
+@pytest.mark.parametrize("failures", [0, 2])
+def test_a_client_that_subscribes_after_the_last_number_still_reads_to_the_end(failures):
+    workload, topic = Events(0, 1), []
+    workload.observe("publish", "a", workload.prepare_final(0, "publish", "a", "n1")[1], "ok")
+    for number in range(1, 4 + failures):
+        assert not workload.is_read("poll", "a", "n2")
+        f, value = workload.prepare_final(number, "poll", "a", "n2")
+        if f != "publish":
+            workload.observe(f, "a", {**value, "events": topic, "revision": number}, "ok")
+        elif number <= 1 + failures:
+            workload.observe(f, "a", value, "fail")
+        else:
+            topic.append(value)
+            workload.observe(f, "a", value, "ok")
+    assert workload.is_read("poll", "a", "n2")
 
 
 POLLED = {"subscriber": "n1-0", "after": 3}
