@@ -125,3 +125,9 @@ def test_a_subscriber_goes_on_from_another_node_and_in_a_workflow_nothing_is_mis
     for name, node in zip(NODES, nodes, strict=True):
         assert node("POST", steps, {"step": name}).status == 201
     assert [one["step"] for one in first("GET", steps).body["events"]] == [*NODES]
+
+
+@pytest.mark.slow
+def test_a_run_passes_although_a_client_could_not_subscribe_during_the_load(services):
+    outcome = services.run("late_subscriber")
+    assert outcome.status == 0, outcome.output[-3000:]
