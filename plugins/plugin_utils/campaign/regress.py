@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import shutil
 import time
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -50,6 +51,7 @@ class Regression:
     started: int = 0
     unanswered: int = 0
     reason: str = ""
+    void_causes: Counter[str] = field(default_factory=Counter)
 
     @property
     def is_open(self) -> bool:
@@ -72,6 +74,7 @@ class Regression:
             self.reason = f"{what} in run {self.tally.runs}: {outcome.failures[kinds[0]]}"
         elif outcome.void:
             self.reason = outcome.reason
+            self.void_causes[outcome.void] += 1
 
     @property
     def words(self) -> str:
@@ -79,7 +82,8 @@ class Regression:
         tally = self.tally
         if tally.failed:
             return self.reason
-        void = f"; {tally.void} more were void" * bool(tally.void)
+        causes = ", ".join(f"{count} {cause}" for cause, count in self.void_causes.most_common())
+        void = f"; {tally.void} more were void ({causes})" * bool(tally.void)
         if self.verdict == "unknown":
             return f"only {tally.runs} of {counted(self.runs, 'run')}{void}. {self.reason}".strip()
         chance = 100 * (1 - self.least_rate) ** tally.runs

@@ -35,13 +35,15 @@ def test_the_runs_follow_from_the_lower_bound_and_the_chance_of_a_miss(choose):
     assert [choose(miss).runs for miss in ("1%", "0.01", "0.01 %")] == [5, 5, 10]
 
 
-def test_void_runs_do_not_count(choose):
+def test_void_runs_do_not_count_and_their_causes_are_named(choose):
     regression = choose()
     for outcome in [Outcome()] * 4 + [Outcome(void="unproved fault")]:
         regression.record(outcome)
     assert regression.is_open and regression.verdict == "unknown"
     regression.record(Outcome())
-    assert regression.words == "not seen in 5 runs, with a chance of 0.78 % of missing it; 1 more were void"
+    assert regression.words == (
+        "not seen in 5 runs, with a chance of 0.78 % of missing it; 1 more were void (1 unproved fault)"
+    )
 
 
 @pytest.mark.parametrize(("kind", "start"), [("lost", "seen again"), ("stale", "stale reads instead")])
