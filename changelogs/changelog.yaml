@@ -688,3 +688,20 @@ releases:
         name: oci_images
         namespace: ''
     release_date: '2026-12-27'
+  0.8.0:
+    changes:
+      bugfixes:
+        - The final read of the workload ``events`` ends if a client had not subscribed
+          before. Such a run was ``unknown``, and a search reported ``no-answer``.
+        - The scenario ``foundation_memory_pressure_with_partitions`` has enough users
+          to send its rate.
+      minor_changes:
+        - In ``high_frequency_trading``, each of the 200 users keeps one account.
+        - The command ``testbed regress`` names the causes of void runs.
+        - foundation and mabeam send fewer and larger transactions to etcd. ``agent_coordination_burst``
+          passes on two cores, and is part of the pipeline.
+        - foundation has the options ``detect_after``, ``safe_after`` and ``election_timeout``.
+          Its inventories set ``etcd_pre_vote``.
+    fragments:
+      - services.yml
+    release_date: '2026-12-28'
