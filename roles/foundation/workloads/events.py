@@ -22,7 +22,7 @@ class Events(Workload):
       revision in order, and the `revision` to continue from
 
     At the end, one last number is published to each topic, and every subscriber polls until it has received
-    it. A client that subscribes only then publishes a last number of its own.
+    it. A client that had not subscribed yet does so, and publishes a last number of its own.
     """
 
     mix = {"publish": 0.5, "poll": 0.5}
