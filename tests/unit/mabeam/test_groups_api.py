@@ -13,6 +13,7 @@ from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
 )
 from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from mabeam_service.coordination.board import Board
+from testbed_service import assembly
 from testbed_service.etcd import Refused
 
 
@@ -154,3 +155,22 @@ def test_a_node_without_a_majority_says_so_in_what_it_knows_of_a_group():
         assert (refused.status, refused.body["mode"]) == (503, "safe_mode")
 
     served(scenario, detect_s=0.6, safe_s=1.2)
+
+
+def test_slow_answers_spare_the_status_that_the_health_check_reads(monkeypatch):
+    delayed = []
+
+    def record(handler):
+        async def answer(arguments):
+            delayed.append(handler)
+            return await handler(arguments)
+
+        return answer
+
+    async def scenario(ask, _etcd):
+        assert (await ask("GET", f"{COORDINATION}/status")).status == 200 and not delayed
+        await group_of(ask, "a")
+        assert delayed
+
+    monkeypatch.setattr(assembly, "delayed", record)
+    served(scenario, faulty=["slow_answers"])

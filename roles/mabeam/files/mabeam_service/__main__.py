@@ -37,7 +37,7 @@ def build(settings: dict[str, Any], gateway: Gateway, check_answers: bool = Fals
     parts = [make(base) for make in PARTS.values()]
     handlers = {name: handler for part in parts for name, handler in part.handlers.items()}
     background = [each for part in parts for each in part.background]
-    return base.service(description(), handlers, background, check_answers)
+    return base.service(description(), handlers, background, check_answers, health="readCoordination")
 
 
 if __name__ == "__main__":

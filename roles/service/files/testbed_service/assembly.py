@@ -79,15 +79,19 @@ class Base:
         handlers: Mapping[str, Handler],
         background: list[Coroutine[Any, Any, None]],
         check_answers: bool,
+        health: str = "",
     ) -> Service:
-        """Return the service; with `check_answers`, an answer that breaks the contract is an error."""
+        """Return the service; with `check_answers`, an answer that breaks the contract is an error.
+
+        `health` names the operation that health checks use, which `slow_answers` does not delay.
+        """
 
         async def description(_arguments: Arguments) -> Answer:
             return Answer(200, contract.document)
 
         own = {"readStatus": self.status, "readDescription": description, "readMetrics": self.metrics_answer}
         if self.faulty(SLOW_ANSWERS):
-            handlers = {name: delayed(handler) for name, handler in handlers.items()}
+            handlers = {name: each if name == health else delayed(each) for name, each in handlers.items()}
         faces = {name: with_outcome(handler) for name, handler in {**handlers, **own}.items()}
         app = application(contract, faces, self.metrics.request, check_answers)
         own_work = [self.store.watch_majority(), self.feed.follow(), self.publisher.go_on(self.store.gateway)]
