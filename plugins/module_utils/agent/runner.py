@@ -18,6 +18,7 @@ from typing import Any, Optional
 from ..linux import own_limits, service_units
 from ..linux.cpu_time import machine_cpu
 from ..linux.files import Lines, sync, write_json
+from ..record_format import FORMAT
 from ..run_clock import TOO_LATE, RunClock
 from . import enrolment, system
 from .helpers import Helpers, end
@@ -195,7 +196,8 @@ class Agent:
             await self.clock.until(at_s)
             with contextlib.suppress(OSError, ValueError):
                 times = {"used_s": own_limits.cpu_used_s(), **machine_cpu()}
-                lines.append({"node": self.program["node"], "t_s": round(self.clock.now_s(), 3), **times})
+                about = {"format": FORMAT, "node": self.program["node"], "t_s": round(self.clock.now_s(), 3)}
+                lines.append({**about, **times})
             if at_s >= self.program["duration_s"]:
                 return
             at_s = min(at_s + CPU_EVERY_S, self.program["duration_s"])

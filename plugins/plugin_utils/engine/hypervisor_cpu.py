@@ -11,6 +11,7 @@ from pathlib import Path
 from ...module_utils.lab.domain import domain_name
 from ...module_utils.linux.cpu_time import machine_cpu
 from ...module_utils.linux.files import Lines
+from ...module_utils.record_format import FORMAT
 from ..judge.machine import HYPERVISOR
 
 
@@ -33,4 +34,5 @@ class HypervisorCpu:
         if self._ticks:
             used_s = sum(self._ticks.values()) / os.sysconf("SC_CLK_TCK")
             times = machine_cpu(self._proc / "stat")
-            self._lines.append({"node": HYPERVISOR, "t_s": round(now_s, 3), "used_s": used_s, **times})
+            about = {"format": FORMAT, "node": HYPERVISOR, "t_s": round(now_s, 3)}
+            self._lines.append({**about, "used_s": used_s, **times})

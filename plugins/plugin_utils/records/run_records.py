@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
+from ...module_utils.record_format import UnknownFormat, require_known_format
 from ..inputs.validation import InputError
 from .format_1 import with_checksums
 from .history import Operation, read_with_parts
@@ -109,7 +110,7 @@ def read_run(folder: Path) -> RunRecords:
         records.metrics = _json(folder / "metrics.json", records.problems, METRICS) or {}
     if (folder / "probes.jsonl").exists():
         records.probes = _lines(folder / "probes.jsonl", records.problems)
-    records.cpu = _lines(folder / "cpu.jsonl", [])  # without it, the machine excuses nothing
+    records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
     if records.plan:
         records.log_errors = log_errors(folder, records.plan.logs, records.problems)
         down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
@@ -164,6 +165,18 @@ def _lines(path: Path, problems: list[str]) -> list[Entry]:
             problems.append(f"{path.name}, line {count}, is not a JSON object.")
             return entries
     return entries
+
+
+def _cpu(path: Path, problems: list[str]) -> list[Entry]:
+    """Return the readings of CPU time. Missing ones are no problem: the machine then excuses nothing."""
+    readings = _lines(path, [])
+    try:
+        for reading in readings:
+            require_known_format(reading, path.name)
+    except UnknownFormat as error:
+        problems.append(f"{error}.")
+        return []
+    return readings
 
 
 def _text(path: Path, problems: list[str]) -> str | None:

@@ -10,6 +10,7 @@ import json
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.ledger import STOPPED_EARLY
+from ansible_collections.foundation.testbed.plugins.module_utils.record_format import FORMAT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hypervisor_cpu import HypervisorCpu
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks import run_checks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.machine import HYPERVISOR, machine_load
@@ -157,6 +158,16 @@ def test_the_hypervisor_counts_only_the_machines_of_this_lab(tmp_path):
     lines = (tmp_path / "nodes" / HYPERVISOR / "cpu.jsonl").read_text().splitlines()
     load = machine_load(plan(), "vm", map(json.loads, lines))
     assert (load.lab, load.outside) == (0.25, 0.75)
+    assert {json.loads(line)["format"] for line in lines} == {FORMAT}
+
+
+@pytest.mark.parametrize(
+    ("stated", "is_read"), [({}, True), ({"format": FORMAT}, True), ({"format": 99}, False)]
+)
+def test_cpu_times_of_a_newer_format_are_not_misread(tmp_path, stated, is_read):
+    (tmp_path / "cpu.jsonl").write_text(json.dumps({"node": "n1", **stated}) + "\n")
+    records = read_run(tmp_path)
+    assert bool(records.cpu) == is_read != any("cpu.jsonl: format" in each for each in records.problems)
 
 
 def stays_down(records, node, exited):
