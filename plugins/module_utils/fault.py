@@ -39,6 +39,7 @@ class ClusterView:
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
     - `groups`: the inventory's groups, with their nodes.
     - `topology`: kind, hub and links; no links means a full mesh without latency.
+    - `secrets`: the names of the variables that are set for the client options of scenarios.
     - `max_rate`: the most operations per second that all observers together can send.
     - `min_operation_timeout_s`: the shortest timeout of an operation.
     - `scrape_interval_s`: time between two scrapes of the nodes' metrics.
@@ -71,6 +72,7 @@ class ClusterView:
     described: Mapping[str, Any] = field(default_factory=dict)
     sends_to_leader: Collection[str] = ()
     containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
+    secrets: Collection[str] = ()
 
     @property
     def jobs(self) -> set[str]:

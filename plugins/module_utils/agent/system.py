@@ -9,7 +9,7 @@ import importlib
 from typing import Any, Optional
 
 from ..load.client_settings import own_server
-from ..load.client_variables import without_values
+from ..load.client_variables import with_secrets, without_values
 from ..oci import health
 from ..oci.installed import spec_of
 
@@ -48,7 +48,7 @@ def _without_secrets(answer: Any) -> dict[str, Any]:
 def warm_up(system: str, endpoints: Optional[dict[str, str]] = None, options: Any = None) -> None:
     """Import an adapter, and start the programs of a ready-made one ahead of their use; never raises."""
     with contextlib.suppress(Exception):
-        client_module(system).testbed_warm_up(endpoints or own_server(system), options or {})
+        client_module(system).testbed_warm_up(endpoints or own_server(system), with_secrets(options or {}))
 
 
 def prepare(system: str) -> None:

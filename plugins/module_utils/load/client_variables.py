@@ -19,6 +19,8 @@ AS_WRITTEN = ("operations", "queue_arguments")
 """Settings in which `{variable: NAME}` is data for the server."""
 BY_NAME = ("headers", "environment")
 """Settings that may have an entry called `variable`."""
+SECRET_PREFIX = "testbed_secret_"
+"""The start of the variables that a scenario can use without `system.yml`, also in operations."""
 SHORTEST_SECRET = 4
 """A shorter value would be found in any text, and so be given away by hiding it."""
 
@@ -31,6 +33,11 @@ TOKENS: deque[str] = deque(maxlen=100)
 def is_variable(value: Any) -> bool:
     """Whether a setting names a variable."""
     return isinstance(value, dict) and list(value) == ["variable"] and isinstance(value["variable"], str)
+
+
+def is_secret_variable(name: object) -> bool:
+    """Whether a variable is one that any scenario can use."""
+    return str(name).startswith(SECRET_PREFIX)
 
 
 def variable(name: str) -> str:
@@ -53,8 +60,18 @@ def with_values(settings: Mapping[str, Any], value_of: Callable[[str], Any] = va
         return [filled(item) for item in value] if isinstance(value, list) else value
 
     return {
-        key: each if key in AS_WRITTEN else filled(each, key not in BY_NAME) for key, each in settings.items()
+        key: with_secrets(each, value_of) if key in AS_WRITTEN else filled(each, key not in BY_NAME)
+        for key, each in settings.items()
     }
+
+
+def with_secrets(data: Any, value_of: Callable[[str], Any] = variable) -> Any:
+    """Return any data with the value of each variable that starts with `SECRET_PREFIX`."""
+    if is_variable(data) and is_secret_variable(data["variable"]):
+        return value_of(data["variable"])
+    if isinstance(data, dict):
+        return {name: with_secrets(item, value_of) for name, item in data.items()}
+    return [with_secrets(item, value_of) for item in data] if isinstance(data, list) else data
 
 
 def without_values(text: str) -> str:

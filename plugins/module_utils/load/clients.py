@@ -22,6 +22,7 @@ from queue import SimpleQueue
 from types import ModuleType
 from typing import Any, NamedTuple, Optional
 
+from .client_variables import with_secrets
 from .schedule import Op
 
 
@@ -49,7 +50,7 @@ def load_client(adapter: str | Path | ModuleType) -> ModuleType:
 
 def make_client(module: ModuleType, endpoints: dict[str, str], timeout_s: float, options: Any) -> Any:
     """Return a client whose `invoke` can be awaited."""
-    client = module.Client(endpoints, timeout_s, options)
+    client = module.Client(endpoints, timeout_s, with_secrets(options))
     return client if inspect.iscoroutinefunction(client.invoke) else ThreadClient(client)
 
 

@@ -8,10 +8,22 @@ import contextlib
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ...module_utils.load.client_variables import is_secret_variable
 from ..inputs.validation import InputError, word
 
 NAMES = "testbed_client_variables"
 """The variable of a host with the names of all that its clients use."""
+
+
+def client_names(variables: Mapping[str, Any]) -> list[str]:
+    """Return the names of the variables that a host's clients get: those of systems, and of scenarios."""
+    return [*(variables.get(NAMES) or ()), *filter(is_secret_variable, variables)]
+
+
+def scenario_secrets(hosts: Iterable[Mapping[str, Any]]) -> set[str]:
+    """Return the names of the variables for scenarios that are set for every host, and not empty."""
+    by_host = (client_values(filter(is_secret_variable, each), each) for each in hosts)
+    return set.intersection(*({name for name in values if values[name]} for values in by_host))
 
 
 def client_values(names: Iterable[str], variables: Mapping[str, Any]) -> dict[str, str]:

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from ...module_utils.load.client_settings import FRAMING_HEADERS
-from ...module_utils.load.client_variables import with_values
+from ...module_utils.load.client_variables import with_secrets, with_values
 from ...module_utils.workload import Workload
 from ..inputs.validation import no_effect, word
 from .clients import Client, Http, Operation, Request, Transaction
@@ -48,7 +48,7 @@ def _may_send(workload: type[Workload], f: str) -> bool:
 
 def _of_operation(operation: Operation) -> Iterator[str]:
     if isinstance(operation, Request):
-        if with_values({"body": operation.body}, str) != {"body": operation.body}:
+        if with_values({"body": operation.body}, str) != {"body": with_secrets(operation.body, str)}:
             yield "body: {variable: ...} is not replaced in an operation; it is sent as it is written"
         for status in operation.missing:
             if status in operation.refusals:

@@ -17,6 +17,7 @@ from ansible import context
 from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from ...module_utils.load.client_settings import with_options
+from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads
 from ..images.containers import Containers
@@ -173,7 +174,9 @@ class System(HandWritten):
             if not any(path.is_relative_to(self._files / name) for path in self.shipped):
                 yield f"{key}: given {quoted(name)}; allowed: one of the client_files of system.yml"
         for name in sorted(client.variables - self.variables):
-            yield f"variable: given {quoted(name)}; allowed: one of the client_variables of system.yml"
+            if not is_secret_variable(name):
+                allowed = f"one of the client_variables of system.yml, or {SECRET_PREFIX}NAME"
+                yield f"variable: given {quoted(name)}; allowed: {allowed}"
 
     def reset_commands(self, only_in_order: bool = False) -> list[str]:
         """Return the commands of `reset`, or only those that run on one node after the other."""

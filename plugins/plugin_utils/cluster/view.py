@@ -11,6 +11,7 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ..inputs.validation import InputError
+from .client_values import scenario_secrets
 from .monitoring import system_series
 from .power_switches import switch_name
 from .systems import read_system
@@ -49,6 +50,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         operations={system: each.client.described for system, each in descriptions.items() if each.client},
         described={system: each for system, each in descriptions.items() if each.client},
         sends_to_leader=[system for system, each in descriptions.items() if each.send_to == "leader"],
+        secrets=scenario_secrets(hostvars[name] for name in (*nodes, *observers)),
         warnings={system: description.warnings for system, description in descriptions.items()},
         ports={system: description.ports for system, description in descriptions.items()},
         log_errors={system: description.log_errors for system, description in descriptions.items()},

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Protocol
 
-from ..cluster.client_values import NAMES, client_values
+from ..cluster.client_values import client_names, client_values
 from .admission import Admission
 from .answers import Answer
 from .run import Run
@@ -45,7 +45,7 @@ class Settings:
             list(variables.get("testbed_load_packages") or ()),
             dict(variables.get("testbed_recovery_steps") or {}),
             dict(variables.get("testbed_checksums") or {}),
-            client_values(variables.get(NAMES) or (), variables),
+            client_values(client_names(variables), variables),
         )
 
     def roles(self, checksums: Mapping[str, str]) -> dict[str, str]:

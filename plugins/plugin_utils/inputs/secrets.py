@@ -15,8 +15,8 @@ from .text import TabLoader
 
 _OPTIONS = ("workload", "clients", "options")
 _SECRET_NAME = re.compile(r"(?i)auth|cookie|credential|jwt|key(?![a-z])|pass|pwd|secret|session|sign|token")
-# A login in a header or a URL, or a long word with a digit.
-_SECRET_VALUE = re.compile(r"(?i)^(basic|bearer) |://[^/]*:[^/]*@|^(?=.*\d)[\w+/=.-]{20,}$")
+# A login in a header or a URL, a private key, or a long word with a digit.
+_SECRET_VALUE = re.compile(r"(?i)^(basic|bearer) |://[^/]*:[^/]*@|PRIVATE KEY-|^(?=.*\d)[\w+/=.-]{20,}$")
 
 
 def is_secret(name: object, value: object = "") -> bool:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.fault import ClusterView
@@ -64,6 +65,7 @@ class References:
         except InputError as error:
             self._problems += error.problems
             return
+        view = replace(view, secrets={*view.secrets, *stage.variables})
         if stage.parallel and view.testbed_id in self._parallel:
             given = f"given {quoted(stage.cluster)}, which another parallel stage uses"
             self._refuse(f"{key}.cluster", f"{given}; allowed: a cluster with its own testbed_id")

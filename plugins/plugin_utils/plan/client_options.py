@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.load.client_settings import REPLACED
+from ...module_utils.load.client_variables import with_secrets
 from ...module_utils.values import not_allowed, quoted
 from ..inputs.secrets import HIDDEN, is_secret, without_secrets
 from ..inputs.validation import reasons_of, word
@@ -19,8 +20,8 @@ Options = Mapping[str, Any]
 
 def wrong_client_options(options: Options, system: str, cluster: ClusterView) -> list[str]:
     """Return a problem for each option that the system's client does not allow, starting with its name."""
-    if not cluster.checks_client_options(system):
-        return []
+    if (unset := list(_unset_secrets(options, cluster))) or not cluster.checks_client_options(system):
+        return unset
     described = cluster.described.get(system)
     settable = described.client.settable if described else ()
     problems = list(_undeclared(options, cluster.client_options.get(system, {}), settable))
@@ -30,6 +31,15 @@ def wrong_client_options(options: Options, system: str, cluster: ClusterView) ->
         except ValueError as error:
             return reasons_of(error)
     return problems
+
+
+def _unset_secrets(options: Options, cluster: ClusterView) -> Iterator[str]:
+    for key, value in options.items():
+        names: list[str] = []
+        with_secrets(value, names.append)
+        for name in (name for name in dict.fromkeys(names) if name not in cluster.secrets):
+            allowed = "text for all hosts, from -e @FILE, the inventory or its unlocked vault"
+            yield f"{word(key)}: given the variable {word(name)}, which is not set; allowed: {allowed}"
 
 
 def _undeclared(options: Options, declared: Options, settable: Collection[str]) -> Iterator[str]:

@@ -126,6 +126,14 @@ def test_a_server_with_another_name_gets_no_operation(project, system):
     assert "certificate" in output.split("errors")[-1].lower()
 
 
+def test_a_scenario_logs_in_with_a_variable_that_system_yml_does_not_name(project):
+    login = yaml.safe_load((project / "roles/ids/system.yml").read_text())["client"]["login"]
+    login["body"]["password"] = {"variable": "testbed_secret_own"}
+    assert "testbed_secret_own, which is not set" in run(project, "ids", status=12, login=login)
+    run(project, "ids", "-e", "testbed_secret_own=wrong", status=11, login=login)
+    run(project, "ids", "-e", f"testbed_secret_own={PASSWORD}", login=login)
+
+
 def test_the_trial_takes_a_url_and_the_vault(project):
     vault = f"@inventories/{LAB}/group_vars/all.yml"
     assert "variable client_key: given none" in call(project, "try", "ids", "10.82.42.15", status=12)
