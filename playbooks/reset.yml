@@ -8,6 +8,10 @@
       foundation.testbed.fault_info:
         testbed_id: "{{ testbed_id }}"
 
+    - name: Ask before data is erased on existing hosts
+      foundation.testbed.confirm_erasing:
+      run_once: true
+
     - name: Run each step on all nodes before the next one
       ansible.builtin.include_tasks: tasks/reset_step.yml
       loop: "{{ testbed_reset }}"

@@ -31,6 +31,7 @@ class ActionModule(CampaignAction):
             )
         if self._task.check_mode:
             return {"changed": False}
+        self.confirm_erasing()
         folder, statuses = self.new_folder("regress"), dict(VERDICTS)
         work = regress.Regressions(chosen, folder, self.live)
         with self.labs(folder, chosen[0].data) as labs:

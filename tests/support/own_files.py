@@ -16,6 +16,7 @@ from typing import Any
 
 import yaml
 from ansible.inventory.data import InventoryData
+from ansible.inventory.helpers import get_group_vars
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
@@ -48,7 +49,9 @@ def read_inventory(**keys: Any) -> dict[str, Any]:
     inventory = InventoryData()
     InventoryModule().parse(inventory, DataLoader(), "cluster.yml")
     shared = inventory.groups["all"].vars
-    hostvars = {name: shared | host.vars for name, host in inventory.hosts.items()}
+    hostvars = {
+        name: shared | get_group_vars(host.groups) | host.vars for name, host in inventory.hosts.items()
+    }
     return {"groups": inventory.get_groups_dict(), "hostvars": hostvars}
 
 

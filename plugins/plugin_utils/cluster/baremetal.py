@@ -152,6 +152,7 @@ class BareMetal(HandWritten):
     ssh: Ssh = Ssh()
     known_hosts: Annotated[str, Field(min_length=1)] = "known_hosts"
     observers: list[Observer] = Field(default=[])
+    allow_erase: bool = False
 
 
 def check(cluster: Any) -> None:
@@ -228,6 +229,7 @@ def group_variables(metal: BareMetal, folder: Path) -> dict[str, Any]:
         **metal.ssh.variables(),
         "ansible_python_interpreter": "/usr/bin/python3",
         "testbed_known_hosts": str(known_hosts),
+        **({"testbed_allow_erase": True} if metal.allow_erase else {}),
         # ansible_ssh_common_args is left to the inventory, which may set a jump host there
         "ansible_ssh_extra_args": options,
         "ansible_sftp_extra_args": options,

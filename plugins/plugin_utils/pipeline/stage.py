@@ -88,7 +88,9 @@ class StageRun:
 
     def _play(self, playbook: str, due: Callable[[], object], **variables: Any) -> int:
         print(f"\n==== {playbook}.yml", flush=True)
-        variables = {**self.job.variables, "testbed_runs_dir": str(self.folder), **variables}
+        # A stage removes its cluster anyway, and no person could answer a question.
+        own = {"testbed_runs_dir": str(self.folder), "testbed_allow_erase": True}
+        variables = {**self.job.variables, **own, **variables}
         return run_playbook(PLAYBOOKS / f"{playbook}.yml", self.job.cluster, variables, due)
 
     def _run_steps(self) -> Ended:

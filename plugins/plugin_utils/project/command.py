@@ -227,6 +227,10 @@ def run(**given: Any) -> None:
 with_labs = click.option(
     "--labs", metavar="N", help="Labs side by side. Default: as many as there is room for."
 )
+with_yes = click.option(
+    "-y", "--yes", "testbed_allow_erase", is_flag=True, default=None,
+    help="Erase data on existing hosts without asking.",
+)  # fmt: skip
 
 
 @testbed.command()
@@ -237,6 +241,7 @@ with_labs = click.option(
 @click.option("--shard", metavar="K/N", help="Run one part of a search that several hosts share.")
 @with_labs
 @click.option("--check", is_flag=True, help="Only show what would be drawn.")
+@with_yes
 @with_inventory
 @as_playbook
 def search(**given: Any) -> None:
@@ -252,6 +257,7 @@ def search(**given: Any) -> None:
 @click.option("--miss", metavar="CHANCE", help="Accepted chance of missing a bug. Default: 1%.")
 @with_labs
 @click.option("--check", is_flag=True, help="Only show the number of runs.")
+@with_yes
 @with_inventory
 @as_playbook
 def regress(**given: Any) -> None:
@@ -266,8 +272,10 @@ def regress(**given: Any) -> None:
 @click.argument("folders", metavar="FOLDER...", nargs=-1, required=True, type=click.Path())
 def merge(folders: Sequence[str]) -> None:
     """Merge the shards of a search, without a lab."""
-    from ..campaign.merging import merge as merge_shards  # slow import, only needed here
+    from ..campaign.merging import merge as merge_shards  # slow imports, only needed here
+    from ..run.main_process import limit_memory
 
+    limit_memory()
     finish(lambda: merge_shards(folders, RUNS.resolve(), Path("findings"), print))
 
 
@@ -351,6 +359,7 @@ def report(**given: Any) -> None:
 
 
 @testbed.command()
+@with_yes
 @with_inventory
 @as_playbook
 def reset(**given: Any) -> None:

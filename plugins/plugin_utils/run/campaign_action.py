@@ -32,6 +32,7 @@ from ..inputs.validation import InputError
 from ..records import run_folder
 from . import main_process
 from .campaign_lab import RUNNING, opened_lab
+from .erasing import confirm_erasing
 
 CLEANING_UP_S = 90.0
 SHARED_ARGUMENTS = {
@@ -86,6 +87,10 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         source = Path(os.path.relpath(self.variables["ansible_inventory_sources"][0]))
         own = [path.parent for path in Path("inventories").glob("*/cluster.yml")]
         return "" if own == [source] else f"-i {shlex.quote(source.name if source in own else str(source))}"
+
+    def confirm_erasing(self) -> None:
+        """Ask the user before the first reset of existing hosts; raises InputError."""
+        confirm_erasing(self.cluster.nodes, self.variables["hostvars"], self.user.output)
 
     def new_folder(self, name: str) -> Path:
         """Create a folder beside those of the runs."""

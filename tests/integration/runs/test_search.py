@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+from dataclasses import astuple
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import copy_of
+from ansible_collections.foundation.testbed.tests.support.terminal import answer_at_terminal
 from own_project import call
 from power_lab import paths_of
 from searching import Searching, is_clean
@@ -92,3 +95,20 @@ def test_shards_draw_different_plans_and_pass_only_together(whole, tmp_path):
         seeds += [each["seed"] for each in search.episodes()]
         output = call(tmp_path, "merge", "shards", status=11 if number == 1 else 0)
     assert f"{len(set(seeds))} episodes searched" in output
+
+
+@pytest.mark.slow
+@pytest.mark.safety
+def test_reset_erases_existing_hosts_only_after_a_yes_or_a_warning(whole):
+    as_existing = ("-e", "testbed_provider=baremetal")
+
+    def survives(reset):
+        whole.on("n1", "touch /var/lib/etcd/mark")
+        status, output = reset()
+        assert "This erases all data of etcd on n1 (" in output
+        return status, "mark" in whole.on("n1", "ls /var/lib/etcd")
+
+    command = whole.command("reset", *as_existing)
+    assert survives(lambda: answer_at_terminal(command, "no\r")) == (12, True)
+    assert survives(lambda: answer_at_terminal(command, "yes\r")) == (0, False)
+    assert survives(lambda: astuple(whole.playbook("reset", *as_existing))) == (0, False)

@@ -64,7 +64,11 @@ def testbed(project, monkeypatch):
             "heal -i lab -e run=r",
             "-i inventories/lab --extra-vars={} --extra-vars=run=r foundation.testbed.heal",
         ),
-        ("reset -i lab", "foundation.testbed.reset"),
+        ("reset -i lab", "--extra-vars={} foundation.testbed.reset"),
+        *(
+            (f"{name} --yes -i lab", '"testbed_allow_erase": true')
+            for name in ("reset", "search kv", "regress")
+        ),
         ("report r -i lab", '{"run": "r"} foundation.testbed.report'),
         ("lock --reason repairs -i lab", '{"reason": "repairs"} foundation.testbed.lock'),
         ("unlock -i lab", "foundation.testbed.unlock"),

@@ -1,0 +1,69 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Ask before data is erased on existing hosts."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.utils.display import Display
+
+from ...module_utils.values import quoted
+from ...module_utils.words import listed
+from ..inputs.validation import InputError
+
+ALLOWED = "testbed_allow_erase"
+"""The variable with which a host's data is erased without a question."""
+HOW_TO_ALLOW = f"--yes, -e {ALLOWED}=true, or `allow_erase: true` under `baremetal` in cluster.yml"
+ANSWER_S = 600
+# CI jobs and ansible-runner may have a terminal that no person sees.
+_UNATTENDED = ("CI", "AWX_ISOLATED_DATA_DIR")
+
+
+def confirm_erasing(hosts: Iterable[str], hostvars: Mapping[str, Any], display: Display) -> None:
+    """Ask at a terminal, or else warn, if existing hosts are about to be reset; raises InputError."""
+    guarded = {name: hostvars[name] for name in hosts if _is_guarded(name, hostvars[name])}
+    if not guarded:
+        return
+    answer = _ask(f"{_statement(guarded)} Type yes to go on:", display)
+    if answer is None:
+        display.warning(f"{_statement(guarded)} To allow that without this warning: {HOW_TO_ALLOW}.")
+    elif answer.lower() not in ("y", "yes"):
+        given = quoted(answer) if answer else "no answer"
+        raise InputError(
+            [f"Nothing was erased: given {given}; allowed: yes. To skip the question: {HOW_TO_ALLOW}"]
+        )
+
+
+def _is_guarded(name: str, variables: Mapping[str, Any]) -> bool:
+    """Whether a host is an existing one with data to reset, and nothing allows that; raises InputError."""
+    try:
+        is_allowed = boolean(variables.get(ALLOWED, False))
+    except TypeError:
+        raise InputError(
+            [f"{name}: {ALLOWED}: given {quoted(variables[ALLOWED])}; allowed: true or false"]
+        ) from None
+    is_existing = variables.get("testbed_provider", "baremetal") == "baremetal"
+    return is_existing and bool(variables.get("testbed_reset")) and not is_allowed
+
+
+def _statement(hosts: Mapping[str, Mapping[str, Any]]) -> str:
+    systems = dict.fromkeys(system for each in hosts.values() for system in each["testbed_applications"])
+    named = [f"{name} ({each['testbed_address']})" for name, each in hosts.items()]
+    return f"This erases all data of {listed(list(systems))} on {listed(named)}."
+
+
+def _ask(question: str, display: Display) -> str | None:
+    """Return the answer, which is empty after Ctrl-C or a timeout; None without a terminal."""
+    if any(map(os.environ.get, _UNATTENDED)):
+        return None
+    try:
+        return str(display.prompt_until(question, seconds=ANSWER_S).decode(errors="replace").strip())
+    except AnsiblePromptNoninteractive:
+        return None
+    except AnsiblePromptInterrupt:
+        return ""
