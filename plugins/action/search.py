@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ..plugin_utils.campaign import beginning
+from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.campaign import Campaign
 from ..plugin_utils.campaign.episode import scenario_text
 from ..plugin_utils.campaign.fault_plan import FaultPlan
@@ -41,14 +41,16 @@ class ActionModule(CampaignAction):
             first = scenario_without_secrets(scenario_text(campaign.scenario(campaign.next_episode([], 0))))
             self.live.say("\n".join([*notes_of(space), "An episode:", first]))
             return {"changed": False}
+        self.confirm_erasing()
         shard = f"-{summary.shards[0]}-of-{summary.of_shards}" * (summary.of_shards > 1)
         folder = folder or self.new_folder(f"search-{summary.scenario}{shard}")
         summary.run, summary.inventory = folder.name, self.inventory_option
         with self.labs(folder, space.scenario(FaultPlan(min(space.durations_ms)), 1)) as labs:
             Search(space, summary, folder, self.live).run(labs, self.interrupted)
-        from ..plugin_utils.campaign.publish import publish  # a large import would slow down every fork
+        from ..plugin_utils.campaign import publish  # a large import would slow down every fork
 
-        return publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)
+        publish.report_episodes(folder, summary.inventory)
+        return publish.publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)
 
     def _prepare(self) -> tuple[Space, Summary, Path | None]:
         """Check all input; returns the folder only of a campaign that is resumed."""
@@ -56,7 +58,7 @@ class ActionModule(CampaignAction):
         subject, folder, earlier = read_subject(self.options["scenario"], self.cluster, seed), None, None
         beginning.require_reset(subject.parsed.system)
         if self.options["resume"]:
-            folder, earlier = beginning.find_earlier(self.runs_dir, subject.name, shard)
+            folder, earlier = resuming.find_earlier(self.runs_dir, subject.name, shard)
             subject.parsed.seed = earlier.seed if seed is None else seed
         space = Space(subject, self.cluster)
         budget_s = beginning.parse_budget(self.options["budget"], space)
@@ -66,4 +68,6 @@ class ActionModule(CampaignAction):
             [self.variables["hostvars"][name]["testbed_checksums"]["variables"] for name in space.members],
         ]
         summary = beginning.new_summary(space, shard, budget_s, deployed)
-        return space, beginning.resumed(summary, earlier, budget_s) if earlier else summary, folder
+        if folder and earlier:
+            summary = resuming.resumed(summary, earlier, budget_s, len(journal.read_episodes(folder)))
+        return space, summary, folder

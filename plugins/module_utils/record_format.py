@@ -11,15 +11,17 @@ from .values import quoted
 
 # Increase this when an earlier release would misread a record, and migrate the old format on reading.
 FORMAT = 2
+# The same for campaigns, their episodes and their findings, which began with format 2.
+CAMPAIGN_FORMAT = 3
 
 
 class UnknownFormat(ValueError):
     """A record has a format that this release cannot read."""
 
 
-def require_known_format(record: Any, name: object) -> None:
+def require_known_format(record: Any, name: object, newest: int = FORMAT) -> None:
     """Raise UnknownFormat unless this release can read a record; releases before 0.3.0 stated no format."""
-    given = record.get("format", FORMAT) if isinstance(record, Mapping) else FORMAT
-    if type(given) is not int or not 1 <= given <= FORMAT:
-        hint = "; a newer release wrote it, so use that one" if type(given) is int and given > FORMAT else ""
-        raise UnknownFormat(f"{name}: format: given {quoted(given)}; allowed: 1 to {FORMAT}{hint}")
+    given = record.get("format", newest) if isinstance(record, Mapping) else newest
+    if type(given) is not int or not 1 <= given <= newest:
+        hint = "; a newer release wrote it, so use that one" if type(given) is int and given > newest else ""
+        raise UnknownFormat(f"{name}: format: given {quoted(given)}; allowed: 1 to {newest}{hint}")

@@ -1,21 +1,21 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check the options of a search, and find the campaign that it resumes."""
+"""Check the options of a search, and start its summary."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from pathlib import Path
 
 from ...module_utils.values import parse_duration, quoted
 from ...module_utils.words import duration, listed
 from ..cluster.systems import read_system
 from ..inputs.validation import InputError
+from ..version import VERSION
 from .space import Space
-from .summary import NAME, Summary, checksum, slug
+from .summary import MOST_SHARDS, Summary, checksum, slug
 
-BUDGET_S, MOST_SHARDS = 600.0, 1000
+BUDGET_S = 600.0
 
 
 def require_reset(system: str) -> None:
@@ -62,33 +62,10 @@ def new_summary(space: Space, shard: tuple[int, int], budget_s: float | None, sy
     return Summary(
         run="", scenario=slug(space.subject.name), title=parsed.name, seed=parsed.seed, shards=[shard[0]],
         of_shards=shard[1], budget_s=budget_s or BUDGET_S, max_faults=parsed.search.max_faults,
-        inputs={name: checksum(value) for name, value in inputs.items()},
+        version=VERSION, inputs={name: checksum(value) for name, value in inputs.items()},
     )  # fmt: skip
 
 
 def differences(one: Mapping[str, str], other: Mapping[str, str]) -> str:
     """Return the names of the inputs in which two campaigns differ."""
     return listed([name for name in one if one[name] != other.get(name)])
-
-
-def find_earlier(runs_dir: Path, scenario: str, shard: tuple[int, int]) -> tuple[Path, Summary]:
-    """Return the newest campaign of a scenario and shard; raises InputError."""
-    for path in sorted(runs_dir.glob(f"*-search-{slug(scenario)}*/{NAME}"), reverse=True):
-        earlier = Summary.read(path.parent)
-        if (earlier.scenario, earlier.shards, earlier.of_shards) == (slug(scenario), [shard[0]], shard[1]):
-            return path.parent, earlier
-    raise InputError(
-        [f"resume: given, but {runs_dir} has no such search of {scenario}; allowed: a new search"]
-    )
-
-
-def resumed(fresh: Summary, earlier: Summary, budget_s: float | None) -> Summary:
-    """Return the summary with which an earlier campaign goes on; raises InputError."""
-    if changed := differences(fresh.inputs, earlier.inputs):
-        raise InputError(
-            [f"resume: the {changed} changed since {earlier.run}; allowed: no change, or a new search"]
-        )
-    if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not earlier.ended_early:
-        allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"
-        raise InputError([f"budget: given {duration(budget_s)}; allowed: {allowed}"])
-    return fresh.model_copy(update={"budget_s": budget_s, "variants": earlier.variants})

@@ -8,17 +8,17 @@ Everything follows from the episodes so far, so reading them again resumes a cam
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from itertools import combinations
-from typing import Any
+from typing import Annotated, Any
 
-from pydantic import BaseModel
+from pydantic import BaseModel, Field, model_validator
 
 from ..inputs.seeds import sub_seed
 from ..records.anomaly_kinds import rank
 from .draw import draw_plan
 from .fault_plan import FaultPlan
-from .finding import Finding, Trial
+from .finding import CONFIRMING_RUNS, Finding, Trial
 from .outcome import Outcome
 from .space import Space
 
@@ -32,10 +32,14 @@ DEPLOYING_RUNS = 10
 MARGIN = 1.2
 # From this failure rate on, a finding is quick to shrink.
 COMMON = 0.5
+# The limit of every number in the files of a campaign, which may come from an untrusted shard.
+MOST = 10**15
+Count = Annotated[int, Field(ge=0, le=MOST)]
+Amount = Annotated[float, Field(ge=0, le=MOST)]
 
 
 class Episode(BaseModel):
-    """One line of `episodes.jsonl`; the plan of a search's episode follows from its `round`."""
+    """One run of a campaign; the plan of a search's episode follows from its `round`."""
 
     number: int
     trial: Trial
@@ -53,10 +57,10 @@ class Episode(BaseModel):
 class Totals(BaseModel):
     """Counts of episodes; all but `episodes` and `busy` are of those that searched."""
 
-    episodes: int = 0
-    busy: float = 0.0
-    searched: int = 0
-    passed: int = 0
+    episodes: Count = 0
+    busy: Amount = 0.0
+    searched: Count = 0
+    passed: Count = 0
     void: Counter[str] = Counter()
     void_reasons: dict[str, str] = {}
     """The first reason of each cause."""
@@ -85,6 +89,19 @@ class Totals(BaseModel):
         self.planted.update({each.violation: each.planted for each in outcome.caught})
         self.caught.update({each.violation: each.caught for each in outcome.caught})
 
+    @model_validator(mode="after")
+    def _sound(self) -> Totals:
+        for name, counts in self:
+            if isinstance(counts, Counter) and not all(0 <= each <= MOST for each in counts.values()):
+                raise ValueError(f"{name}: given a count out of range; allowed: from 0 to {MOST}")
+        if not self.passed + self.void.total() <= self.searched <= self.episodes:
+            raise ValueError(f"searched: given {self.searched}; allowed: from passed and void to episodes")
+        if set(self.void) - set(self.void_reasons):
+            raise ValueError("void_reasons: given too few; allowed: one for each cause in void")
+        if 0 in self.planted.values() or self.caught - self.planted:
+            raise ValueError("planted: given 0, or fewer than were caught; allowed: more")
+        return self
+
     def __add__(self, other: Totals) -> Totals:
         sums = {name: value + getattr(other, name) for name, value in self if name != "void_reasons"}
         return Totals(**sums, void_reasons=other.void_reasons | self.void_reasons)
@@ -97,17 +114,34 @@ class Campaign:
         self.space, self.totals = space, Totals()
         self.findings: dict[str, Finding] = {}
         self._number, (self._round, self._shards) = 0, shard
+        self.seen_again: dict[str, int] = {}
+        """By kind, the failures that need no work, as another release has certified them."""
+        self._unfinished: Mapping[str, FaultPlan] = {}
+        self._retried = Counter[Trial]()
+
+    def inherit(self, certified: Collection[str], unfinished: Mapping[str, FaultPlan]) -> None:
+        """Take over the findings of another release: the kinds that are done, and the plans of the others."""
+        self.seen_again, self._unfinished = dict.fromkeys(certified, 0), unfinished
+
+    def skip(self, number: int, own_round: int | None) -> None:
+        """Make further episodes come after the one with this number and round."""
+        self._number = max(self._number, number)
+        if own_round is not None:
+            self._round = max(self._round, own_round + self._shards)
 
     def record(self, episode: Episode) -> None:
         """Take the outcome of an episode."""
         self.totals.count(episode)
-        self._number = max(self._number, episode.number)
-        if episode.round is not None:
-            self._round = max(self._round, episode.round + self._shards)
+        self.skip(episode.number, episode.round)
         trial, outcome = episode.trial, episode.outcome
+        if trial.purpose == "retry":
+            self._retried[trial] += 1
         if trial.kind:
             self.findings[trial.kind].record(trial, outcome.shows(trial.kind))
         for kind in outcome.failures:
+            if kind in self.seen_again:
+                self.seen_again[kind] += 1
+                continue
             if kind not in self.findings:
                 self.findings[kind] = Finding(kind, episode.at_s, self.space)
             if kind != trial.kind:
@@ -119,8 +153,8 @@ class Campaign:
     def next_episode(self, running: Sequence[Episode], runs_left: float) -> Episode:
         """Return the most useful episode beside those that are running; the budget lasts for `runs_left`."""
         self._number += 1
-        seed = self.space.subject.parsed.seed
-        if trial := self._wanted(Counter(each.trial for each in running), runs_left):
+        seed, trials = self.space.subject.parsed.seed, Counter(each.trial for each in running)
+        if trial := self._retry(trials) or self._wanted(trials, runs_left):
             return Episode(
                 number=self._number, trial=trial, seed=sub_seed(seed, f"run/{self._number}") % 10**9
             )
@@ -133,6 +167,13 @@ class Campaign:
     def scenario(self, episode: Episode) -> dict[str, Any]:
         """Return the scenario of an episode."""
         return self.space.scenario(episode.plan, episode.seed)
+
+    def _retry(self, running: Counter[Trial]) -> Trial | None:
+        """Return the plan of an inherited, unfinished finding, until it fails and so starts a new one."""
+        trials = (
+            Trial("retry", plan) for kind, plan in self._unfinished.items() if kind not in self.findings
+        )
+        return next((each for each in trials if self._retried[each] + running[each] < CONFIRMING_RUNS), None)
 
     def _wanted(self, running: Counter[Trial], runs_left: float) -> Trial | None:
         """Return a finding's trial; the gravest comes first, unless it is rare and so takes many runs."""

@@ -20,12 +20,14 @@ WAITING_PLANS, MOST_PLANS = 3, 12
 # By the least estimated rate: so many runs are likely to tell a plan from one that never fails.
 CERTIFYING_RUNS = ((0.88, 10), (0.45, 20), (0.0, 40))
 DEFAULT_TIMER_RUNS = 5
+Purpose = Literal["search", "retry", "confirm", "shrink", "certify", "timers"]
+"""Why an episode is run; `retry` is for the plan of a finding that another release left unfinished."""
 
 
 class Trial(NamedTuple):
     """Why an episode is run; a certificate also runs its plan `without` the fault of each number."""
 
-    purpose: Literal["search", "confirm", "shrink", "certify", "timers"]
+    purpose: Purpose
     plan: FaultPlan
     kind: str = ""
     without: int = 0

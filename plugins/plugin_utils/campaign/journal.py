@@ -4,52 +4,75 @@
 
 from __future__ import annotations
 
+import json
 import shutil
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from pydantic import ValidationError
-
 from ...module_utils.linux.files import Lines
+from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ..inputs.validation import InputError
+from . import format_2
 from .campaign import Campaign, Episode
+from .stored_episode import StoredEpisode
 from .summary import records_name, slug
 from .words import RECORDS
 
 EPISODES = "episodes.jsonl"
 
 
-def read_episodes(folder: Path) -> Iterator[Episode]:
-    """Yield the episodes so far, without a last line that a kill has cut; raises InputError."""
+def read_episodes(folder: Path) -> list[StoredEpisode]:
+    """Return the episodes of any release, without a last line that a kill has cut; raises InputError."""
     path = folder / EPISODES
-    path.touch()
-    Lines(path).mend()
-    with path.open("rb") as lines:
-        for number, line in enumerate(lines, 1):
-            try:
-                yield Episode.model_validate_json(line)
-            except ValidationError:
-                raise InputError([f"{path}:{number}: is damaged; search again without --resume"]) from None
+    lines = path.read_bytes().split(b"\n")[:-1] if path.exists() else []
+    return [_parse(line, f"{path}:{number}") for number, line in enumerate(lines, 1)]
 
 
-def store(folder: Path, campaign: Campaign, episode: Episode, records: Path | None) -> None:
-    """Store an episode that the campaign has taken. A kill leaves no line without its records."""
-    outcome, wanted = episode.outcome, set(_wanted_records(campaign))
+def _parse(line: bytes, place: str) -> StoredEpisode:
+    try:
+        data = json.loads(line)
+        require_known_format(data, place, CAMPAIGN_FORMAT)
+        return StoredEpisode.model_validate(data if "format" in data else format_2.converted_episode(data))
+    except UnknownFormat as error:
+        raise InputError([str(error)]) from None
+    except (LookupError, TypeError, ValueError):
+        raise InputError([f"{place}: is damaged; search again without --resume"]) from None
+
+
+def prepare(folder: Path) -> None:
+    """Make the file of episodes ready for a further line."""
+    (folder / EPISODES).touch()
+    Lines(folder / EPISODES).mend()
+
+
+def store(
+    folder: Path, campaign: Campaign, episode: Episode, records: Path | None, kept: Collection[str] = ()
+) -> None:
+    """Store an episode that the campaign has taken, and remove the records that are not wanted or `kept`.
+
+    A kill leaves no line without its records.
+    """
+    outcome, wanted = episode.outcome, {*_wanted_records(campaign), *kept}
     names = {records_name(kind, episode.plan) for kind in (*outcome.failures, *outcome.also)}
-    for name in wanted & {*names, f"void-{slug(outcome.void)}"}:
+    for name in wanted & {*names, void_records_name(outcome.void)}:
         if records and not (folder / RECORDS / name).exists():
             part = shutil.copytree(records, folder / RECORDS / f".{records.name}")
             part.rename(part.with_name(name))
     with (folder / EPISODES).open("a", encoding="utf-8") as lines:
-        lines.write(episode.model_dump_json(exclude_defaults=True) + "\n")
+        lines.write(StoredEpisode.of(episode, campaign.space).model_dump_json(exclude_defaults=True) + "\n")
     for path in folder.glob(f"{RECORDS}/*"):
         if path.name not in wanted:
             shutil.rmtree(path)
 
 
+def void_records_name(cause: str) -> str:
+    """Return the name of the folder with one episode that was void for a cause."""
+    return f"void-{slug(cause)}"
+
+
 def _wanted_records(campaign: Campaign) -> Iterator[str]:
     """Yield the names for one run of each cause, and of each plan that may become that of a finding."""
-    yield from (f"void-{slug(cause)}" for cause in campaign.totals.void)
+    yield from map(void_records_name, campaign.totals.void)
     for finding in campaign.findings.values():
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

@@ -4,57 +4,88 @@
 
 from __future__ import annotations
 
-import shutil
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.values import quoted
+from ..engine.contained import call_in_child
+from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
 from .beginning import differences
 from .campaign import Totals
-from .journal import EPISODES
-from .publish import publish
-from .summary import NAME, Certificate, Summary
+from .publish import publish, report_episode
+from .shard import Shard, find_shards, read_shard
+from .summary import LONGEST_TEXT, Inherited, Summary, simplest_of_each_kind
 from .words import RECORDS
+
+# The records of a shard may be made so that their report never ends.
+RENDERING_S = 120.0
 
 
 def merge(
     given: Sequence[str], runs_dir: Path, findings_dir: Path, show: Callable[[str], None]
 ) -> dict[str, Any]:
     """Merge the shards in or below some folders; returns the task's result. Raises InputError."""
-    shards = {folder: Summary.read(folder) for each in given for folder in _shard_folders(each)}
-    for shard, each in shards.items():
-        for records in (shard / RECORDS / finding.records for finding in each.findings):
-            if not (records / "results.json").exists():
-                raise InputError([f"{records}: is missing; copy the whole folder of the shard"])
-    summary = merged(shards)
+    try:
+        shards = [
+            read_shard(folder) for folder in dict.fromkeys(f for each in given for f in find_shards(each))
+        ]
+        summary = merged({shard.folder: shard.summary for shard in shards})
+    except (InputError, OSError) as error:
+        problems = error.problems if isinstance(error, InputError) else [f"a shard cannot be read: {error}"]
+        raise InputError([printable(each, LONGEST_TEXT) for each in problems]) from None
     folder = run_folder.free_folder(
         runs_dir, run_folder.run_name(f"merged-{summary.scenario}", datetime.now(UTC))
     )
-    summary.run, chosen = folder.name, {each.records for each in summary.findings}
-    for records in (path for shard in shards for path in shard.glob(f"{RECORDS}/*")):
-        target = folder / RECORDS / records.name
-        if (records.name in chosen or records.name.startswith("void-")) and not target.exists():
-            shutil.copytree(records, target)
+    summary.run = folder.name
+    _copy_records(shards, summary, folder)
+    for problem in map(printable, (*_left_out(shards), *_render_reports(folder, summary.inventory))):
+        show(f"warning: {problem}")
+        summary.notes.append(problem)
     return publish(summary, folder, findings_dir, show)
 
 
-def _shard_folders(given: str) -> list[Path]:
-    folders = sorted(path.parent.resolve() for path in Path(given).glob(f"**/{EPISODES}"))
-    if not folders:
-        raise InputError(
-            [f"FOLDER: given {quoted(given)}; allowed: a folder with a search's {NAME} and {EPISODES}"]
+def _copy_records(shards: Sequence[Shard], summary: Summary, folder: Path) -> None:
+    """Copy the run of each finding from the shard that certified it, and one run of each void cause."""
+    owners = {name: shard for shard in shards for name in shard.files if name.startswith("void-")}
+    for finding in summary.findings:
+        own = finding.model_dump(exclude={"seen", "first_s", "file", "secrets"})
+        owners[finding.records] = next(
+            shard
+            for shard in shards
+            if own in (each.model_dump(include=set(own)) for each in shard.summary.findings)
         )
-    return folders
+    for name, shard in owners.items():
+        shard.copy_records(name, folder)
+
+
+def _left_out(shards: Sequence[Shard]) -> Iterator[str]:
+    for shard in (shard for shard in shards if shard.left_out):
+        first = min(shard.left_out).relative_to(shard.folder)
+        yield f"Shard {shard.summary.shards[0]}: links and special files were left out, such as {first}."
+
+
+def _render_reports(folder: Path, inventory: str) -> Iterator[str]:
+    """Render the report of each run in a process of its own; yields a sentence for each that fails."""
+    for records in sorted(folder.glob(f"{RECORDS}/*")):
+        try:
+            call_in_child(partial(report_episode, records, inventory), RENDERING_S)
+        except OSError as error:
+            yield f"The records {records.name} are damaged, and have no report: {error}"
 
 
 def merged(by_folder: Mapping[Path, Summary]) -> Summary:
     """Return the summary of all shards; one that is missing prevents a pass. Pure; raises InputError."""
     (first_folder, first), seen = next(iter(by_folder.items())), dict[int, Path]()
     for folder, shard in by_folder.items():
+        if shard.version != first.version:
+            given = f"given release {shard.version}, but {first_folder} has {first.version}"
+            raise InputError(
+                [f"{folder}: {given}; allowed: one release, with which --resume continues any shard"]
+            )
         if changed := differences(_identity(first), _identity(shard)):
             raise InputError(
                 [f"{folder}: given another {changed} than {first_folder}; allowed: shards of one search"]
@@ -68,14 +99,17 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         f"Shard {number} is missing." for number in range(1, first.of_shards + 1) if number not in seen
     ]
     problems += [f"Shard {shard.shards[0]}: {shard.ended_early}" for shard in shards if shard.ended_early]
-    findings = [finding for shard in shards for finding in shard.findings]
-    kinds = dict.fromkeys(finding.kind for finding in findings)
+    findings = (
+        each.model_copy(update={"file": "", "secrets": []}) for shard in shards for each in shard.findings
+    )
     together = {
         "shards": sorted(seen),
         "budget_s": max(shard.budget_s for shard in shards),
         "spent_s": max(shard.spent_s for shard in shards),
         "totals": sum((shard.totals for shard in shards), Totals()),
-        "findings": [_simplest([each for each in findings if each.kind == kind]) for kind in kinds],
+        "findings": simplest_of_each_kind(findings),
+        "inherited": Inherited(spent_s=min(shard.inherited.spent_s for shard in shards)),
+        "notes": list(dict.fromkeys(note for shard in shards for note in shard.notes)),
         "ended_early": " ".join(problems),
     }
     return shards[0].model_copy(update=together)
@@ -83,11 +117,3 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
 
 def _identity(shard: Summary) -> dict[str, str]:
     return shard.inputs | {"number of shards": str(shard.of_shards), "set of faults": str(shard.variants)}
-
-
-def _simplest(alike: Sequence[Certificate]) -> Certificate:
-    """Return the best finding of a kind. Choosing by the rate would make its certificate too good."""
-    best = min(alike, key=lambda each: (not each.rate.failed, not each.is_complete, len(each.faults)))
-    return best.model_copy(
-        update={"seen": sum(each.seen for each in alike), "first_s": min(each.first_s for each in alike)}
-    )

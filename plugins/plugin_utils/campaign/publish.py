@@ -4,14 +4,11 @@
 
 from __future__ import annotations
 
-import itertools
 import os
-import shutil
+import shlex
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
-
-import yaml
 
 from ..records.run_records import write_text
 from ..records.run_state import editing
@@ -20,21 +17,18 @@ from ..report.markdown import MARKS, bullets, plain, write_summary
 from ..report.page import environment, write_report
 from ..report.words import VERDICT_WORDS, took
 from . import words
-from .episode import scenario_text
-from .outcome import title_of
-from .summary import Certificate, Summary, slug
+from .finding_file import write_finding
+from .summary import Summary, slug
 from .words import RECORDS
 
 
 def publish(
     summary: Summary, folder: Path, findings_dir: Path, show: Callable[[str], None]
 ) -> dict[str, Any]:
-    """Write and show the results; returns those of the task."""
+    """Write and show the results, after the reports of the episodes; returns the result of the task."""
     summary.write(folder)  # first: an error in a report must not lose a campaign
-    for records in folder.glob(f"{RECORDS}/[!.]*"):
-        report_episode(records, summary.inventory)
     for finding in (each for each in summary.findings if each.rate.failed):
-        finding.file = os.path.relpath(_write_finding(finding, summary, folder, findings_dir))
+        write_finding(finding, summary, folder, findings_dir)
     summary.write(folder)
     place = os.path.relpath(folder)
     write_text(folder / "report.html", page(summary, folder))
@@ -52,30 +46,19 @@ def publish(
     }
 
 
+def report_episodes(folder: Path, inventory: str) -> None:
+    """Write the reports of the episodes whose records a campaign has kept."""
+    for records in folder.glob(f"{RECORDS}/[!.]*"):
+        report_episode(records, inventory)
+
+
 def report_episode(records: Path, inventory: str) -> None:
     """Write the report of an episode that was judged, unless it has one."""
     if (records / "results.json").exists() and not (records / "report.html").exists():
         with editing(records) as state:
-            state.command = f"testbed run {os.path.relpath(records / 'scenario.yml')} {inventory}".strip()
+            scenario = shlex.quote(os.path.relpath(records / "scenario.yml"))
+            state.command = f"testbed run {scenario} {inventory}".strip()
         write_report(records)
-
-
-def _write_finding(finding: Certificate, summary: Summary, folder: Path, findings_dir: Path) -> Path:
-    """Write the scenario of a failing run with its report; only this finding's own file is ever replaced."""
-    records, mark = folder / RECORDS / finding.records, f"# {finding.kind!r}, found by {summary.run!r}\n"
-    endings = itertools.chain([""], (f"-{number}" for number in itertools.count(2)))
-    paths = (findings_dir / f"{summary.scenario}-{finding.name}{ending}.yml" for ending in endings)
-    path = next(each for each in paths if not each.exists() or each.read_bytes().startswith(mark.encode()))
-    scenario = yaml.safe_load((records / "scenario.yml").read_bytes())
-    about = {
-        "name": f"{scenario['system']}: {title_of(finding.kind)}"[:100],
-        "description": f"Failed in {words.rate_words(finding.rate)} with {words.plan_words(finding)}.",
-        "finding": {"kind": finding.kind, "failed": finding.rate.failed, "runs": finding.rate.runs},
-    }
-    findings_dir.mkdir(parents=True, exist_ok=True)
-    write_text(path, mark + scenario_text(about | scenario | about))
-    shutil.copyfile(records / "report.html", path.with_suffix(".html"))
-    return path
 
 
 def page(summary: Summary, folder: Path) -> str:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ..report.words import took
-from . import journal, words
+from . import journal, resuming, words
 from .campaign import Campaign
 from .episode import LabUnusable
 from .labs import Job, Labs
@@ -52,7 +52,8 @@ class Search:
 
     def _save(self) -> None:
         """Write the summary, so that even a search that is killed can be merged."""
-        self._summary.spent_s, self._summary.findings = self._spent_s(), certificates(self._campaign)
+        self._summary.spent_s = self._spent_s()
+        self._summary.findings = certificates(self._campaign, self._summary.inherited.findings)
         self._summary.write(self._folder)
 
     def _begin(self) -> None:
@@ -60,11 +61,12 @@ class Search:
         if summary.variants not in ([], list(space.choices)):
             given = f"given a cluster that now supports {', '.join(space.choices)}"
             raise space.subject.source.refused([f"resume: {given}; allowed: {', '.join(summary.variants)}"])
-        for episode in journal.read_episodes(self._folder):
-            self._campaign.record(episode)
-            self._ends_s.append(episode.at_s)
-        self._began_s -= max(self._ends_s, default=0.0)
-        summary.variants, summary.notes = list(space.choices), notes_of(space)
+        self._ends_s += (
+            each.at_s for each in resuming.restore(self._campaign, summary.inherited, self._folder)
+        )
+        journal.prepare(self._folder)
+        self._began_s -= max([summary.inherited.spent_s, *self._ends_s])
+        summary.variants, summary.notes = list(space.choices), [*notes_of(space), *words.inherited(summary)]
         summary.totals = self._campaign.totals
         self._save()
         start = (
@@ -97,7 +99,8 @@ class Search:
         episode = job.about.model_copy(update={"outcome": outcome, "at_s": self._spent_s()})
         self._ends_s.append(episode.at_s)
         self._campaign.record(episode)
-        journal.store(self._folder, self._campaign, episode, records)
+        kept = [each.records for each in self._summary.inherited.findings]
+        journal.store(self._folder, self._campaign, episode, records, kept)
         self._save()
         self._void_in_a_row = self._void_in_a_row + 1 if outcome.void and not outcome.failures else 0
 

@@ -188,14 +188,24 @@ class Space:
         factor = max([1.0, *self.changed_timers.values()])
         return min(factor, MOST_STRETCH, 1000 * LONGEST_EPISODE_S / plan.duration_ms)
 
+    def parameters(self, fault: Drawn) -> dict[str, Any]:
+        """Return the keys of a fault's condition, except for its id, type, `nodes` and times."""
+        variant, others = (
+            self.choices[fault.variant].variant,
+            [n for n in self.members if n not in fault.nodes],
+        )
+        return {
+            **variant.levels[fault.level],
+            **(variant.aim(list(fault.nodes), others) if variant.aim else {}),
+        }
+
     def _condition(self, fault: Drawn) -> dict[str, Any]:
-        choice, nodes = self.choices[fault.variant], list(fault.nodes)
-        aim, others = choice.variant.aim, [name for name in self.members if name not in nodes]
+        choice = self.choices[fault.variant]
         return {
             "id": fault.id,
             "type": choice.type,
-            **choice.variant.levels[fault.level],
-            **(aim(nodes, others) if aim else {"nodes": nodes or "leader"}),
+            **self.parameters(fault),
+            **({} if choice.variant.aim else {"nodes": list(fault.nodes) or "leader"}),
             "at": f"{fault.at_ms}ms",
             "for": f"{fault.for_ms}ms",
         }

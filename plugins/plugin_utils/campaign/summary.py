@@ -7,17 +7,23 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+import shlex
+from collections.abc import Iterable
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
-from pydantic import BaseModel, Field, ValidationError
+from pydantic import AfterValidator, BaseModel, Field, ValidationError, model_validator
 
-from ...module_utils.record_format import FORMAT, require_known_format
+from ...module_utils.record_format import CAMPAIGN_FORMAT, require_known_format
+from ...module_utils.values import quoted
 from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
 from ..records.results import Verdict
 from ..records.run_records import write_json
-from .campaign import Campaign, Totals
+from ..version import VERSION
+from . import format_2
+from .campaign import MOST, Amount, Campaign, Count, Totals
 from .fault_plan import FaultPlan
 from .finding import Finding
 from .outcome import NO_ANSWER, title_of
@@ -25,7 +31,25 @@ from .space import Space
 from .statistics import Tally
 
 NAME = "campaign.json"
-Slug = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9_-]*$")]
+MOST_SHARDS, MOST_ITEMS, LONGEST_TEXT = 1000, 200, 2000
+
+
+def _possible(tally: Tally) -> Tally:
+    if not (0 <= tally.failed <= tally.runs <= MOST and 0 <= tally.void <= MOST):
+        raise ValueError(f"given {quoted(tally)}; allowed: counts from 0, and at most as many failed as runs")
+    return tally
+
+
+def _inventory_option(given: str) -> str:
+    """Return the option as one that a shell reads as `-i` and one word."""
+    words = shlex.split(given)
+    if words and (len(words), words[0]) != (2, "-i"):
+        raise ValueError(f"given {quoted(given)}; allowed: -i and one name or path")
+    return shlex.join(words)
+
+
+Slug = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9_-]{0,99}$")]
+Runs = Annotated[Tally, AfterValidator(_possible)]
 
 
 def slug(text: str) -> str:
@@ -41,7 +65,7 @@ def checksum(value: object) -> str:
 
 def records_name(kind: str, plan: FaultPlan) -> str:
     """Return the name of the folder with one run in which a plan showed a failure."""
-    return f"{slug(title_of(kind))}-{checksum([kind, plan])}"
+    return f"{slug(title_of(kind))}-{checksum([VERSION, kind, plan])}"
 
 
 class CertifiedFault(BaseModel):
@@ -49,9 +73,9 @@ class CertifiedFault(BaseModel):
 
     id: str
     words: str
-    at_s: float
-    for_s: float
-    without: Tally
+    at_s: Amount
+    for_s: Amount
+    without: Runs
 
 
 class Certificate(BaseModel):
@@ -59,51 +83,80 @@ class Certificate(BaseModel):
 
     kind: str
     sentence: str
-    first_s: float
-    seen: int
-    retried: Tally
-    drawn_faults: int
+    first_s: Amount
+    seen: Count
+    retried: Runs
+    drawn_faults: Count
     is_shrunk: bool
     is_complete: bool
-    duration_s: float
+    duration_s: Annotated[Amount, Field(ge=0.001)]
     faults: list[CertifiedFault]
-    rate: Tally
-    default_timers: Tally | None
-    stretch: float
+    rate: Runs
+    default_timers: Runs | None
+    stretch: Amount
     records: Slug
     file: str = ""
+    secrets: list[str] = []
+    """What to do about each secret among the client options of its `file`."""
 
     @property
     def name(self) -> str:
         """Its kind, as a part of a file's name."""
         return slug(title_of(self.kind))
 
+    @property
+    def is_done(self) -> bool:
+        """Whether more time would make it neither simpler nor more certain."""
+        return self.is_complete and (self.is_shrunk or not self.retried.failed)
+
     def needs(self, fault: CertifiedFault) -> bool:
         """Return whether the plan certainly fails less often without a fault."""
         return fault.without.interval[1] < self.rate.interval[0]
 
 
+class Inherited(BaseModel):
+    """The first `episodes` of a campaign, if another `version` of the testbed ran them."""
+
+    version: str = ""
+    episodes: Count = 0
+    spent_s: Amount = 0.0
+    findings: list[Certificate] = []
+
+
 class Summary(BaseModel):
     """A campaign, or the merged `shards` of one; `inputs` has the checksums of what must not change."""
 
+    version: str = format_2.VERSION
+    """That of the testbed which judged the episodes in `totals`."""
     run: str
     scenario: Slug
     title: str
     seed: int
     inputs: dict[str, str]
     shards: list[int]
-    of_shards: int
-    budget_s: float
-    inventory: str = ""
+    of_shards: Annotated[int, Field(ge=1, le=MOST_SHARDS)]
+    budget_s: Amount
+    inventory: Annotated[str, AfterValidator(_inventory_option)] = ""
     """The option that commands need for it."""
-    spent_s: float = 0.0
-    variants: list[str] = []
+    spent_s: Amount = 0.0
+    variants: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     max_faults: int = 1
     notes: list[str] = []
     totals: Totals = Totals()
-    findings: list[Certificate] = []
+    findings: Annotated[list[Certificate], Field(max_length=MOST_ITEMS)] = []
+    inherited: Inherited = Inherited()
     ended_early: str = "The campaign was killed, or is still running."
     early_status: ExitStatus = ExitStatus.VERDICT_UNKNOWN
+
+    @model_validator(mode="after")
+    def _sound(self) -> Summary:
+        if not self.shards or not all(1 <= each <= self.of_shards for each in self.shards):
+            raise ValueError(f"shards: given {quoted(self.shards)}; allowed: from 1 to {self.of_shards}")
+        if self.early_status == ExitStatus.PASS:
+            raise ValueError("early_status: given 0; allowed: a status that is no pass")
+        if not self.findings and self.totals.passed + self.totals.void.total() < self.totals.searched:
+            raise ValueError("findings: given none; allowed: at least one, as some episodes failed")
+        return self
 
     @property
     def verdict(self) -> Verdict:
@@ -119,27 +172,54 @@ class Summary(BaseModel):
 
     @classmethod
     def read(cls, folder: Path) -> Summary:
-        """Read the file of a campaign; raises InputError."""
+        """Read the file of a campaign, with each text on one printable line; raises InputError."""
         try:
             data = json.loads((folder / NAME).read_bytes())
-            require_known_format(data, NAME)
-            return cls.model_validate(data)
+            require_known_format(data, NAME, CAMPAIGN_FORMAT)
+            return cls.model_validate(_as_printable(data))
         except ValidationError as error:
             raise InputError([f"{folder / NAME}: {problems_of(cls, error)[0]}"]) from None
-        except (OSError, ValueError) as error:
+        except (OSError, ValueError, RecursionError) as error:
             raise InputError([f"{folder / NAME}: cannot be read: {error}"]) from None
 
     def write(self, folder: Path) -> None:
         """Write the file of a campaign."""
-        write_json(folder / NAME, {"format": FORMAT, "verdict": self.verdict, **self.model_dump(mode="json")})
+        about = {"format": CAMPAIGN_FORMAT, "verdict": self.verdict}
+        write_json(folder / NAME, about | self.model_dump(mode="json"))
 
 
-def certificates(campaign: Campaign) -> list[Certificate]:
+def _as_printable(data: Any) -> Any:
+    if isinstance(data, dict):
+        return {_as_printable(key): _as_printable(value) for key, value in data.items()}
+    if isinstance(data, list):
+        return [_as_printable(each) for each in data]
+    return printable(data, LONGEST_TEXT) if isinstance(data, str) else data
+
+
+def simplest_of_each_kind(findings: Iterable[Certificate]) -> list[Certificate]:
+    """Return the best finding of each kind. Choosing by the rate would make its certificate too good."""
+    by_kind: dict[str, list[Certificate]] = {}
+    for finding in findings:
+        by_kind.setdefault(finding.kind, []).append(finding)
+    return [_simplest(alike) for alike in by_kind.values()]
+
+
+def _simplest(alike: list[Certificate]) -> Certificate:
+    best = min(alike, key=lambda each: (not each.rate.failed, not each.is_complete, len(each.faults)))
+    return best.model_copy(
+        update={"seen": sum(each.seen for each in alike), "first_s": min(each.first_s for each in alike)}
+    )
+
+
+def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> list[Certificate]:
     """Return the findings so far; a system that stops answering is one only if it does so again and again."""
     findings = (_certificate(finding, campaign.space) for finding in campaign.findings.values())
-    return [
-        each for each in findings if each.kind != NO_ANSWER or each.retried.failed + each.rate.failed >= 2
-    ]
+    own = (each for each in findings if each.kind != NO_ANSWER or each.retried.failed + each.rate.failed >= 2)
+    kept = (
+        each.model_copy(update={"seen": each.seen + campaign.seen_again.get(each.kind, 0)})
+        for each in inherited
+    )
+    return simplest_of_each_kind([*own, *kept])
 
 
 def _certificate(finding: Finding, space: Space) -> Certificate:

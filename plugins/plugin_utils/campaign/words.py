@@ -28,9 +28,19 @@ def headline(summary: Summary) -> str:
     further = totals.episodes - totals.searched
     line = f"{counted(totals.searched, 'episode')} searched, {totals.void.total():,} void"
     line += f", {further:,} more for findings" if further else ""
-    line += f"; {round(totals.episodes * 3600 / max(summary.spent_s, 1), -1):,.0f} an hour"
+    spent_s = summary.spent_s - summary.inherited.spent_s
+    line += f"; {round(totals.episodes * 3600 / max(spent_s, 1), -1):,.0f} an hour"
     pairs = f"; {len(totals.pairs)} of {counted(variants * (variants + 1) // 2, 'pair')} of faults tried"
     return line + (pairs if summary.max_faults > 1 else "")
+
+
+def inherited(summary: Summary) -> Iterator[str]:
+    """Yield what became of the episodes that another release ran, if there are any."""
+    if episodes := summary.inherited.episodes:
+        yield (
+            f"Release {summary.inherited.version} ran {counted(episodes, 'episode')} of this search. "
+            "Its findings are kept, but its episodes do not count towards a pass."
+        )
 
 
 def void_words(summary: Summary) -> str:
@@ -115,10 +125,11 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     if finding.rate.runs:
         yield "fails in", rate_words(finding.rate)
         yield from _timer_rows(finding)
-    if not finding.is_complete or (retried.failed and not finding.is_shrunk):
+    if not finding.is_done:
         what = "its certificate is not complete" if finding.is_shrunk else "its plan may shrink further"
         whose = "let its shard " * (len(summary.shards) > 1)
         yield "not done", f"{what}: {whose}go on with --resume and a larger --budget"
+    yield from (("secret", line) for line in finding.secrets)
     file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
     yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
 
@@ -141,7 +152,9 @@ def terminal_text(summary: Summary, folder: str) -> str:
     parts = [
         headline(summary) + (f"\nvoid: {void_words(summary)}" if summary.totals.void else ""),
         *(finding_text(each, summary, folder) for each in summary.findings),
-        "\n".join([*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary)]),
+        "\n".join(
+            [*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary), *inherited(summary)]
+        ),
         f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}\n"
         f"report  {folder}/report.html",
     ]

@@ -246,8 +246,8 @@ class PlannedMonitor(Strict):
 class PlannedLogs(Strict):
     """The logs that the judge searches for errors, and the patterns that match an error."""
 
-    nodes: list[str]
-    units: list[str]
+    nodes: list[Name]
+    units: list[Name]
     errors: list[str]
 
 

@@ -10,6 +10,7 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
 
 from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed
 from ..inputs.fields import Duration
 from ..inputs.hand_written import HandWritten
@@ -76,9 +77,19 @@ class Search(HandWritten):
 class Certified(HandWritten):
     """The kind of failure that a scenario showed, and in how many of its runs."""
 
+    format: Annotated[int, Field(description="Of the file; findings of format 2 did not state it.")] = 2
     kind: Annotated[str, Field(min_length=1)]
     failed: Annotated[int, Field(ge=1)]
     runs: Annotated[int, Field(ge=1, le=1000)]
+
+    @model_validator(mode="before")
+    @classmethod
+    def _known_format(cls, given: Any) -> Any:
+        try:
+            require_known_format(given, "", CAMPAIGN_FORMAT)
+        except UnknownFormat as error:
+            raise ValueError(str(error).removeprefix(": ")) from None
+        return given
 
     @model_validator(mode="after")
     def _sound(self) -> Certified:

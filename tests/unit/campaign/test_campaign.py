@@ -7,10 +7,11 @@ from __future__ import annotations
 from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.record_format import CAMPAIGN_FORMAT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
-    beginning,
     journal,
     regress,
+    resuming,
     words,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign
@@ -26,7 +27,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publis
     markdown,
     page,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
+    Inherited,
+    certificates,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
 )
@@ -98,8 +102,7 @@ def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, 
     before, after = stored(tmp_path, episodes), Campaign(SPACE)
     with (tmp_path / journal.EPISODES).open("a") as file:
         file.write('{"number": 9')
-    for episode in journal.read_episodes(tmp_path):
-        after.record(episode)
+    resuming.restore(after, Inherited(), tmp_path)
     assert summary_of(after) == summary_of(before) and after.next_episode([], 99) == before.next_episode(
         [], 99
     )
@@ -109,11 +112,11 @@ def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, 
 def test_resuming_needs_the_same_scenario_and_some_budget():
     earlier = summary_of(Campaign(SPACE))
     with pytest.raises(InputError, match="resume: the scenario changed since r"):
-        beginning.resumed(summary_of(Campaign(space_of())), earlier, 900)
+        resuming.resumed(summary_of(Campaign(space_of())), earlier, 900, 0)
     with pytest.raises(InputError, match="budget: given 10 min; allowed: more than"):
-        beginning.resumed(earlier, earlier, None)
+        resuming.resumed(earlier, earlier, None, 0)
     renamed = summary_of(Campaign(space_of(name="other", search={"max_faults": "3"})))
-    assert beginning.resumed(renamed, earlier, 900).budget_s == 900
+    assert resuming.resumed(renamed, earlier, 900, 0).budget_s == 900
 
 
 def test_shards_share_out_the_episodes_of_one_campaign():
@@ -150,6 +153,7 @@ def test_a_merge_writes_the_finding_for_regress_and_replaces_no_other_file(tmp_p
     assert merge([str(tmp_path / "shards")], tmp_path / "runs", findings, print)["testbed_exit"] == 10
     (regression,), _left_out = regress.choose(["s-data-loss-2"], findings, cluster_of(3), "1%")
     assert regression.kind == "lost" and len(regression.parsed.conditions) == 1
+    assert regression.parsed.finding.format == CAMPAIGN_FORMAT
     assert (findings / "s-data-loss.yml").read_text() == "mine" and (findings / "s-data-loss-2.html").exists()
 
 

@@ -1,0 +1,87 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Continue a stored campaign.
+
+The release that wrote the episodes replays them. Any other release may draw, shrink and judge differently, so
+it keeps only the findings, and counts episodes from zero.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from pathlib import Path
+
+from ...module_utils.words import duration
+from ..inputs.validation import InputError
+from ..records.run_state import RunState
+from . import journal
+from .beginning import differences
+from .campaign import Campaign
+from .fault_plan import FaultPlan
+from .space import Space
+from .stored_episode import StoredEpisode
+from .summary import NAME, Certificate, Inherited, Summary, slug
+from .words import RECORDS
+
+
+def find_earlier(runs_dir: Path, scenario: str, shard: tuple[int, int]) -> tuple[Path, Summary]:
+    """Return the newest campaign of a scenario and shard; raises InputError."""
+    for path in sorted(runs_dir.glob(f"*-search-{slug(scenario)}*/{NAME}"), reverse=True):
+        earlier = Summary.read(path.parent)
+        if (earlier.scenario, earlier.shards, earlier.of_shards) == (slug(scenario), [shard[0]], shard[1]):
+            return path.parent, earlier
+    raise InputError(
+        [f"resume: given, but {runs_dir} has no such search of {scenario}; allowed: a new search"]
+    )
+
+
+def resumed(fresh: Summary, earlier: Summary, budget_s: float | None, episodes: int) -> Summary:
+    """Return the summary with which a campaign of so many episodes goes on. Pure; raises InputError."""
+    is_own = earlier.version == fresh.version
+    # The checksum of a system covers parts of the testbed, so it differs between releases.
+    inputs = {name: value for name, value in fresh.inputs.items() if is_own or name != "system"}
+    if changed := differences(inputs, earlier.inputs):
+        raise InputError(
+            [f"resume: the {changed} changed since {earlier.run}; allowed: no change, or a new search"]
+        )
+    if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not earlier.ended_early:
+        allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"
+        raise InputError([f"budget: given {duration(budget_s)}; allowed: {allowed}"])
+    if is_own:
+        kept = {"variants": earlier.variants, "inherited": earlier.inherited}
+        return fresh.model_copy(update={"budget_s": budget_s, **kept})
+    inherited = Inherited(
+        version=earlier.version, episodes=episodes, spent_s=earlier.spent_s, findings=earlier.findings
+    )
+    return fresh.model_copy(update={"budget_s": budget_s, "inherited": inherited})
+
+
+def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[StoredEpisode]:
+    """Bring a new campaign to the state stored in a folder, and return the episodes; raises InputError."""
+    stored, space = journal.read_episodes(folder), campaign.space
+    by_number = {each.number: each for each in stored[: inherited.episodes]}
+    plans = {
+        each.kind: _plan_of(each, folder, by_number, space) for each in inherited.findings if not each.is_done
+    }
+    certified = [each.kind for each in inherited.findings if each.is_done and each.rate.failed]
+    campaign.inherit(certified, {kind: plan for kind, plan in plans.items() if plan})
+    for each in by_number.values():
+        campaign.skip(each.number, each.round)
+    for each in stored[inherited.episodes :]:
+        try:
+            campaign.record(each.episode(space))
+        except LookupError:
+            problem = f"episode {each.number} does not fit this search; search again without --resume"
+            raise InputError([f"{folder / journal.EPISODES}: {problem}"]) from None
+    return stored
+
+
+def _plan_of(
+    finding: Certificate, folder: Path, by_number: dict[int, StoredEpisode], space: Space
+) -> FaultPlan | None:
+    """Return the plan of the episode whose records a finding has; None if this release cannot draw it."""
+    with contextlib.suppress(OSError, LookupError, ValueError):
+        name = RunState.read(folder / RECORDS / finding.records).scenario
+        episode = by_number[int(name.rpartition("-")[2])].episode(space)
+        return episode.plan if space.fits(episode.plan) else None
+    return None

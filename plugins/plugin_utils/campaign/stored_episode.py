@@ -1,0 +1,93 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""An episode as a line of `episodes.jsonl`: named fields and real values, not the levels of a release."""
+
+from __future__ import annotations
+
+from typing import Any, Literal
+
+from pydantic import BaseModel
+
+from ...module_utils.record_format import CAMPAIGN_FORMAT
+from .campaign import Episode
+from .fault_plan import LEADER, Drawn, FaultPlan
+from .finding import Purpose, Trial
+from .outcome import Outcome
+from .space import Space
+
+
+class StoredFault(BaseModel):
+    """One fault; `type` and `parameters` are those of its condition in a scenario."""
+
+    number: int
+    variant: str
+    type: str
+    parameters: dict[str, Any]
+    nodes: list[str] | Literal["leader"]
+    at_ms: int
+    for_ms: int
+
+    @classmethod
+    def of(cls, fault: Drawn, space: Space) -> StoredFault:
+        """Return a fault with the values of its level."""
+        return cls(
+            number=fault.number, variant=fault.variant, type=space.choices[fault.variant].type,
+            parameters=space.parameters(fault), nodes=list(fault.nodes) or "leader", at_ms=fault.at_ms,
+            for_ms=fault.for_ms,
+        )  # fmt: skip
+
+    def drawn(self, space: Space) -> Drawn:
+        """Return the fault at the level that has its values; raises LookupError if the space has none."""
+        nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
+        for level in range(len(space.choices[self.variant].variant.levels)):
+            fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number)
+            if self.parameters.items() <= space.parameters(fault).items():
+                return fault
+        raise LookupError(self.variant)
+
+
+class StoredPlan(BaseModel):
+    """The duration of the load, and the faults."""
+
+    duration_ms: int
+    faults: list[StoredFault]
+    default_timers: bool = False
+
+    def drawn(self, space: Space) -> FaultPlan:
+        """Return the plan for a campaign; raises LookupError if the space lacks one of its faults."""
+        faults = tuple(fault.drawn(space) for fault in self.faults)
+        return FaultPlan(self.duration_ms, faults, self.default_timers)
+
+
+class StoredEpisode(BaseModel):
+    """An episode; if `without` is the number of a fault, it ran the plan without that fault."""
+
+    format: int
+    number: int
+    purpose: Purpose
+    kind: str = ""
+    plan: StoredPlan
+    without: int = 0
+    seed: int
+    round: int | None = None
+    at_s: float = 0.0
+    outcome: Outcome = Outcome()
+
+    @classmethod
+    def of(cls, episode: Episode, space: Space) -> StoredEpisode:
+        """Return the line of an episode."""
+        purpose, plan, kind, without = episode.trial
+        faults = [StoredFault.of(fault, space) for fault in plan.faults]
+        return cls(
+            format=CAMPAIGN_FORMAT, number=episode.number, purpose=purpose, kind=kind, without=without,
+            plan=StoredPlan(duration_ms=plan.duration_ms, faults=faults, default_timers=plan.default_timers),
+            seed=episode.seed, round=episode.round, at_s=episode.at_s, outcome=episode.outcome,
+        )  # fmt: skip
+
+    def episode(self, space: Space) -> Episode:
+        """Return the episode for a campaign; raises LookupError if the space lacks one of its faults."""
+        trial = Trial(self.purpose, self.plan.drawn(space), self.kind, self.without)
+        return Episode(
+            number=self.number, trial=trial, seed=self.seed, round=self.round, at_s=self.at_s,
+            outcome=self.outcome,
+        )  # fmt: skip

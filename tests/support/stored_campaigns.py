@@ -1,0 +1,54 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The campaigns that releases have stored, and a search whose labs are a function."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+from unittest.mock import MagicMock
+
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import beginning, journal, resuming
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.subject import read_subject
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
+
+ARCHIVES = sorted((Path(__file__).parents[1] / "unit/releases/campaigns").glob("*.tar.xz"))
+"""Each is a project with `scenarios/`, `findings/`, `runs/` and `shards/`, without the HTML reports."""
+
+
+def unpack(archive, folder):
+    shutil.unpack_archive(archive, folder)
+    return folder
+
+
+class SimulatedLabs:
+    """Runs so many episodes of a search against a function."""
+
+    def __init__(self, system, episodes, records):
+        self.system, self.episodes, self.records = system, episodes, records
+
+    def check(self, _samples):
+        return {}
+
+    def carry_out(self, work, _interrupted):
+        self.records.mkdir(exist_ok=True)
+        for _episode in range(self.episodes):
+            job = work.next_job([])
+            (self.records / "scenario.yml").write_text(scenario_text(job.scenario))
+            work.record(job, self.system(job.about), self.records)
+
+
+def resume(scenario, system, episodes):
+    """Continue the newest search of a scenario in the current folder; returns its folder and its summary."""
+    subject = read_subject(scenario, cluster_of(3), None)
+    folder, earlier = resuming.find_earlier(Path("runs"), subject.name, (1, 1))
+    space = Space(subject, cluster_of(3))
+    fresh = beginning.new_summary(space, (1, 1), None, "the system of this release")
+    summary = resuming.resumed(fresh, earlier, 3600, len(journal.read_episodes(folder)))
+    summary.run = folder.name
+    Search(space, summary, folder, MagicMock()).run(SimulatedLabs(system, episodes, Path("episode")), bool)
+    return folder, Summary.read(folder)
