@@ -93,8 +93,10 @@ def paired(
             if key is not None and key != call.key:
                 late_keys.append((call, key))
             if kind == "ok" and f == "txn":
-                if type(value) is type(call.sent) is list and len(value) < len(call.sent):
-                    remarks.doubt = f"line {line} has fewer steps than its invocation"
+                if change := _change_of_steps(call.sent, value):
+                    remarks.contradiction = (
+                        remarks.contradiction or f"line {line} has {change} than its invocation"
+                    )
                 call.sent = value  # it repeats the steps, which take most of the memory
         else:
             raise LineError(line, _unpaired(kind, process, call))
@@ -103,6 +105,30 @@ def paired(
     if clock.gone_back:
         remarks.assumed.append(f"the order of the lines holds where times go back ({clock.gone_back})")
     return _with_keys(calls), clock.timed, fault_periods(nemesis if clock.timed else [])
+
+
+def _change_of_steps(sent: Any, answer: Any) -> str:
+    """Return how the completion of a transaction differs from its invocation, apart from what it read."""
+    if not (type(sent) is type(answer) is list and sent):
+        return ""
+    if _is_pair(sent) and _is_pair(answer) and not is_transaction(sent):  # a key and its steps
+        return _change_of_steps(sent[1], answer[1]) if sent[0] == answer[0] else "another key"
+    if len(sent) != len(answer):
+        return "fewer steps" if len(answer) < len(sent) else "more steps"
+    for before, after in zip(sent, answer, strict=True):
+        if not (type(before) is type(after) is list and len(before) == len(after) == 3):
+            continue  # no step, which is an error later on
+        if before[0] != after[0] and step_of(before[0]) != step_of(after[0]):
+            return "another step"
+        if comparable(before[1]) != comparable(after[1]):
+            return "a step with another key"
+        if (
+            before[2] is not None
+            and comparable(before[2]) != comparable(after[2])
+            and step_of(after[0]) != "r"
+        ):
+            return "another written value"
+    return ""
 
 
 def _add_late_keys(calls: list[Call], late_keys: list[tuple[Call, Any]], remarks: Remarks) -> None:

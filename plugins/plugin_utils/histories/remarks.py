@@ -17,6 +17,8 @@ class Remarks:
     assumed: list[str] = field(default_factory=list)
     doubt: str = ""
     """Why the history cannot pass."""
+    contradiction: str = ""
+    """Why the history cannot even fail: its own events disagree about what was done."""
 
     def by_title(self) -> dict[str, str]:
         """Return the remarks as the terminal and the report show them."""

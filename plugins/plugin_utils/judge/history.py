@@ -44,7 +44,7 @@ def _checked(name: str, checker: Checker, history: History) -> JudgedCheck:
     clock_error_ns = CLOCK_ERROR_NS if len({one.generator for one in history.operations}) > 1 else 0
 
     def work() -> Iterator[JudgedCheck]:
-        if doubt := repetition(history.operations):
+        if doubt := history.remarks.contradiction or repetition(history.operations):
             yield JudgedCheck(name=name, verdict="unknown", reason=doubt)
         else:
             yield checker(history.operations, clock_error_ns)

@@ -51,3 +51,37 @@ def test_the_meaning_of_an_ambiguous_value_is_reported(
     tmp_path: Path, remark: str, events: list[str]
 ) -> None:
     assert remark in read(tmp_path, edn(*events)).remarks.assumed
+
+
+READ_BACK = [*done("txn", "[[:append 1 10]]"), *done("txn", "[[:r 1 nil]]", "[[:r 1 [10]]]")]
+
+
+@pytest.mark.parametrize(
+    ("sent", "answer", "change"),
+    [
+        ("[[:r 1 nil]]", "[[:append 1 []]]", "another step"),
+        ("[[:r 1 nil]]", "[[:r 2 []]]", "a step with another key"),
+        ("[[:r 1 nil]]", "[[:r 1.0 []]]", "a step with another key"),
+        ("[[:append 2 5]]", "[[:append 2 6]]", "another written value"),
+        ("[[:append 2 5]]", "[[:append 2 5] [:append 2 6]]", "more steps"),
+        ("[[:r 2 nil] [:r 3 nil]]", "[[:r 3 []] [:r 2 []]]", "a step with another key"),
+        ("[[:append 1 5] [:r 1 nil]]", "[[:append 1 6] [:r 1 [10 5]]]", "another written value"),
+    ],
+)
+def test_a_transaction_that_completes_as_another_one_neither_passes_nor_fails(tmp_path, sent, answer, change):
+    result = judged(tmp_path, edn(*READ_BACK, *done("txn", sent, answer)))
+    assert result.verdict == "unknown" and f"ine 6 has {change} than its invocation" in result.reasons[0]
+
+
+@pytest.mark.parametrize(
+    ("sent", "answer"),
+    [
+        ("[[:read 1 []]]", "[[:r 1 [10]]]"),
+        ("[[:append 2 nil]]", "[[:append 2 5]]"),
+        ("[[:append 2 {:a 1 :b 2}]]", "[[:append 2 {:b 2 :a 1}]]"),
+        ("nil", "[[:append 2 5]]"),
+        ("[]", "[[:append 2 5]]"),
+    ],
+)
+def test_a_transaction_may_complete_what_its_invocation_left_open(tmp_path, sent, answer):
+    assert judged(tmp_path, edn(*READ_BACK, *done("txn", sent, answer))).verdict == "pass"
