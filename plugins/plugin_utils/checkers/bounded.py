@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run a function in a separate process, with limits on its memory and time.
+"""Run a function in a separate process, with limits on its memory and CPU time.
 
 A search may need too much of either. However the child process ends, the caller gets a value or a reason in
 bounded time. Values that the function yielded before its end still count.
@@ -23,14 +23,25 @@ from typing import Any, NoReturn, TypeVar
 T = TypeVar("T")
 
 _CHUNK = 1 << 16
+# On a busy machine, a child may take this many times as long as its limit of CPU time.
+SLOWEST = 20
 
 
 class BoundsError(Exception):
     """The function returned no value within its limits; the text gives the reason."""
 
 
-def run_bounded(function: Callable[[], Iterable[T]], *, max_seconds: float, max_memory_bytes: int) -> T:
-    """Return the last value that the function yields in a child; raise BoundsError if it yields none."""
+def run_bounded(
+    function: Callable[[], Iterable[T]],
+    *,
+    max_seconds: float,
+    max_memory_bytes: int,
+    slowest: float = SLOWEST,
+) -> T:
+    """Return the last value that the function yields in a child; raise BoundsError if it yields none.
+
+    The child gets `max_seconds` of CPU time, within `slowest` times as much wall time.
+    """
     try:
         reading, writing = os.pipe()
         child = os.fork()
@@ -38,23 +49,31 @@ def run_bounded(function: Callable[[], Iterable[T]], *, max_seconds: float, max_
         raise BoundsError(f"no process could be started: {problem}") from problem
     if child == 0:
         os.close(reading)
-        _child(function, writing, max_memory_bytes)
+        _child(function, writing, max_seconds, max_memory_bytes)
     os.close(writing)
     try:
-        data, ended = _read(reading, time.monotonic() + max_seconds)
+        data, ended = _read(reading, time.monotonic() + slowest * max_seconds)
     finally:
         os.close(reading)
         status = _end(child)
-    late, died = f"it did not finish within {max_seconds:g} s", f"its process died (wait status {status})"
-    return _value(data, died if ended else late)  # type: ignore[no-any-return]
+    problem = f"its process died (wait status {status})"
+    if not ended:
+        problem = f"it did not finish within {slowest * max_seconds:g} s"
+    elif os.WIFSIGNALED(status) and os.WTERMSIG(status) == signal.SIGPROF:
+        problem = f"it did not finish within {max_seconds:g} s of CPU time"
+    return _value(data, problem)  # type: ignore[no-any-return]
 
 
-def _child(function: Callable[[], Iterable[Any]], writing: int, max_memory_bytes: int) -> NoReturn:
+def _child(
+    function: Callable[[], Iterable[Any]], writing: int, max_seconds: float, max_memory_bytes: int
+) -> NoReturn:
     """Compute and send the values, then exit at once: the parent's cleanup must not run a second time."""
     code = 1
     try:
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
         signal.signal(signal.SIGINT, signal.SIG_DFL)
+        signal.signal(signal.SIGPROF, signal.SIG_DFL)
+        signal.setitimer(signal.ITIMER_PROF, max_seconds)
         _cap_memory(max_memory_bytes)
         gc.disable()  # garbage collection would copy all memory that is shared with the parent
         for outcome in _outcomes(function):

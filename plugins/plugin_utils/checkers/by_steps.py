@@ -34,7 +34,7 @@ def has_order(
     todo = [(0, model.initial)]  # a bit for each call placed so far, and the state after them
     seen = set(todo)
     while todo:
-        if time.monotonic() > deadline_s:
+        if time.process_time() > deadline_s:
             return None
         placed, state = todo.pop()
         waiting, first_end = [], math.inf

@@ -43,7 +43,9 @@ def explain(
             yield done
 
     with contextlib.suppress(BoundsError, OSError):
-        explanations = run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
+        explanations = run_bounded(
+            work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES, slowest=1
+        )
         for one, explanation in zip(anomalies, explanations, strict=False):
             one.explanation = _of_example(one, explanation)
     quoted = check.anomalies[0].message

@@ -73,7 +73,7 @@ def check_linearizable(
 ) -> JudgedCheck:
     """Check a history in this process.
 
-    It tries at most `max_steps` configurations per key and takes about `max_seconds` in total.
+    It tries at most `max_steps` configurations per key and takes about `max_seconds` of CPU time in total.
     """
     *_, result = _results(operations, model, max_steps, max_seconds, clock_error_ns, name)
     return result
@@ -88,17 +88,17 @@ def _results(
     name: str,
 ) -> Iterator[JudgedCheck]:
     """Yield the result; if there are violations, yield it again with their explanations."""
-    began = time.monotonic()
+    began = time.process_time()
     if not isinstance(model, ValueModel):
         yield check_by_steps(operations, model, name, clock_error_ns, began + max_seconds)
         return
     deadline = began + max_seconds
     tasks = _searched(operations, model, clock_error_ns, max_steps, deadline)
     failed = [task for task in tasks if task.verdict == "fail"]
-    yield _result(name, tasks, [_unexplained(task) for task in failed], time.monotonic() - began)
+    yield _result(name, tasks, [_unexplained(task) for task in failed], time.process_time() - began)
     if failed:
-        anomalies = _explain_all(failed, model.initial, min(deadline, time.monotonic() + EXPLAIN_SECONDS))
-        yield _result(name, tasks, anomalies, time.monotonic() - began)
+        anomalies = _explain_all(failed, model.initial, min(deadline, time.process_time() + EXPLAIN_SECONDS))
+        yield _result(name, tasks, anomalies, time.process_time() - began)
 
 
 def check_linearizable_bounded(
@@ -133,7 +133,7 @@ def check_linearizable_bounded(
 
 def is_refuted(operations: Sequence[Operation], model: Model, clock_error_ns: int = 0) -> bool:
     """Return whether a short history is certainly not linearizable, without an explanation."""
-    deadline = time.monotonic() + QUICK_SECONDS
+    deadline = time.process_time() + QUICK_SECONDS
     if not isinstance(model, ValueModel):
         return check_by_steps(operations, model, "", clock_error_ns, deadline).verdict == "fail"
     tasks = _searched(operations, model, clock_error_ns, QUICK_STEPS, deadline)
@@ -201,7 +201,7 @@ def _advance(task: _Task, initial: Any, budget: int, deadline: float) -> None:
     """Continue the search of one key until it has used `budget` steps in total."""
     try:
         while task.verdict is None and task.steps < budget:
-            if time.monotonic() > deadline:
+            if time.process_time() > deadline:
                 task.close("unknown", "when time ran out")
                 return
             if task.search is None:
@@ -233,7 +233,7 @@ def _explain_all(failed: list[_Task], initial: Any, deadline: float) -> list[Ano
     """Return the anomaly of each key that failed; the keys share the time equally."""
     anomalies = []
     for left, task in zip(range(len(failed), 0, -1), failed, strict=True):
-        share = max(deadline - time.monotonic(), 0.0) / left
+        share = max(deadline - time.process_time(), 0.0) / left
         anomalies.append(_explain(task, initial, share))
     return anomalies
 

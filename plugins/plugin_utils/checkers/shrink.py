@@ -24,13 +24,13 @@ TRIAL_STEPS = 20_000
 
 def shrink(entries: Sequence[Entry], initial: Any, max_seconds: float) -> tuple[list[Entry], bool]:
     """Return a smaller set without an order, and whether nothing more can be removed from it."""
-    deadline = time.monotonic() + max_seconds
+    deadline = time.process_time() + max_seconds
     kept = sorted(entries, key=lambda entry: entry.start)
     size = max(1, len(kept) // 2)
     while True:
         before = len(kept)
         for end in range(len(kept), 0, -size):
-            if time.monotonic() > deadline:
+            if time.process_time() > deadline:
                 return kept, False
             candidate = without(kept, kept[max(0, end - size) : end])
             if len(candidate) < len(kept) and _refuted(candidate, initial):

@@ -26,7 +26,7 @@ def would_have_caught(plan: Plan, records: RunRecords) -> list[Detection]:
     """Return how many planted violations of each type were noticed; empty if none could be planted."""
     work = partial(detections, _planters(plan, records))
     try:
-        return run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES)
+        return run_bounded(work, max_seconds=MAX_SECONDS, max_memory_bytes=MAX_MEMORY_BYTES, slowest=1)
     except (BoundsError, OSError):
         return []
 

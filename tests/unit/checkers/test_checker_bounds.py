@@ -118,7 +118,22 @@ def test_a_child_that_dies_is_a_reason() -> None:
 
 def test_a_child_that_hangs_is_killed() -> None:
     with pytest.raises(BoundsError, match=r"did not finish within 0\.3 s"):
-        run_bounded(lambda: [time.sleep(3600)], max_seconds=0.3, max_memory_bytes=64 * MIB)
+        run_bounded(lambda: [time.sleep(3600)], max_seconds=0.1, max_memory_bytes=64 * MIB, slowest=3)
+
+
+def test_a_child_that_computes_for_ever_is_killed_at_its_limit_of_cpu_time() -> None:
+    with pytest.raises(BoundsError, match=r"within 0\.05 s of CPU time"):
+        run_bounded(lambda: [sum(iter(int, 1))], max_seconds=0.05, max_memory_bytes=64 * MIB, slowest=10**4)
+
+
+def test_the_time_that_a_check_waits_for_a_processor_does_not_count(monkeypatch) -> None:
+    entries_by_key = linearizable.entries_by_key
+    monkeypatch.setattr(linearizable, "GRACE_SECONDS", 0.1)
+    monkeypatch.setattr(
+        linearizable, "entries_by_key", lambda *given: time.sleep(0.7) or entries_by_key(*given)
+    )
+    operations = history("n1 write 5 0-1", "n2 read 5 2-3")
+    assert check_linearizable_bounded(operations, REGISTER, max_seconds=0.5).verdict == "pass"
 
 
 def test_a_large_value_passes_through() -> None:

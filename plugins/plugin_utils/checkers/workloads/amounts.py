@@ -36,7 +36,7 @@ open additions used of each amount, and the counter."""
 
 def check_amounts(name: str, operations: Sequence[Operation], eventual: bool) -> JudgedCheck:
     """Check a history of `increase` and `count`; under the promise `eventual` only final reads are exact."""
-    counters, deadline = _counters(operations), time.monotonic() + MAX_SECONDS
+    counters, deadline = _counters(operations), time.process_time() + MAX_SECONDS
     rounds = last_rounds(operations)
     findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
     for key, entries in counters.items():
@@ -158,7 +158,7 @@ class _Search:
             self._farthest = max(self._farthest, configuration[0])
             if configuration[0] == len(self._closed):
                 return True
-            if time.monotonic() > deadline:
+            if time.process_time() > deadline:
                 return None
             for move in set(self._moves(*configuration)) - seen:
                 seen.add(move)

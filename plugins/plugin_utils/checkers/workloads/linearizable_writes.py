@@ -131,7 +131,11 @@ def check_linearizable_writes(
 ) -> JudgedCheck:
     """Check a history of the workload `register`; with `gaps`, nothing can be decided."""
     keys = entries_by_key((one for one in operations if one.outcome != "drop"), MODEL, clock_error_ns)
-    rounds, changes, end_s = last_rounds(operations), changes_of(operations), time.monotonic() + MAX_SECONDS
+    rounds, changes, end_s = (
+        last_rounds(operations),
+        changes_of(operations),
+        time.process_time() + MAX_SECONDS,
+    )
     findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
     for name, entries in keys.items():
         last = rounds.get(name)
@@ -140,7 +144,7 @@ def check_linearizable_writes(
             doubts[name] = "operations are missing" if gaps else "a value was written twice"
             continue
         own = [*key.patterns(changes[name]), *(last.divergence() if last else ())]
-        deadline_s = min(end_s, time.monotonic() + SECONDS_PER_KEY)
+        deadline_s = min(end_s, time.process_time() + SECONDS_PER_KEY)
         ordered = False if own else key.has_order(changes[name], deadline_s)
         if ordered is False:
             findings += own or [key.disorder(changes[name], deadline_s)]
