@@ -7,4 +7,4 @@ minor_changes:
   - A search of another release resumes with its findings. Its episodes do not count towards a pass.
 security_fixes:
   - The command ``testbed merge`` follows no link in a shard, renders all pages again, and checks every text and number that it takes from one.
-  - A finding has a variable ``testbed_secret_*`` in place of each password or token among its client options. Set it before you run the finding.
+  - A finding has a variable ``testbed_secret_*`` in place of a password or token among its client options. Set it before you run the finding.

@@ -96,6 +96,8 @@ class Totals(BaseModel):
                 raise ValueError(f"{name}: given a count out of range; allowed: from 0 to {MOST}")
         if not self.passed + self.void.total() <= self.searched <= self.episodes:
             raise ValueError(f"searched: given {self.searched}; allowed: from passed and void to episodes")
+        if self.busy > self.episodes:
+            raise ValueError(f"busy: given {self.busy}; allowed: at most episodes")
         if set(self.void) - set(self.void_reasons):
             raise ValueError("void_reasons: given too few; allowed: one for each cause in void")
         if 0 in self.planted.values() or self.caught - self.planted:
@@ -104,24 +106,24 @@ class Totals(BaseModel):
 
     def __add__(self, other: Totals) -> Totals:
         sums = {name: value + getattr(other, name) for name, value in self if name != "void_reasons"}
-        return Totals(**sums, void_reasons=other.void_reasons | self.void_reasons)
+        return Totals.model_construct(**sums, void_reasons=other.void_reasons | self.void_reasons)
 
 
 class Campaign:
     """Shard `k` of `n` draws the rounds `k`, `k + n`, and so on."""
 
-    def __init__(self, space: Space, shard: tuple[int, int] = (1, 1)):
+    def __init__(self, space: Space, shard: tuple[int, int] = (1, 1), certified: Collection[str] = ()):
         self.space, self.totals = space, Totals()
         self.findings: dict[str, Finding] = {}
         self._number, (self._round, self._shards) = 0, shard
-        self.seen_again: dict[str, int] = {}
-        """By kind, the failures that need no work, as another release has certified them."""
+        self.seen_again = dict.fromkeys(certified, 0)
+        """By kind, the failures that need no work, as another release has `certified` them."""
         self._unfinished: Mapping[str, FaultPlan] = {}
         self._retried = Counter[Trial]()
 
-    def inherit(self, certified: Collection[str], unfinished: Mapping[str, FaultPlan]) -> None:
-        """Take over the findings of another release: the kinds that are done, and the plans of the others."""
-        self.seen_again, self._unfinished = dict.fromkeys(certified, 0), unfinished
+    def retry(self, unfinished: Mapping[str, FaultPlan]) -> None:
+        """Begin with the plans of the findings that another release left unfinished, by their kinds."""
+        self._unfinished, self._retried = unfinished, Counter()
 
     def skip(self, number: int, own_round: int | None) -> None:
         """Make further episodes come after the one with this number and round."""

@@ -42,6 +42,8 @@ def read_scenario(records: Path) -> dict[str, Any]:
         _Scenario.model_validate_json(json.dumps(data, default=str, skipkeys=True))
     except ValidationError as error:
         raise source.refused(problems_of(_Scenario, error)) from None
+    except ValueError as error:  # a number with thousands of digits
+        raise source.refused([f"holds a value that cannot be read: {error}"]) from None
     return dict(data)
 
 
@@ -55,9 +57,8 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
         _own_path(findings_dir, f"{summary.scenario}-{finding.name}", mark),
         read_scenario(records),
     )
-    scenario, finding.secrets = with_secret_variables(
-        scenario, summary.scenario, _declared(scenario["system"])
-    )
+    cleaned = with_secret_variables(scenario, summary.scenario, _declared(scenario["system"]))
+    finding.secrets = cleaned.advice
     rate = finding.rate
     about = {
         "name": printable(f"{scenario['system']}: {title_of(finding.kind)}", 100),
@@ -71,8 +72,8 @@ def write_finding(finding: Certificate, summary: Summary, folder: Path, findings
     }
     findings_dir.mkdir(parents=True, exist_ok=True)
     comments = "".join(f"# Secret: {line}\n" for line in finding.secrets)
-    write_text(path, mark + comments + scenario_text(about | scenario | about))
-    if (records / "report.html").exists():
+    write_text(path, mark + comments + scenario_text(about | cleaned.scenario | about))
+    if (records / "report.html").exists() and not cleaned.has_secret:  # the page may repeat it
         shutil.copyfile(records / "report.html", path.with_suffix(".html"))
     finding.file = os.path.relpath(path)
 

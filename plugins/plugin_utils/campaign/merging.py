@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..engine.contained import call_in_child
+from ..checkers.bounded import BoundsError, run_bounded
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
@@ -22,7 +22,7 @@ from .summary import LONGEST_TEXT, Inherited, Summary, simplest_of_each_kind
 from .words import RECORDS
 
 # The records of a shard may be made so that their report never ends.
-RENDERING_S = 120.0
+RENDERING_S, RENDERING_BYTES = 120.0, 4 << 30
 
 
 def merge(
@@ -34,7 +34,7 @@ def merge(
             read_shard(folder) for folder in dict.fromkeys(f for each in given for f in find_shards(each))
         ]
         summary = merged({shard.folder: shard.summary for shard in shards})
-    except (InputError, OSError) as error:
+    except (InputError, OSError, RecursionError) as error:
         problems = error.problems if isinstance(error, InputError) else [f"a shard cannot be read: {error}"]
         raise InputError([printable(each, LONGEST_TEXT) for each in problems]) from None
     folder = run_folder.free_folder(
@@ -50,7 +50,9 @@ def merge(
 
 def _copy_records(shards: Sequence[Shard], summary: Summary, folder: Path) -> None:
     """Copy the run of each finding from the shard that certified it, and one run of each void cause."""
-    owners = {name: shard for shard in shards for name in shard.files if name.startswith("void-")}
+    owners: dict[str, Shard] = {}
+    for shard in sorted(shards, key=lambda shard: shard.summary.shards, reverse=True):  # the first one stays
+        owners |= {name: shard for name, files in shard.files.items() if files and name.startswith("void-")}
     for finding in summary.findings:
         own = finding.model_dump(exclude={"seen", "first_s", "file", "secrets"})
         owners[finding.records] = next(
@@ -72,9 +74,10 @@ def _render_reports(folder: Path, inventory: str) -> Iterator[str]:
     """Render the report of each run in a process of its own; yields a sentence for each that fails."""
     for records in sorted(folder.glob(f"{RECORDS}/*")):
         try:
-            call_in_child(partial(report_episode, records, inventory), RENDERING_S)
-        except OSError as error:
-            yield f"The records {records.name} are damaged, and have no report: {error}"
+            render = partial(map, report_episode, [records], [inventory])
+            run_bounded(render, max_seconds=RENDERING_S, max_memory_bytes=RENDERING_BYTES)
+        except BoundsError as error:
+            yield f"The report of {records.name} is left out, as {error}"
 
 
 def merged(by_folder: Mapping[Path, Summary]) -> Summary:

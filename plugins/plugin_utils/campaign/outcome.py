@@ -88,7 +88,8 @@ def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]
     if records.plan and any(one.name == "log_errors" and one.verdict == "fail" for one in results.criteria):
         for pattern in records.plan.logs.errors:
             if line := next((each for each in records.log_errors if re.search(pattern, each["text"])), None):
-                yield f"{LOG_ERROR} {pattern}", as_sentence(f"the log of {line['node']} has: {line['text']}")
+                kind = printable(f"{LOG_ERROR} {pattern}", 2000)
+                yield kind, as_sentence(f"the log of {line['node']} has: {line['text']}")
 
 
 def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:

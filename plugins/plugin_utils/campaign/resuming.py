@@ -60,11 +60,6 @@ def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[Stor
     """Bring a new campaign to the state stored in a folder, and return the episodes; raises InputError."""
     stored, space = journal.read_episodes(folder), campaign.space
     by_number = {each.number: each for each in stored[: inherited.episodes]}
-    plans = {
-        each.kind: _plan_of(each, folder, by_number, space) for each in inherited.findings if not each.is_done
-    }
-    certified = [each.kind for each in inherited.findings if each.is_done and each.rate.failed]
-    campaign.inherit(certified, {kind: plan for kind, plan in plans.items() if plan})
     for each in by_number.values():
         campaign.skip(each.number, each.round)
     for each in stored[inherited.episodes :]:
@@ -73,6 +68,9 @@ def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[Stor
         except LookupError:
             problem = f"episode {each.number} does not fit this search; search again without --resume"
             raise InputError([f"{folder / journal.EPISODES}: {problem}"]) from None
+    unfinished = (each for each in inherited.findings if not each.is_done)
+    plans = {each.kind: _plan_of(each, folder, by_number, space) for each in unfinished}
+    campaign.retry({kind: plan for kind, plan in plans.items() if plan})
     return stored
 
 

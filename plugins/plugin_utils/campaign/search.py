@@ -33,7 +33,8 @@ class Search:
 
     def __init__(self, space: Space, summary: Summary, folder: Path, live: Live):
         self._summary, self._folder, self._live = summary, folder, live
-        self._campaign = Campaign(space, (summary.shards[0], summary.of_shards))
+        certified = [each.kind for each in summary.inherited.findings if each.is_done and each.rate.failed]
+        self._campaign = Campaign(space, (summary.shards[0], summary.of_shards), certified)
         self._began_s, self._ends_s = time.monotonic(), deque[float](maxlen=RECENT)
         self._void_in_a_row = 0
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any, Literal
 
 from pydantic import BaseModel
@@ -32,8 +33,8 @@ class StoredFault(BaseModel):
         """Return a fault with the values of its level."""
         return cls(
             number=fault.number, variant=fault.variant, type=space.choices[fault.variant].type,
-            parameters=space.parameters(fault), nodes=list(fault.nodes) or "leader", at_ms=fault.at_ms,
-            for_ms=fault.for_ms,
+            parameters=json.loads(json.dumps(space.parameters(fault))),  # the keys of groups may be numbers
+            nodes=list(fault.nodes) or "leader", at_ms=fault.at_ms, for_ms=fault.for_ms,
         )  # fmt: skip
 
     def drawn(self, space: Space) -> Drawn:
@@ -41,7 +42,7 @@ class StoredFault(BaseModel):
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
         for level in range(len(space.choices[self.variant].variant.levels)):
             fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number)
-            if self.parameters.items() <= space.parameters(fault).items():
+            if self.parameters.items() <= StoredFault.of(fault, space).parameters.items():
                 return fault
         raise LookupError(self.variant)
 

@@ -15,13 +15,29 @@ from .text import TabLoader
 
 _OPTIONS = ("workload", "clients", "options")
 _SECRET_NAME = re.compile(r"(?i)auth|cookie|credential|jwt|key(?![a-z])|pass|pwd|secret|session|sign|token")
-# A login in a header or a URL, a private key, or a long word with a digit.
-_SECRET_VALUE = re.compile(r"(?i)^(basic|bearer) |://[^/]*:[^/]*@|PRIVATE KEY-|^(?=.*\d)[\w+/=.-]{20,}$")
+_LONG_WORD = re.compile(r"(?=.*\d)[\w+/=.-]{20,}$")
+_CERTAIN_NAME = (
+    r"(password|passwd|passphrase|pwd|secret|token|authorization|cookie|credential|jwt"
+    r"|(api|access|auth|private|secret)[-_]?key|(?<![a-z])(pass|auth))s?"
+)
+# A login in a header or a URL, a private key, a secret after its name or flag, or a long random word.
+_CERTAIN_VALUE = re.compile(
+    rf"(?i)^(basic|bearer) |://[^/]*:[^/]*@|PRIVATE KEY-|{_CERTAIN_NAME}(=|\"\s*:\s*\")[^$&\"]"
+    rf"|(?<!\S)--?[\w-]{{0,30}}?{_CERTAIN_NAME} [^$-]"
+    r"|^(?=[\w+/=.-]*$).{0,30}?(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[a-z\d]{16}"
+)
 
 
 def is_secret(name: object, value: object = "") -> bool:
     """Whether the name or the form of a setting suggests a secret."""
-    return bool(_SECRET_NAME.search(str(name)) or (isinstance(value, str) and _SECRET_VALUE.search(value)))
+    is_long = isinstance(value, str) and _LONG_WORD.match(value)
+    return bool(_SECRET_NAME.search(str(name)) or is_long or is_certain_secret(name, value))
+
+
+def is_certain_secret(name: object, value: object = "") -> bool:
+    """Whether a setting is so clearly a secret that a file may be changed for it."""
+    by_form = isinstance(value, str) and _CERTAIN_VALUE.search(value)
+    return bool(by_form or re.search(f"(?i){_CERTAIN_NAME}$", str(name)))
 
 
 def without_secrets(value: Any, name: object = "") -> Any:

@@ -272,10 +272,8 @@ def regress(**given: Any) -> None:
 @click.argument("folders", metavar="FOLDER...", nargs=-1, required=True, type=click.Path())
 def merge(folders: Sequence[str]) -> None:
     """Merge the shards of a search, without a lab."""
-    from ..campaign.merging import merge as merge_shards  # slow imports, only needed here
-    from ..run.main_process import limit_memory
+    from ..campaign.merging import merge as merge_shards  # slow import, only needed here
 
-    limit_memory()
     finish(lambda: merge_shards(folders, RUNS.resolve(), Path("findings"), print))
 
 

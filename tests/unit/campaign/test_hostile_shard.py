@@ -8,7 +8,7 @@ import json
 import os
 import shlex
 import shutil
-import time
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -100,10 +100,10 @@ def test_the_pages_of_a_shard_are_rendered_again(records):
 def test_a_report_that_cannot_be_rendered_costs_no_finding(records, monkeypatch, damage):
     if damage == "endless":
         monkeypatch.setattr(merging, "RENDERING_S", 0.1)
-        monkeypatch.setattr(publish, "write_report", lambda _records: time.sleep(600))
+        monkeypatch.setattr(publish, "write_report", lambda _records: sum(iter(int, 1)))
     change(records / "results.json", verdict=HOSTILE)
     shown, files = merge()
-    assert "are damaged, and have no report" in shown and shown.replace("\n", "").isprintable()
+    assert "is left out, as it" in shown and shown.replace("\n", "").isprintable()
     assert [path.suffix for path in files if path.parent.name == "findings"] == [".yml"]
 
 
@@ -120,6 +120,7 @@ def test_the_command_to_copy_has_the_inventory_as_one_word(first):
         ({"early_status": 0}, "early_status: given 0"),
         ({"of_shards": 10**12}, "of_shards: given 1000000000000"),
         ({"shards": [1, 2]}, "shards: given [1, 2]; allowed: one"),
+        ({"totals": {"busy": 1}}, "totals.busy: given 1"),
         ({"findings": []}, "findings: given none"),
         ({"scenario": "../up"}, "scenario: given '../up'"),
         ({"notes": ["x" * shard.MOST_TEXT_BYTES]}, "allowed: at most 4194304"),
@@ -131,7 +132,14 @@ def test_impossible_results_are_refused_before_anything_is_written(first, keys, 
 
 
 @pytest.mark.parametrize(
-    "text", ["[]", "{system: a, conditions: [1]}", '{"system": "\\ud800"}', "a: &a [*a]"]
+    "text",
+    [
+        "[]",
+        "{system: a, conditions: [1]}",
+        '{"system": "\\ud800"}',
+        "a: &a [*a]",
+        pytest.param(f"a: 0x{'f' * 5000}", id="endless number"),
+    ],
 )
 def test_a_finding_without_a_scenario_is_refused(records, text):
     (records / "scenario.yml").write_text(text)
@@ -141,6 +149,25 @@ def test_a_finding_without_a_scenario_is_refused(records, text):
 def test_records_past_the_limit_are_refused_without_being_read(records):
     os.truncate(records / "samples.jsonl", 2**33)
     assert "given too much" in refusal()
+
+
+def test_folders_without_end_are_refused(first):
+    subprocess.run(["mkdir", "-p", first / ("d/" * 1100)], check=True)
+    try:
+        assert "a shard cannot be read" in refusal()
+    finally:
+        subprocess.run(["rm", "-r", first / "d"], check=True)
+
+
+@pytest.mark.parametrize(("having", "taken"), [("12", "1"), ("1", "1"), ("2", "2")])
+def test_the_records_of_a_void_cause_come_from_the_first_shard_that_has_them(having, taken):
+    for number, folder in zip("12", sorted(Path("shards").iterdir()), strict=True):
+        void = {"void": {"late": 1}, "void_reasons": {"late": "Why."}}
+        change(folder / "campaign.json", totals={"episodes": 10**15, "searched": 1, **void})
+        if number in having:
+            (folder / "records/void-late").mkdir()
+            (folder / "records/void-late/scenario.yml").write_text(number)
+    assert [text for path, text in merge()[1].items() if path.parent.name == "void-late"] == [taken]
 
 
 def test_the_name_of_a_folder_cannot_control_the_terminal(first):

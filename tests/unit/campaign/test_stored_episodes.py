@@ -28,7 +28,10 @@ from ansible_collections.foundation.testbed.tests.support.simulated_campaign imp
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-SPACE = space_of(5, search={"faults": ["link", "partition", "process", {"type": "link", "delay": "7ms"}]})
+NUMBERED = {"type": "partition", "groups": {1: ["n1"], 2: ["n2", "n3"]}}
+SPACE = space_of(
+    5, search={"faults": ["link", "partition", "process", {"type": "link", "delay": "7ms"}, NUMBERED]}
+)
 NEWER = f"format: given {CAMPAIGN_FORMAT + 1}; allowed: 1 to {CAMPAIGN_FORMAT}; a newer release wrote it"
 DELAYED = Episode(
     number=1, seed=2, trial=Trial("search", FaultPlan(6000, (Drawn(300, 2000, "delay", 1, (), 1),)))

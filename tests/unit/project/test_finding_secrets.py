@@ -44,26 +44,37 @@ def scenario_with(*options):
 
 
 def replaced(*options, declared=()):
-    scenario, advice = with_secret_variables(scenario_with(*options), "s", declared)
-    return [each["options"] for each in scenario["workload"]["clients"]], advice
+    cleaned = with_secret_variables(scenario_with(*options), "s", declared)
+    return [each["options"] for each in cleaned.scenario["workload"]["clients"]], cleaned.advice
 
 
 def variable(name):
     return {"variable": f"testbed_secret_s_{name}"}
 
 
-def test_no_file_in_findings_has_the_token_and_each_output_says_how_to_set_it(project):
-    for path in unpack(ARCHIVES[0], project).glob("shards/*/records/*/scenario.yml"):
+def merge_with(options):
+    """Return the output and the files in `findings/` of a merge whose shards have these client options."""
+    for path in unpack(ARCHIVES[0], Path()).glob("shards/*/records/*/scenario.yml"):
         scenario = yaml.safe_load(path.read_text())
-        scenario["workload"]["clients"] = [{"to": "any", "options": {"headers": {"Authorization": TOKEN}}}]
+        scenario["workload"]["clients"] = [{"to": "any", "options": options}]
         path.write_text(yaml.safe_dump(scenario))
     shown = []
-    result = merge(["shards"], Path("merged"), Path("new"), shown.append)
-    advice = (
-        "set testbed_secret_minikv_early_commit_authorization to your scenario's workload.clients[0].options"
+    merge(["shards"], Path("merged"), Path("new"), shown.append)
+    return shown[-1], {path.suffix: path.read_text() for path in Path("new").glob("*")}
+
+
+def test_no_file_in_findings_has_the_token_and_each_output_says_how_to_set_it():
+    shown, files = merge_with(
+        {"headers": {"Authorization": TOKEN}, "environment": {"DSN": "password=sesame"}}
     )
-    assert advice in shown[-1] and advice in Path(result["findings"][0]).read_text()
-    assert [TOKEN in path.read_text() for path in Path("new").iterdir()] == [False, False]
+    advice = "set testbed_secret_minikv_early_commit_authorization to your scenario's workload.clients[0]"
+    assert advice in shown and advice in files[".yml"]
+    assert "sesame" not in shown + files[".yml"] + files[".html"]
+
+
+def test_a_page_that_would_repeat_a_secret_is_not_copied():
+    shown, files = merge_with({"command": ["kv", "--token", "sesame"]})
+    assert "options.command[2] may be one" in shown and list(files) == [".yml"]
 
 
 @pytest.mark.parametrize(
@@ -79,6 +90,13 @@ def test_no_file_in_findings_has_the_token_and_each_output_says_how_to_set_it(pr
             {"tls": {"certificate": "-----BEGIN PRIVATE KEY-----"}},
             {"tls": {"certificate": variable("certificate")}},
         ),
+        ({"dsn": "host=db password=p"}, {"dsn": variable("dsn")}),
+        ({"headers": {"X-Tenant": "f81d4fae7dec11d0a765"}}, {"headers": {"X-Tenant": variable("x_tenant")}}),
+        (
+            {"operations": {"a": {"body": {"token": "pa$$value"}}}},
+            {"operations": {"a": {"body": {"token": variable("token")}}}},
+        ),
+        ({"login": {"body": '{"password": "p"}'}}, {"login": {"body": variable("body")}}),
         ({"api_tokens": ["a", "b"]}, {"api_tokens": [variable("api_tokens"), variable("api_tokens_2")]}),
     ],
 )
@@ -107,9 +125,14 @@ def test_what_is_no_secret_stays(options):
         {"command": ["kv", "--token=abc"]},
         {"operations": {"read": {"path": "/$key?api_key=abc"}}},
         {"login": {"body": {"password": 1234}}},
+        {"operations": {"a": {"command": ["AUTH", "abc"]}}},
+        {"headers": {"Content-Type": "application/x-amz-json-1.1"}},
+        {"database": "testbed_db_2024_orders"},
+        {"operations": {"read": {"body": {"key": "Zm9v"}}}},
+        *({name: "basic"} for name in ("session_timeout", "partition_key", "bypass", "auth_type")),
     ],
 )
-def test_a_secret_that_cannot_be_a_variable_is_named_without_its_value(options):
+def test_what_may_be_no_secret_or_cannot_be_a_variable_stays_and_is_pointed_out(options):
     kept, (advice,) = replaced(options)
     assert kept == [options] and "check it before you commit" in advice and "abc" not in advice
 
@@ -140,7 +163,7 @@ def test_any_options_are_replaced_once_and_no_advice_has_a_value(options):
 
 def compile_finding(options, **variables):
     """Return the plan of a finding with these options, and the variables that its observer gets."""
-    Path("f.yml").write_text(yaml.safe_dump(with_secret_variables(scenario_with(options), "s", ())[0]))
+    Path("f.yml").write_text(yaml.safe_dump(with_secret_variables(scenario_with(options), "s", ()).scenario))
     inventory = read_inventory()
     for host in inventory["hostvars"].values():
         host.update(variables)

@@ -103,7 +103,7 @@ def test_resuming_keeps_a_finding_and_its_records_even_if_it_never_fails_again()
         assert after.findings == before.findings and after.verdict == "fail"
     assert (folder / "records" / before.findings[0].records / "results.json").exists()
     assert (folder / journal.EPISODES).read_text().startswith(lines)
-    assert (after.version, after.totals.episodes, after.totals.searched) == (VERSION, 24, 14)
+    assert (after.version, after.totals.episodes, after.totals.searched) == (VERSION, 24, 4)
 
 
 def test_resuming_restarts_unfinished_shrinking_from_the_plan_of_the_finding():
