@@ -56,12 +56,12 @@ def run_bounded(
     finally:
         os.close(reading)
         status = _end(child)
-    problem = f"its process died (wait status {status})"
+    reason = f"its process died (wait status {status})"
     if not ended:
-        problem = f"it did not finish within {slowest * max_seconds:g} s"
+        reason = f"it did not finish within {slowest * max_seconds:g} s"
     elif os.WIFSIGNALED(status) and os.WTERMSIG(status) == signal.SIGPROF:
-        problem = f"it did not finish within {max_seconds:g} s of CPU time"
-    return _value(data, problem)  # type: ignore[no-any-return]
+        reason = f"it did not finish within {max_seconds:g} s of CPU time"
+    return _value(data, reason)  # type: ignore[no-any-return]
 
 
 def _child(
