@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import json
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Optional
 
-from . import seed
+from . import disk_image, seed
 from .boot_kernel import DISK
 from .command import LabError, run
 from .domain import domain_name, mac_address
@@ -42,7 +41,7 @@ class OwnImage:
         if not path.is_file():
             raise LabError(f"vm.image: given {path}, which is not a file; {allowed}")
         try:
-            image = json.loads(run(["qemu-img", "info", "--output=json", str(path)], timeout_s=30))
+            image = disk_image.inspect(path.absolute())
         except LabError as error:
             raise LabError(f"vm.image: given {path} ({error}); {allowed}") from None
         if image["format"] not in FORMATS:
