@@ -15,7 +15,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.oci.life import PACKED_COPIES, PACKED_IMAGE
 from ..plugin_utils.images import copies
 from ..plugin_utils.images.containers import STEPS
-from ..plugin_utils.images.store import Store
+from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
@@ -40,7 +40,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {**result, **answer, "wait": STEPS["wait"]}
 
     def _install(self, given: dict[str, Any], task_vars: Any, packed: Path) -> dict[str, Any]:
-        node, store = task_vars["inventory_hostname"], Store(Path(task_vars["testbed_state_dir"]))
+        node, store = task_vars["inventory_hostname"], store_for(task_vars, self._templar)
         containers = containers_for(given["system"], task_vars, self._templar, self._loader)
         image, spec = containers.prepare(node, store, task_vars["testbed_provider"] == "container")
         request = {

@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.cluster.service_nodes import remember_services
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems
-from ..plugin_utils.images.store import Store
+from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 
@@ -20,9 +19,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     """Fetch all images, so that a missing one is reported before any node changes."""
 
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
-        result, store = super().run(tmp, task_vars), Store(Path(task_vars["testbed_state_dir"]))
+        result = super().run(tmp, task_vars)
         self.validate_argument_spec({})
         try:
+            store = store_for(task_vars, self._templar)
             for containers in filter(None, (each.containers for each in CLUSTER_SYSTEMS.values())):
                 for node in () if self._task.check_mode else containers.members:
                     containers.prepare(node, store, task_vars["testbed_provider"] == "container")

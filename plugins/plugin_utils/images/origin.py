@@ -5,14 +5,17 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import re
-import subprocess
-import tarfile
 from dataclasses import dataclass
 from hashlib import sha256
+from itertools import islice
 from pathlib import Path
 
-from ..inputs.printable import printable
+from . import tar_stream
+from .archives import MOST_ENTRIES
+from .layout import read_small
+from .programs import output_of
 from .service import Container
 
 FILES = ("oci", "oci-archive", "docker-archive")
@@ -33,19 +36,13 @@ class Origin:
         """The value of skopeo's flag: as in Docker, a registry on loopback needs no certificate."""
         return "false" if re.match(r"docker://(localhost|127(\.\d+){3})(:\d+)?/", self.name) else "true"
 
-
-def output_of(*command: object, timeout_s: float = 3600) -> bytes:
-    """Run a program, and return its output; raises OSError."""
-    try:
-        done = subprocess.run(list(map(str, command)), capture_output=True, timeout=timeout_s, check=False)
-    except FileNotFoundError:
-        raise OSError(f"{command[0]} is missing; run: apt-get install skopeo umoci") from None
-    except subprocess.TimeoutExpired as error:
-        raise OSError(error) from None
-    if done.returncode:
-        reason = done.stderr.decode(errors="replace").strip().rpartition("msg=")[2]
-        raise OSError(f"{command[0]}: {printable(reason[-500:], 500)}")
-    return done.stdout
+    @property
+    def edition(self) -> list[int]:
+        """The size and time of an archive, as two archives can have the same index; empty for others."""
+        if self.store or not self.name.startswith(("oci-archive:", "docker-archive:")):
+            return []
+        status = Path(self.name.split(":")[1]).stat()
+        return [status.st_size, status.st_mtime_ns]
 
 
 def find(container: Container, folder: Path) -> Origin:
@@ -79,13 +76,13 @@ def manifest_digest(origin: Origin) -> str:
 
 def _index_digest(path: Path) -> str:
     if path.is_dir():
-        return sha256((path / INDEXES[0]).read_bytes()).hexdigest()
-    with contextlib.suppress(tarfile.TarError), tarfile.open(path, "r:") as archive:
-        for entry in archive:
-            if (
-                entry.name.removeprefix("./") in INDEXES
-                and entry.isfile()
-                and (file := archive.extractfile(entry))
-            ):
-                return sha256(file.read(2**20)).hexdigest()
-    return f"{path.stat().st_size} {path.stat().st_mtime_ns}"  # a compressed archive is slow to read
+        return sha256(read_small(path / INDEXES[0])).hexdigest()
+    status = path.stat()
+    if not path.is_file():
+        raise OSError(f"{path.name} is not a regular file")
+    with contextlib.suppress(ValueError), path.open("rb") as file:
+        for entry in islice(tar_stream.entries(file.read), MOST_ENTRIES):
+            if entry.name.removeprefix("./") in INDEXES and entry.kind == tar_stream.FILE:
+                return sha256(file.read(min(entry.stored, 2**20))).hexdigest()
+            file.seek(min(tar_stream.padded(entry.stored), status.st_size), os.SEEK_CUR)
+    return f"{status.st_size} {status.st_mtime_ns}"  # a compressed archive is slow to read

@@ -10,7 +10,7 @@ import json
 import os
 import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
 from hashlib import sha256
 from pathlib import Path
@@ -18,7 +18,13 @@ from typing import Any
 
 from ...module_utils.lab.paths import unpacked_images
 from ...module_utils.linux.files import read_json, write_json
-from .origin import Origin, manifest_digest, output_of
+from ...module_utils.values import parse_bytes
+from ..inputs.validation import InputError
+from .allowance import DEFAULT_BYTES, SETTING
+from .archives import checked_source
+from .layout import check_layers, check_types, is_gzipped
+from .origin import Origin, manifest_digest
+from .programs import output_of, size_watch
 
 
 def user_cache() -> Path:
@@ -38,7 +44,8 @@ class Image:
 class Store:
     """The cache. Images may have setuid programs and devices, so only its owner can enter it."""
 
-    def __init__(self, state_dir: Path):
+    def __init__(self, state_dir: Path, limit: int = DEFAULT_BYTES):
+        self.limit = limit
         self.unpacked = unpacked_images(user_cache() if os.geteuid() else state_dir)
         self.folder = self.unpacked.with_name("oci")
 
@@ -61,37 +68,101 @@ class Store:
         """Return the OCI layout in which an image has the tag `image`."""
         return self.folder / image.id
 
+    def _mark(self, image: Image) -> Path:
+        """Return the file which shows that an image's layers were checked."""
+        return self.folder / f"{image.id}.checked"
+
     def fetch(self, origin: Origin, platform: str) -> Image:
         """Return an image, which is fetched unless the cache has it; raises OSError or ValueError."""
-        record = self.folder / f"{sha256(ascii([origin, platform]).encode()).hexdigest()}.json"
+        key = ascii([origin, platform, *origin.edition])
+        record = self.folder / f"{sha256(key.encode()).hexdigest()}.json"
         with self._alone() as work:
-            if not record.exists():
+            if not (record.exists() and self._has(Image(**read_json(record)))):
                 write_json(record, asdict(self._copy(origin, platform, work)), durable=True)
             return Image(**read_json(record))
 
+    def _has(self, image: Image) -> bool:
+        """Whether the cache has a sound copy of an image. Releases up to 0.8 stored copies unchecked."""
+        if not self._mark(image).exists():
+            with contextlib.suppress(OSError, ValueError):
+                check_layers(self.layout(image), image.config, self.limit)
+                check_types(self.layout(image))
+                self._mark(image).touch()
+        return self._mark(image).exists() and self.layout(image).exists()
+
     def _copy(self, origin: Origin, platform: str, work: Path) -> Image:
-        name, digest, verify = origin.name, "", origin.verifies_tls
-        if origin.store:
-            # By its id: given a name without a tag, Docker saves every tag.
-            output_of(origin.store, "save", f"--output={work}/saved.tar", "--", origin.stamp)
-            name = f"docker-archive:{work}/saved.tar"
-        elif name.startswith("docker://"):
-            digest = origin.stamp or manifest_digest(origin)
-            name = re.sub(r"(@.*|:[\w.-]+)$", "", name) + f"@{digest}"
+        name, digest = self._source(origin, work)
         chosen = zip(("os", "arch", "variant"), platform.split("/"), strict=False)
         skopeo = ["skopeo", *(f"--override-{key}={value}" for key, value in chosen)]
         # The copy to an OCI layout drops the health check.
-        config = output_of(*skopeo, "inspect", "--config", "--raw", f"--tls-verify={verify}", name)
-        image = Image(own := sha256(config).hexdigest(), digest or f"sha256:{own}", json.loads(config))
-        if not self.layout(image).exists():
-            flags = [f"--src-tls-verify={verify}", "--remove-signatures", "--dest-compress-format=gzip"]
-            output_of(*skopeo, "copy", "--quiet", *flags, name, f"oci:{work}/layout:image")
-            (work / "layout").rename(self.layout(image))
+        config = output_of(
+            *skopeo, "inspect", "--config", "--raw", f"--tls-verify={origin.verifies_tls}", name
+        )
+        image = Image(own := sha256(config).hexdigest(), digest or f"sha256:{own}", _parsed(config))
+        if not self._has(image):
+            copy = [
+                *skopeo,
+                "copy",
+                "--quiet",
+                f"--src-tls-verify={origin.verifies_tls}",
+                "--remove-signatures",
+            ]
+            layout = self._checked_copy([*copy, name], image, work / "layout")
+            if not is_gzipped(layout):
+                convert = [*copy, "--dest-compress-format=gzip", f"oci:{layout}:image"]
+                layout = self._checked_copy(convert, image, work / "gzipped")
+            check_types(layout)
+            self._discard(image)
+            layout.rename(self.layout(image))
+            self._mark(image).touch()
         return image
+
+    def _source(self, origin: Origin, work: Path) -> tuple[str, str]:
+        """Return the name that skopeo may read, and the registry's digest."""
+        if origin.store:
+            (saved := work / "saved").mkdir()
+            # By its id: given a name without a tag, Docker saves every tag.
+            save = [origin.store, "save", f"--output={saved}/image.tar", "--", origin.stamp]
+            output_of(*save, watch=size_watch(saved, self.limit))
+            return checked_source(f"docker-archive:{saved}/image.tar", work, self.limit), ""
+        if origin.name.startswith("docker://"):
+            digest = origin.stamp or manifest_digest(origin)
+            return re.sub(r"(@.*|:[\w.-]+)$", "", origin.name) + f"@{digest}", digest
+        return checked_source(origin.name, work, self.limit), ""
+
+    def _checked_copy(self, command: list[str], image: Image, layout: Path) -> Path:
+        output_of(*command, f"oci:{layout}:image", watch=size_watch(layout, self.limit))
+        check_layers(layout, image.config, self.limit)
+        return layout
+
+    def _discard(self, image: Image) -> None:
+        self._mark(image).unlink(missing_ok=True)
+        for folder in filter(Path.exists, (self.unpacked / image.id, self.layout(image))):
+            shutil.rmtree(folder)
 
     def unpack(self, image: Image) -> None:
         """Unpack an image for the nodes on this machine, unless that is done; raises OSError."""
         with self._alone() as work:
             if not (self.unpacked / image.id).exists():
-                output_of("umoci", "raw", "unpack", f"--image={self.layout(image)}:image", work / "root")
+                try:
+                    output_of("umoci", "raw", "unpack", f"--image={self.layout(image)}:image", work / "root")
+                except OSError:
+                    self._discard(image)
+                    raise
                 (work / "root").rename(self.unpacked / image.id)
+
+
+def store_for(task_vars: Mapping[str, Any], templar: Any) -> Store:
+    """Return the cache as a task's variables set it up; raises InputError."""
+    try:
+        limit = parse_bytes(templar.template(task_vars.get(SETTING, DEFAULT_BYTES)))
+    except ValueError as error:
+        raise InputError([f"{SETTING}: {error}"]) from None
+    return Store(Path(task_vars["testbed_state_dir"]), limit)
+
+
+def _parsed(config: bytes) -> dict[str, Any]:
+    with contextlib.suppress(ValueError, RecursionError):
+        if isinstance(parsed := json.loads(config), dict):
+            return parsed
+    raise ValueError("its configuration is not valid")
