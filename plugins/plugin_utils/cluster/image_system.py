@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...module_utils.oci.installed import HOME, IMAGES, ROOT, UNIT
 from ..images.containers import RENEW, Containers
-from ..images.reading import Compose, ComposeFile, of_container
+from ..images.reading import Compose, ComposeFile, of_container, project_of
 from ..inputs.validation import Source
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ def with_unit(data: Any, source: Source) -> Any:
 def read_compose(compose: Compose, role: Path, source: Source, variables: Mapping[str, str]) -> Containers:
     """Return the services of a system, resolved with further variables; raises InputError."""
     file = ComposeFile([role / name for name in compose.files], compose.profiles, variables)
-    return file.containers(role.name, compose, source)
+    return file.containers(role.name, compose, source, project_of(role))
 
 
 def complete(system: System, role: Path, source: Source) -> Containers | None:

@@ -21,7 +21,9 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
 from . import copies
 from .compose import Project, node_name
+from .compose_inputs import Inputs
 from .containers import EVERY_NODE, Containers, Member
+from .exposure import Boundary, input_warnings, mount_warnings
 from .resolving import is_resolved, resolve, with_override
 from .service import Container, Reference
 
@@ -39,10 +41,16 @@ class Compose(HandWritten):
     images: dict[str, Reference] = Field(default={})
 
 
+def project_of(role: Path) -> Path:
+    """Return the project that has a role in its `roles/`; a role elsewhere is its own project."""
+    return (role.parents[1] if role.parent.name == "roles" else role).resolve()
+
+
 def of_container(container: Container, role: Path, source: Source) -> Containers:
     """Return the containers of a system with one image; raises InputError."""
     containers = Containers({EVERY_NODE: Member("container", container)}, role, source)
-    _check_volumes(containers, [Path("/")])  # the user has written these paths for the testbed
+    # The user has written these paths for the testbed.
+    _check_volumes(containers, [Path("/")], Boundary(project_of(role), role))
     return containers
 
 
@@ -61,7 +69,7 @@ class ComposeFile:
             data["built_as"] = f"{data['name']}-" if "name" in data else f"{default}_"
         self.project = parse_model(Project, data, self.source)
 
-    def containers(self, system: str, settings: Compose, source: Source) -> Containers:
+    def containers(self, system: str, settings: Compose, source: Source, project: Path) -> Containers:
         """Return one member for each service; `source` is that of the settings. Raises InputError."""
         services, jobs = self.project.services, {*settings.jobs, *self.project.awaited(JOB)}
         if problems := list(self._setting_problems(settings, jobs)):
@@ -100,10 +108,13 @@ class ComposeFile:
         )
         texts = [] if is_resolved(self.files) else [path.read_text("latin-1") for path in self.files]
         words = frozenset(re.findall(r"\w+", " ".join(texts)))
-        containers = Containers(members, self.folder, self.source, list(self._warnings()), build, words)
-        _check_volumes(
-            containers, [copies.absolute(path, self.folder) for path in (".", *settings.copy_from)]
+        boundary = Boundary(
+            project, self.folder, [copies.absolute(path, self.folder) for path in settings.copy_from]
         )
+        containers = Containers(
+            members, self.folder, self.source, list(self._warnings(boundary)), build, words
+        )
+        _check_volumes(containers, [self.folder, *boundary.consented], boundary)
         return containers
 
     def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
@@ -118,14 +129,17 @@ class ComposeFile:
             for name in sorted(set(getattr(settings, key)) - names):
                 yield f"compose.{key}: {not_allowed(name, names)}"
 
-    def _warnings(self) -> Iterator[str]:
+    def _warnings(self, boundary: Boundary) -> Iterator[str]:
         if ignored := self.project.ignored:
             yield f"{self.source.name}: the testbed ignores {listed(ignored)}"
         if self._unset:
             yield f"{self.source.name}: variables that are not set are empty: {', '.join(self._unset)}"
+        if not is_resolved(self.files):
+            lines = input_warnings(Inputs(self.files), self.project.services.values(), boundary)
+            yield from (f"{self.source.name}: {line}" for line in lines)
 
 
-def _check_volumes(containers: Containers, allowed: Sequence[Path]) -> None:
+def _check_volumes(containers: Containers, allowed: Sequence[Path], boundary: Boundary) -> None:
     by_key = {each.key: each.container for each in containers.members.values()}
     for container in by_key.values():
         copies.locate(container, containers.folder)
@@ -134,6 +148,9 @@ def _check_volumes(containers: Containers, allowed: Sequence[Path]) -> None:
     problems += [(key, why) for path, key in sources.items() if (why := copies.source_problem(path, allowed))]
     if problems:
         raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
+    containers.warnings.extend(
+        f"{containers.source.name}: {line}" for line in mount_warnings(sources, boundary)
+    )
     if shared := copies.shared_files(by_key):
         containers.warnings.append(
             f"{containers.source.name}: each service gets its own copy of {listed(shared)}"

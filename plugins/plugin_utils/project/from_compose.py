@@ -69,7 +69,7 @@ def from_compose(
             for each in request.copy_from
         ],
     )
-    containers = file.containers(name, settings, Source(file.source.name))
+    containers = file.containers(name, settings, Source(file.source.name), project.resolve())
     if problems := list(containers.unbuilt()):
         raise file.source.refused(problems)
     for warning in containers.warnings:
