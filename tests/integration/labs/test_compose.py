@@ -156,3 +156,17 @@ def test_a_service_in_a_crash_loop_stops_the_run_and_shows_its_output(tmp_path):
         assert "no queue" in call(tmp_path, "ssh", "worker", "--", *inside)
         replace(tmp_path / "compose.yaml", "infinity", "1")
         assert "Its last output: no queue" in call(tmp_path, "run", scenario.stem, status=2)
+
+
+def test_up_warns_of_secrets_once_and_refuses_an_image_past_the_limit(tmp_path, monkeypatch):
+    monkeypatch.setenv("OWN_TOKEN", "hunter2")
+    write_image(tmp_path / "image.tar", [tar_of({"file": bytes(2**21)})], Cmd=["file"])
+    service = {"image": "docker-archive:image.tar", "environment": ["OWN_TOKEN"]}
+    (tmp_path / "compose.yaml").write_text(yaml.safe_dump({"services": {"a": service, "b": service}}))
+    outputs = [call(tmp_path, "new", "imglimit", "--compose", "compose.yaml")]
+    edit(tmp_path / "inventories/imglimit/cluster.yml", subnet="10.77.102.0/24")
+    (variables := tmp_path / "inventories/imglimit/group_vars").mkdir()
+    (variables / "all.yml").write_text("testbed_max_image_size: 1M")
+    outputs.append(call(tmp_path, "up", status=12))
+    assert "more than 1 MiB; to allow that, raise testbed_max_image_size" in outputs[1]
+    assert [(each.count("OWN_TOKEN"), "hunter2" in each) for each in outputs] == [(1, False)] * 2
