@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
+from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -30,29 +30,48 @@ class Inputs:
     def __init__(self, files: Sequence[Path]):
         self.files: set[Path] = set(filter(Path.is_symlink, files))
         self.names: set[str] = set()
-        self.has_remote_files = False
+        self.unchecked: set[str] = set()
         self._visited: set[tuple[str, str]] = set()
         self.defaults = self._env_file(files[0].with_name(".env"))
         for path in files:
             self._compose_file(path, files[0].parent, {**self.defaults, **os.environ})
 
+    def _read(self, path: Path) -> str:
+        """Return the text of a regular file. The files of /proc have no size, and may never end."""
+        try:
+            size = path.stat().st_size if path.is_file() else 0
+            if size <= LARGEST_FILE:
+                return path.read_text("utf-8-sig", "replace") if size else ""
+        except OSError:
+            return ""  # then Compose has not read it either
+        self.unchecked.add(os.path.relpath(path))
+        return ""
+
+    def _documents(self, path: Path) -> list[Any]:
+        """Return the YAML documents of a file, with all values as strings, and no tags such as !override."""
+        try:
+            return list(yaml.load_all(self._read(path), yaml.BaseLoader))
+        except (yaml.YAMLError, RecursionError):
+            self.unchecked.add(os.path.relpath(path))
+            return []
+
     def _env_file(self, path: Path) -> dict[str, str]:
         self.files.add(path)
         values: dict[str, str] = {}
-        for match in ASSIGNMENT.finditer(_read(path)):
+        for match in ASSIGNMENT.finditer(self._read(path)):
             if match[2] is None:
                 self.names.add(match[1])
             else:
                 self.names |= referenced(match[2])
                 value = match[2].partition(" #")[0].strip().strip("'\"")
-                values[match[1]] = interpolate(value, {**values, **os.environ})
+                values[match[1]] = interpolate(value, ChainMap(os.environ, values))
         return values
 
     def _compose_file(self, path: Path, folder: Path, variables: Variables) -> None:
         if (visit := (os.path.realpath(path), os.path.realpath(folder))) in self._visited:
             return
         self._visited.add(visit)
-        for key, value in _pairs(_documents(path)):
+        for key, value in _pairs(self._documents(path)):
             if isinstance(value, str):
                 self.names |= referenced(value)
             if key == "environment":
@@ -82,15 +101,8 @@ class Inputs:
         listed = value if isinstance(value, list) else [value]
         given = (each.get("path") if isinstance(each, dict) else each for each in listed)
         texts = [interpolate(each, variables) for each in given if isinstance(each, str)]
-        self.has_remote_files |= any(map(REMOTE.match, texts))
+        self.unchecked |= {"a remote file" for each in texts if REMOTE.match(each)}
         return [Path(os.path.normpath(folder / os.path.expanduser(each))) for each in texts]  # noqa: PTH111
-
-
-def _read(path: Path) -> str:
-    with contextlib.suppress(OSError):
-        if path.is_file() and 0 < path.stat().st_size <= LARGEST_FILE:
-            return path.read_text("utf-8-sig", "replace")
-    return ""
 
 
 def referenced(text: str) -> set[str]:
@@ -112,14 +124,6 @@ def interpolate(text: str, variables: Variables) -> str:
     for _ in range(MOST_NESTING):
         text = REFERENCE.sub(replace, text)[:LARGEST_FILE]
     return text.replace("\0", "$")
-
-
-def _documents(path: Path) -> list[Any]:
-    """Return the YAML documents of a file, with strings for all values and without tags such as !override."""
-    try:
-        return list(yaml.load_all(_read(path), yaml.BaseLoader))
-    except (yaml.YAMLError, RecursionError):  # Compose reports these
-        return []
 
 
 def _pairs(data: Any) -> Iterator[tuple[Any, Any]]:

@@ -55,13 +55,14 @@ def input_warnings(inputs: Inputs, containers: Iterable[Container], boundary: Bo
         )
     if names := _listed(_sent_variables(inputs, containers)):
         yield f"nodes get variables of this machine's environment: {names}; set them in .env instead"
-    if inputs.has_remote_files:
-        yield "it includes a remote file, which can send nodes any file or variable of this machine"
+    if unchecked := _listed(inputs.unchecked):
+        yield f"the testbed cannot check which files and variables nodes get through {unchecked}"
 
 
 def _is_exposed(path: Path, boundary: Boundary) -> bool:
     real = Path(os.path.realpath(path))
-    return os.path.lexists(real) and (boundary.is_outside(real) or bool(boundary.private_folder(real)))
+    is_read = os.path.lexists(real) and not real.is_dir()  # `.env` may be a virtual environment
+    return is_read and (boundary.is_outside(real) or bool(boundary.private_folder(real)))
 
 
 def _sent_variables(inputs: Inputs, containers: Iterable[Container]) -> Iterator[str]:
@@ -89,14 +90,8 @@ def mount_warnings(sources: Iterable[Path], boundary: Boundary) -> Iterator[str]
 
 def _sent_part(container: Container) -> dict[str, Any]:
     """Return the settings that reach a node."""
-    unused = {
-        "ports": True,
-        "expose": True,
-        "labels": True,
-        "build": True,
-        "volumes": {"__all__": {"source"}},
-    }
-    return container.model_dump(exclude=unused, exclude_defaults=True)  # type: ignore[arg-type]
+    unused: dict[str, Any] = dict.fromkeys(("ports", "expose", "labels", "build"), True)
+    return container.model_dump(exclude=unused | {"volumes": {"__all__": {"source"}}}, exclude_defaults=True)
 
 
 def _letters(value: Any) -> str:

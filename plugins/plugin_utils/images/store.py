@@ -94,28 +94,25 @@ class Store:
         name, digest = self._source(origin, work)
         chosen = zip(("os", "arch", "variant"), platform.split("/"), strict=False)
         skopeo = ["skopeo", *(f"--override-{key}={value}" for key, value in chosen)]
+        verify = origin.verifies_tls
         # The copy to an OCI layout drops the health check.
-        config = output_of(
-            *skopeo, "inspect", "--config", "--raw", f"--tls-verify={origin.verifies_tls}", name
-        )
+        config = output_of(*skopeo, "inspect", "--config", "--raw", f"--tls-verify={verify}", name)
         image = Image(own := sha256(config).hexdigest(), digest or f"sha256:{own}", _parsed(config))
         if not self._has(image):
-            copy = [
-                *skopeo,
-                "copy",
-                "--quiet",
-                f"--src-tls-verify={origin.verifies_tls}",
-                "--remove-signatures",
-            ]
-            layout = self._checked_copy([*copy, name], image, work / "layout")
-            if not is_gzipped(layout):
-                convert = [*copy, "--dest-compress-format=gzip", f"oci:{layout}:image"]
-                layout = self._checked_copy(convert, image, work / "gzipped")
-            check_types(layout)
-            self._discard(image)
-            layout.rename(self.layout(image))
-            self._mark(image).touch()
+            copy = [*skopeo, "copy", "--quiet", f"--src-tls-verify={verify}", "--remove-signatures"]
+            self._add(image, copy, name, work)
         return image
+
+    def _add(self, image: Image, copy: list[str], name: str, work: Path) -> None:
+        """Copy an image into the cache. Layers are converted only once their size is known."""
+        layout = self._checked_copy([*copy, name], image, work / "layout")
+        if not is_gzipped(layout):
+            convert = [*copy, "--dest-compress-format=gzip", f"oci:{layout}:image"]
+            layout = self._checked_copy(convert, image, work / "gzipped")
+        check_types(layout)
+        self._discard(image)
+        layout.rename(self.layout(image))
+        self._mark(image).touch()
 
     def _source(self, origin: Origin, work: Path) -> tuple[str, str]:
         """Return the name that skopeo may read, and the registry's digest."""

@@ -44,12 +44,14 @@ def test_includes_anchors_tags_and_long_forms_are_followed(project):
         "long.env",
     ]
     assert {project / name for name in expected} <= inputs.files
-    assert inputs.names == {"MERGED", "INNER", "ESCAPED"} and not inputs.has_remote_files
+    assert inputs.names == {"MERGED", "INNER", "ESCAPED"} and not inputs.unchecked
 
 
-def test_a_remote_file_is_noticed(project):
-    Path("compose.yaml").write_text("include: ['oci://127.0.0.1:1/shop']")
-    assert Inputs([project / "compose.yaml"]).has_remote_files
+def test_files_that_cannot_be_checked_are_noted(project):
+    Path("compose.yaml").write_text("include: ['oci://127.0.0.1:1/shop', large.yaml, anchors.yaml]")
+    Path("large.yaml").write_text("#" * 2**21)
+    Path("anchors.yaml").write_text("{x-a: &a 1, x-b: &a 2}")  # valid, but not for PyYAML
+    assert Inputs([project / "compose.yaml"]).unchecked == {"a remote file", "large.yaml", "anchors.yaml"}
 
 
 @pytest.mark.parametrize(

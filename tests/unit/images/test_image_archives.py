@@ -5,14 +5,17 @@
 from __future__ import annotations
 
 import bz2
+import contextlib
 import gzip
 import hashlib
+import http.server
 import json
 import lzma
 import os
 import subprocess
 import sys
 import tarfile
+import threading
 from pathlib import Path
 
 import pytest
@@ -190,6 +193,31 @@ def test_a_store_that_writes_without_end_is_stopped(store, project, monkeypatch)
     monkeypatch.setenv("PATH", str(project), prepend=":")
     with pytest.raises(ValueError, match=TOO_LARGE):
         fetch(store, "docker-daemon:shop")
+
+
+class EndlessRegistry(http.server.BaseHTTPRequestHandler):
+    """A registry with one image, whose layer never ends."""
+
+    LAYER, CONFIG, MANIFEST = list(layout_files([LAYER]).items())[:3]
+
+    def do_GET(self):
+        _name, content = self.MANIFEST if "/manifests/" in self.path else self.CONFIG
+        self.send_response(200)
+        self.send_header("Content-Type", "application/vnd.oci.image.manifest.v1+json")
+        self.end_headers()
+        with contextlib.suppress(ConnectionError):
+            while self.path.endswith(self.LAYER[0][-64:]):
+                self.wfile.write(self.LAYER[1] * 1000)
+            self.wfile.write(content)
+
+
+def test_a_download_without_end_is_stopped(store, project):
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), EndlessRegistry) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        with contextlib.ExitStack() as stack, pytest.raises(ValueError, match=TOO_LARGE):
+            stack.callback(server.shutdown)
+            fetch(Store(project, 2**20), f"docker://127.0.0.1:{server.server_port}/shop")
+    assert cached(store) == []
 
 
 @pytest.mark.parametrize("place", range(4), ids=["layer", "configuration", "manifest", "index"])
