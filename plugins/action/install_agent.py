@@ -10,6 +10,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.paths import CHECKSUM
 from ..plugin_utils.run.agent_archive import INSTALL, agent_archive
+from ..plugin_utils.run.node_command import run_command
 
 
 class ActionModule(ActionBase):
@@ -19,10 +20,10 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         archive = agent_archive()
         checksum = sha256(archive).hexdigest()
-        present = self._low_level_execute_command(f"cat {CHECKSUM}")["stdout"]
+        present = run_command(self, f"cat {CHECKSUM}")["stdout"]
         if present == checksum or self._task.check_mode:
             return {**result, "changed": present != checksum, "checksum": checksum}
-        done = self._low_level_execute_command(INSTALL, in_data=archive)
+        done = run_command(self, INSTALL, archive)
         if done["rc"] != 0:
             return {
                 **result,

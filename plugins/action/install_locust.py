@@ -10,6 +10,7 @@ from ..module_utils.paths import LOCUST
 from ..module_utils.values import not_allowed
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.run.locust_libraries import locust_archive
+from ..plugin_utils.run.node_command import run_command
 from ..plugin_utils.run.node_task import ask_agent
 
 ASK = "/usr/bin/python3 -c 'import os, sys; print(\"%d.%d\" % sys.version_info[:2], os.uname().machine)'"
@@ -30,16 +31,16 @@ class ActionModule(ActionBase):
             return {**result, "failed": True, "msg": f"Locust cannot be installed: {printable(error, 500)}"}
 
     def _install(self) -> bool:
-        platform = self._low_level_execute_command(ASK)["stdout"].strip()
+        platform = run_command(self, ASK)["stdout"].strip()
         if platform not in PLATFORMS:
             raise OSError(f"Python and processor: {not_allowed(platform, PLATFORMS)}")
         archive = locust_archive(*platform.split())
-        missing = self._low_level_execute_command(f"test -e {LOCUST / archive.stem}")["rc"] != 0
+        missing = run_command(self, f"test -e {LOCUST / archive.stem}")["rc"] != 0
         if missing and not self._task.check_mode:
             unpack = (
                 f"rm -rf {LOCUST} && mkdir {LOCUST} && tar -xoC {LOCUST} && touch {LOCUST / archive.stem}"
             )
-            done = self._low_level_execute_command(unpack, in_data=archive.read_bytes())
+            done = run_command(self, unpack, archive.read_bytes())
             if done["rc"] != 0:
                 raise OSError(done["stderr"].strip())
         return missing

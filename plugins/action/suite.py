@@ -10,6 +10,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
@@ -66,7 +67,7 @@ class ActionModule(ActionBase):
         if self._task.check_mode:
             statuses = [run.exit_status for run in runs if run.exit_status]
             return {**result, "failed": bool(statuses), "testbed_exit": next(iter(statuses), 0)}
-        return {**result, **_finish(Path(options["runs_dir"]), chosen, runs, child.stopped)}
+        return {**result, **_finish(Path(options["runs_dir"]), chosen, runs, child)}
 
 
 def _run_all(child, chosen, runs_dir, playbook, resets):
@@ -112,19 +113,22 @@ class Child:
     """The engine's process, or the running `ansible-playbook`. Ctrl-C is passed on, for a clean end."""
 
     def __init__(self, opened=None):
-        self.stopped = False
-        self.engine, self._process = EngineProcess(opened, self), None
+        self.engine, self._is_read = EngineProcess(opened, self), True
+
+    @property
+    def stopped(self):
+        return main_process.interrupted()
 
     def display(self, text):
-        if not self.stopped:  # this process's output is no longer read
+        if self._is_read:
             Display().display(text)
 
     def warning(self, text):
-        if not self.stopped:
+        if self._is_read:
             Display().warning(text)
 
     def __enter__(self):
-        # Ansible's main process passes Ctrl-C on to this one (SIGINT), and ends it a little later (SIGTERM).
+        # When Ansible's main process stops at once, it sends this one SIGINT, and a little later SIGTERM.
         self._handlers = {
             number: signal.signal(number, self._stop) for number in (signal.SIGINT, signal.SIGTERM)
         }
@@ -136,10 +140,8 @@ class Child:
             signal.signal(number, handler)
 
     def _stop(self, _number, _frame):
-        if not self.stopped and self._process:
-            self._process.send_signal(signal.SIGINT)
         main_process.interrupt()
-        self.stopped = True
+        self._is_read = False
 
     def run(self, arguments, limit_s):
         """Run a command, show its output, and kill it after `limit_s`; returns its exit status."""
@@ -153,29 +155,33 @@ class Child:
             errors="replace",
             env={**os.environ, **colour},
             start_new_session=True,
-        ) as self._process:
-            threading.Thread(target=_end, args=(self._process, limit_s), daemon=True).start()
-            for line in self._process.stdout:
+        ) as process:
+            threading.Thread(target=_end, args=(process, limit_s), daemon=True).start()
+            for line in process.stdout:
                 self.display(line.rstrip("\n"))
-        return self._process.returncode
+        return process.returncode
 
 
 def _end(process, limit_s):
     """Wait for a process, then kill the rest of its group, which could keep the output open forever."""
-    with contextlib.suppress(subprocess.TimeoutExpired):
-        process.wait(limit_s)
+    deadline_s, is_told = time.monotonic() + limit_s, False
+    while process.returncode is None and time.monotonic() < deadline_s:
+        if main_process.interrupted() and not is_told:
+            process.send_signal(signal.SIGINT)
+            is_told = True
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(0.1)
     with contextlib.suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGKILL)
 
 
-def _finish(runs_dir, chosen, runs, stopped):
+def _finish(runs_dir, chosen, runs, child):
     """Write the suite's record and summary; returns the fields of the task's result."""
     folder = run_folder.free_folder(runs_dir, run_folder.run_name("suite", datetime.now(UTC)))
-    record = suite.as_record(folder.name, chosen, runs, stopped)
+    record = suite.as_record(folder.name, chosen, runs, child.stopped)
     write_json(folder / "suite.json", record)
     write_text(folder / "suite.md", suite.markdown(record))
-    if not stopped:
-        Display().display(f"\n{suite.table(record)}\n\nsuite  {os.path.relpath(folder / 'suite.md')}")
+    child.display(f"\n{suite.table(record)}\n\nsuite  {os.path.relpath(folder / 'suite.md')}")
     status = outcome.VERDICTS[record["verdict"]]
     return {
         "changed": True,

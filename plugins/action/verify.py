@@ -17,6 +17,8 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.run.main_process import is_quiet
 
 TIMEOUT_S = 600
+PLUGIN = f"{__package__.rpartition('.')[0]}.plugin_utils.run.verify_plugin"
+COLLECTIONS = Path(__file__).parents[5]
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 
 
@@ -72,7 +74,8 @@ def checks_environment(sources: list[str]) -> dict[str, str]:
     """
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     inventory = ",".join(source for source in sources if "," not in source)
-    shared = os.pathsep.join(filter(None, [str(ROLES / "service/tests"), os.environ.get("PYTHONPATH")]))
+    folders = [str(ROLES / "service/tests"), str(COLLECTIONS), os.environ.get("PYTHONPATH")]
+    shared = os.pathsep.join(filter(None, folders))
     return {
         **os.environ,
         "PATH": path,
@@ -95,6 +98,8 @@ def verify_command(folders: list[Path], junit: Path) -> list[str]:
         "no:cacheprovider",
         "-p",
         "testinfra.plugin",
+        "-p",
+        PLUGIN,
         "--disable-plugin-autoload",
         "-c",
         "/dev/null",

@@ -14,6 +14,7 @@ description:
   - During a run, the first Ctrl-C (SIGINT or SIGTERM) reverts all faults, then collects and judges the
     records; the verdict is C(unknown). Before the start instant, the run does not start at all. The second
     Ctrl-C stops at once and prints what is left to do.
+  - If the output is closed, as by C(| head), a run ends as after the first Ctrl-C.
   - Gives M(foundation.testbed.carry_out) the terminal for its live view. Without a terminal, or if E(TERM) is
     C(dumb) or E(CI) is set, the module prints a line every few seconds.
   - Removes control characters from the nodes' output, except for line breaks and colours.
@@ -24,9 +25,12 @@ requirements:
     C(ANSIBLE_CALLBACKS_ENABLED=foundation.testbed.verdict,foundation.testbed.live)
 """
 
+import _thread
+import contextlib
 import os
 import signal
 import sys
+import time
 from pathlib import Path
 
 from ansible import constants, context
@@ -36,6 +40,8 @@ from ..plugin_utils.inputs.printable import Terminal
 from ..plugin_utils.run import main_process
 
 INTERRUPTED = 99
+# Seconds for Ansible to end by itself after a stop; it may wait for a worker, or for its output.
+EXIT_S = 2.0
 CAMPAIGNS = ("search", "regress")
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
@@ -43,21 +49,26 @@ SIGNALS = (signal.SIGINT, signal.SIGTERM)
 LONG_TASKS = ("carry_out", "suite", "pipeline", *CAMPAIGNS)
 LONG_TASK_POLL_S = 0.03
 # Phase of the run once a task with this module has started; the engine names the phases itself.
-PHASES = {"compile": "before", "watch": "during", "collect": "after", "pipeline": "pipeline"}
-PHASES.update(dict.fromkeys(CAMPAIGNS, "campaign"))
+BEGINS = {"compile": "before", "suite": "suite", "pipeline": "pipeline"} | dict.fromkeys(
+    CAMPAIGNS, "campaign"
+)
+PHASES = BEGINS | {"carry_out": "before", "watch": "during", "collect": "after"}
 FIRST_WORDS = {
     "before": "Interrupted: the run will not start. Healing the nodes that wait for it.",
     "during": "Interrupted: reverting all faults, then collecting and judging the records.",
     "ending": "Interrupted: collecting and judging the records now.",
+    "suite": "Interrupted: ending the current run, and skipping the rest.",
     "pipeline": "Interrupted: ending the active stages, then removing their clusters.",
     "campaign": "Interrupted: reverting all faults, then reporting the results so far.",
 }
 AGAIN = "Press Ctrl-C again to stop at once."
 LAST_WORDS = {
+    "outside": "Stopped. Repeat the command to finish it, or clean up with `testbed heal` or `testbed down`.",
     "before": "Stopped. Nodes that are already armed will still start the run.",
     "during": "Stopped. The run continues on the nodes, and every fault ends by itself at its planned time.",
     "ending": "Stopped before the records were collected.",
     "after": "Stopped before the records were judged.",
+    "suite": "Stopped. The current run still reverts its faults and is judged in the background.",
     "pipeline": "Stopped. The active stages still end in the background, and remove their clusters.",
     "campaign": "Stopped. The labs still revert their faults and clean up in the background.",
 }
@@ -78,19 +89,20 @@ class CallbackModule(CallbackBase):
         self.stopped, self.poll_s = False, constants.DEFAULT_INTERNAL_POLL_INTERVAL
 
     def v2_playbook_on_start(self, playbook):
-        Terminal.install()
+        Terminal.install().on_loss = main_process.interrupt
         main_process.limit_memory()
+        self.hold()
 
     def v2_playbook_on_task_start(self, task, is_conditional):
         if self.stopped:  # a catch-all handler may have swallowed the exception
             raise KeyboardInterrupt
         name = step_of(task)
         constants.DEFAULT_INTERNAL_POLL_INTERVAL = LONG_TASK_POLL_S if name in LONG_TASKS else self.poll_s
-        if name in ("compile", "pipeline", *CAMPAIGNS):
-            main_process.forget_interrupt()
+        if name in BEGINS:
+            if not getattr(sys.stdout, "is_lost", False):
+                main_process.forget_interrupt()
             main_process.remember_terminal()
-            self.hold()
-        if self.handlers and name in PHASES:
+        if name in PHASES:
             main_process.enter(PHASES[name])
 
     def v2_runner_on_ok(self, result):
@@ -98,15 +110,15 @@ class CallbackModule(CallbackBase):
             self.folder = result.result.get("folder")
         if step_of(result.task) == "watch" and not main_process.interrupted():
             main_process.enter("ending")
-        if step_of(result.task) in ("judge", *CAMPAIGNS):
-            self.release()
+        if step_of(result.task) in ("judge", "suite", *CAMPAIGNS):
+            main_process.enter("outside")
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
-        if step_of(result.task) in ("compile", "carry_out", "admit", "judge", *CAMPAIGNS):
-            self.release()
+        if step_of(result.task) in ("compile", "carry_out", "admit", "judge", "suite", *CAMPAIGNS):
+            main_process.enter("outside")
 
     def v2_playbook_on_stats(self, stats):
-        self.release()
+        main_process.enter("outside")
 
     def hold(self):
         """Take over the signals."""
@@ -120,13 +132,16 @@ class CallbackModule(CallbackBase):
         self.handlers = {}
 
     def heed(self, number, frame):
-        """Ask the run to stop; on the second signal, or after the run, stop at once as Ansible does."""
+        """Ask the run to stop; on the second signal, or outside a run, stop at once as Ansible does."""
         if os.getpid() != self.pid:
             return  # a newly forked worker; the main process gets the signal too
         if main_process.phase() in FIRST_WORDS and not main_process.interrupted():
             main_process.interrupt()
+            if main_process.phase() == "suite":
+                main_process.exit_later(INTERRUPTED)
             say(f"{FIRST_WORDS[main_process.phase()]} {AGAIN}")
             return
+        _thread.start_new_thread(exit_soon, ())  # `threading` has locks, which this thread may hold
         say(f"{LAST_WORDS[main_process.phase()]}{self.what_is_left()}")
         handler = self.handlers[number]
         self.stopped = True
@@ -137,7 +152,7 @@ class CallbackModule(CallbackBase):
 
     def what_is_left(self):
         """Return the commands that heal the nodes and judge the records."""
-        if main_process.phase() in ("pipeline", "campaign"):
+        if main_process.phase() in ("outside", "suite", "pipeline", "campaign"):
             return ""
         sources = "".join(f" -i {short_name(source)}" for source in context.CLIARGS.get("inventory") or ())
         playbook = f"ansible-playbook{sources} foundation.testbed"
@@ -149,6 +164,12 @@ class CallbackModule(CallbackBase):
             )
             lines.append(f"Judge it with: {playbook}.report -e run={folder.name}{elsewhere}")
         return "".join(f"\n{line}" for line in lines)
+
+
+def exit_soon():
+    """End this process, whatever it is waiting for."""
+    time.sleep(EXIT_S)
+    os._exit(INTERRUPTED)
 
 
 def exit_as_interrupted(_unraisable):
@@ -171,4 +192,5 @@ def short_name(source):
 
 def say(text):
     """Write to stderr without buffers, which may be in use when a signal arrives."""
-    os.write(2, f"\n{text}\n".encode())
+    with contextlib.suppress(OSError):
+        os.write(2, f"\n{text}\n".encode())

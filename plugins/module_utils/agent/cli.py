@@ -40,6 +40,13 @@ def revert(run: str, fault: str = "") -> None:
         part("recover").revert_run(run)
 
 
+def serve() -> None:
+    """Be the standing agent; a slow host takes seconds to import that."""
+    with part("heartbeat").beating():
+        standing = part("serve")
+    standing.serve()
+
+
 def part(name: str) -> Any:
     """Import a module of the agent."""
     return import_module(f"{__package__}.{name}")
@@ -58,7 +65,7 @@ VERBS: dict[str, Callable[..., Any]] = {
     "load": lambda folder, generator: part("generator").generate(folder, generator),
     "monitor": monitor,
     "container": lambda verb: import_module("..oci.life", __package__).main(verb),
-    "serve": lambda: part("serve").serve(),
+    "serve": serve,
     "revert": revert,
     "recover": lambda: part("recover").recover(),
     "heal": lambda run=None: say(part("heal").heal(run)),

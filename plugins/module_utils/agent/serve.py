@@ -21,6 +21,7 @@ from ..fault import fault_class, fault_kinds
 from ..linux.tools import add_system_tools
 from ..paths import CHECKSUM
 from . import resetting, system, tasks
+from .heartbeat import beating, end_frozen
 
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.
 IDLE_S = 600.0
@@ -40,19 +41,28 @@ def _serve(checksum: Path, idle_s: float) -> None:
     own = _read(checksum)
     requests, answers = _take_streams()
     add_system_tools()
-    for kind in fault_kinds():
-        fault_class(kind)
+    with beating():
+        for kind in fault_kinds():
+            fault_class(kind)
     while select.select([requests], [], [], idle_s)[0] and (line := requests.readline()):
         request = json.loads(line)
+        if request.get("replaces"):
+            end_frozen(request["replaces"])
         if request["module"] == "clock":  # a fork would add to the reading's error
             _send(answers, {"wall_ns": time.time_ns()})
         elif _read(checksum) != own:
             return
-        elif request["module"] in WITHOUT_FORK:
-            _send(answers, _answer(request))
         else:
-            _import_ahead(request["arguments"])
-            _answer_in_child(request, answers)
+            _work_on(request, answers)
+
+
+@beating()
+def _work_on(request: dict[str, Any], answers: BinaryIO) -> None:
+    if request["module"] in WITHOUT_FORK:
+        _send(answers, _answer(request))
+    else:
+        _import_ahead(request["arguments"])
+        _answer_in_child(request, answers)
 
 
 def _read(checksum: Path) -> Optional[bytes]:
@@ -100,5 +110,6 @@ def _answer(request: dict[str, Any]) -> dict[str, Any]:
 
 
 def _send(answers: BinaryIO, answer: dict[str, Any]) -> None:
-    answers.write(json.dumps(answer).encode() + b"\n")
+    """Send an answer on a line of its own: a login script may still print in the background."""
+    answers.write(b"\n" + json.dumps(answer).encode() + b"\n")
     answers.flush()

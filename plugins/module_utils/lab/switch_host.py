@@ -10,6 +10,7 @@ import subprocess
 from typing import ClassVar, Optional
 
 from ..agent.lock import LOCK
+from ..remote_shell import ON_TERMINAL, framed, never_started, unframed
 from .command import LabError
 from .node import answers_ssh
 from .paths import LabPaths
@@ -35,7 +36,8 @@ class HostShell:
         self.address, self.port = str(settings["address"]), int(settings.get("port") or 22)
         options = [str(word) for word in settings.get("options") or ()]
         self.straight = straight(options)
-        self.command = [
+        self._sudo = ["sudo", "-n"] if settings.get("become") else []
+        self._login = [
             "ssh",
             *("-p", str(self.port)),
             *(("-i", str(settings["key"])) if settings.get("key") else ()),
@@ -46,19 +48,26 @@ class HostShell:
             *("-o", "ServerAliveInterval=2", "-o", "ServerAliveCountMax=2"),
             *options,
             self.address,
-            *(("sudo", "-n") if settings.get("become") else ()),
-            "sh",
         ]
+        self.command = [*self._login, *self._sudo, "sh"]
 
     def run(self, script: str, timeout_s: Optional[float] = None) -> str:
         """Run a script and return its output; the default timeout is twice `wait_s`. Raises LabError."""
         timeout_s = 2 * self.wait_s if timeout_s is None else timeout_s
+        done = self._run(self.command, script, timeout_s)
+        if self._sudo and never_started(done.returncode, done.stdout):
+            done = self._run([*self._login, ON_TERMINAL, *self._sudo, "sh"], script, timeout_s)
+        if done.returncode != 0:
+            raise LabError(f"ssh to {self.address}: {' '.join(done.stderr.split())}")
+        return unframed(done.stdout)
+
+    def _run(self, command: list[str], script: str, timeout_s: float) -> subprocess.CompletedProcess[str]:
         try:
-            done = subprocess.run(
-                self.command,
-                input=script,
+            return subprocess.run(
+                command,
+                input=framed(script),
                 capture_output=True,
-                text=True,
+                errors="replace",
                 check=False,
                 timeout=timeout_s,
             )
@@ -66,9 +75,6 @@ class HostShell:
             raise LabError("the command 'ssh' is not installed on the controller") from None
         except subprocess.TimeoutExpired:
             raise LabError(f"ssh to {self.address}: did not finish within {timeout_s:g} s") from None
-        if done.returncode != 0:
-            raise LabError(f"ssh to {self.address}: {' '.join(done.stderr.split())}")
-        return done.stdout
 
 
 def straight(options: list[str]) -> bool:

@@ -126,9 +126,11 @@ class Lab:
     def restore(self) -> None:
         """Leave the system as `testbed up` would: without the options and the damage of the last episode."""
         if self._last:
-            self._reset(self._last)
+            problems = self._reset(self._last)
             if self._last.plan.role_variables:
                 self.deploy(self._last.plan.scenario.system, {})
+            if problems:
+                raise LabUnusable(f"{problems[0]}; run `testbed heal`, then `testbed reset`")
 
     def _deploy_and_reset(self, run: Run) -> list[str]:
         self._is_outdated = False

@@ -105,8 +105,7 @@ class Labs:
                 if slot.job:
                     slot.process.call("run", slot.job.name, slot.job.scenario, slot.job.plant)
             work.show(len(working))
-            answered = wait([slot.process.pipe for slot in self._slots.values()], 0.25)
-            for number in [number for number, slot in self._slots.items() if slot.process.pipe in answered]:
+            for number in self._await_results():
                 try:
                     self._take_result(number, work)
                 except LabUnusable as error:
@@ -115,6 +114,12 @@ class Labs:
                     self._warn(f"Going on without lab {number}: {error.reason}")
                     self._close(number)
                     self._most = len(self._slots)
+
+    def _await_results(self) -> list[int]:
+        """Wait a moment; returns the labs that have a result, or have hung."""
+        processes = {number: slot.process for number, slot in self._slots.items()}
+        answered = wait([each.pipe for each in processes.values()], 0.25)
+        return [number for number, each in processes.items() if each.pipe in answered or each.has_hung()]
 
     def _adapt(self, work: Work) -> None:
         """Add labs where the machine has room, and rest some while it is starved."""

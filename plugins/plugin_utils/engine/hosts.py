@@ -16,7 +16,8 @@ from .admission import Admission
 from .answers import Answer
 from .run import Run
 
-ANSWER_S = 600.0
+# Seconds for an answer, and for fetching all records of a host.
+ANSWER_S, FETCH_S = 600.0, 1800.0
 
 
 @dataclass(frozen=True)

@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import os
 import re
 import sys
+from collections.abc import Callable
+from pathlib import Path
 from typing import Any, TextIO
 
 from ...module_utils.words import printable
@@ -19,11 +22,14 @@ _CONTROLS = re.compile(r"(\A\x1b\[\d+F\x1b\[J|\x1b\[[0-9;]*m)|[\x00-\x08\x0b-\x1
 class Terminal:
     """An output stream that keeps line breaks and colours, but removes other control characters.
 
-    Ansible itself prints the results of modules unfiltered.
+    Ansible itself prints the results of modules unfiltered, and hangs once a write has failed.
     """
 
     def __init__(self, stream: TextIO):
         self._stream, self._has_status, self.writes = stream, False, 0
+        self.is_lost = False
+        """Whether the stream takes no more output, as after `| head`. Later output is dropped."""
+        self.on_loss: Callable[[], None] = lambda: None
 
     @classmethod
     def install(cls) -> Terminal:
@@ -35,8 +41,7 @@ class Terminal:
     def status(self, line: str) -> None:
         """Show a line until the next one, or any other output, replaces it."""
         if line or self._has_status:
-            self._stream.write(f"\r\x1b[K{printable(line)}\r")
-            self._stream.flush()
+            self._send(f"\r\x1b[K{printable(line)}\r")
         self._has_status = bool(line)
 
     def write(self, text: str) -> int:
@@ -44,7 +49,24 @@ class Terminal:
         if isinstance(sys.stdout, Terminal):
             sys.stdout.status("")
         self.writes += 1
-        return self._stream.write(_CONTROLS.sub(lambda match: match[1] or "", text))
+        self._send(_CONTROLS.sub(lambda match: match[1] or "", text))
+        return len(text)
+
+    def flush(self) -> None:
+        """Write what the stream still holds."""
+        self._send("")
+
+    def _send(self, text: str) -> None:
+        try:
+            self._stream.write(text)
+            self._stream.flush()
+        except OSError as error:
+            with Path(os.devnull).open("wb") as nothing:
+                os.dup2(nothing.fileno(), self._stream.fileno())
+            self.is_lost = True
+            self.on_loss()
+            if not isinstance(error, BrokenPipeError):
+                print(f"The output cannot be written: {error.strerror}", file=sys.stderr)
 
     def __getattr__(self, name: str) -> Any:
         """Return any other attribute of the stream itself."""

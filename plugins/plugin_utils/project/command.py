@@ -17,14 +17,16 @@ from typing import Any, NoReturn
 
 import click
 
+from ...module_utils.remote_shell import framed, unframed
 from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from ..version import VERSION
-from .settings import ENVIRONMENT, HOSTS_ONLY
+from .settings import HOSTS_ONLY, default_environment
 
 ROOT = Path(__file__).parents[3]
 RUNS = Path("runs")
+LOGS_S = 60
 EPILOG = """Exit status: 0 pass, 10 fail, 11 unknown, 12 bad input, 13 cluster not healthy,
 4 host unreachable, 2 other error.
 
@@ -61,7 +63,7 @@ def environment() -> dict[str, str]:
     """Return the environment for the Ansible that is installed with this command."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
-    return {**ENVIRONMENT, **quiet, **os.environ, "PATH": path, "PWD": str(Path.cwd())}
+    return {**default_environment(), **quiet, **os.environ, "PATH": path, "PWD": str(Path.cwd())}
 
 
 def play(
@@ -317,13 +319,17 @@ def logs(inventory: Path, node: str | None) -> None:
     if node:
         command, variables = login(inventory, node)
         units = (f"--unit={unit}" for unit in variables.get("testbed_units", ()))
-        command.append(shlex.join(["journalctl", "--no-pager", "--lines=200", *units]))
+        script = shlex.join(["journalctl", "--no-pager", "--lines=200", *units])
         for path in map(shlex.quote, variables.get("testbed_log_paths", ())):
-            command.append(f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +")
-    done = subprocess.run(
-        command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", check=False
-    )
-    Terminal(sys.stdout).write(done.stdout)
+            script += f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +"
+        command.append(shlex.join(["/bin/sh", "-c", framed(f"exec 2>&1; {script}")]))
+    try:
+        done = subprocess.run(command, capture_output=True, errors="replace", check=False, timeout=LOGS_S)
+    except subprocess.TimeoutExpired:
+        click.echo(f"{node or command[-1]} gave no answer within {LOGS_S} s", err=True)
+        sys.exit(ExitStatus.UNREACHABLE)
+    output = unframed(done.stdout) if node else done.stdout
+    Terminal(sys.stdout).write(output + done.stderr if done.returncode else output)
     sys.exit(ExitStatus.TESTBED_FAILED if done.returncode else 0)
 
 

@@ -11,6 +11,7 @@ import os
 import shlex
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from pathlib import Path
@@ -30,14 +31,16 @@ from ..cluster.system_options import role_variables
 from ..cluster.systems import read_system
 from ..cluster.view import cluster_view
 from ..engine.resetting import ResetStep
+from ..engine.session import EXIT_S
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import parse_model
 from ..scenario.scenario import Scenario
+from . import main_process
 from .compiling import shared_state
 from .connections import connected
 from .provider_faults import lab_of
-from .suite import child_arguments
+from .suite import OVERHEAD_S, child_arguments
 
 Variables = Mapping[str, Any]
 RUNNING = "running"
@@ -81,7 +84,10 @@ def opened_lab(
             _deploy(
                 play, cluster, parsed.system, role_variables(parsed.options, cluster.options[parsed.system])
             )
-        hosts = stack.enter_context(connected(action, variables, [*cluster.nodes, *cluster.observers]))
+        names = [*cluster.nodes, *cluster.observers]
+        hosts = stack.enter_context(
+            connected(action, variables, names, lambda: user.interrupted() or main_process.interrupted())
+        )
         steps, deploy = reset_steps(variables, cluster), partial(_deploy, play, cluster)
         lab = Lab(hosts, cluster, user, folder / RUNNING / str(number), shared_state(cluster), steps, deploy)
         yield lab
@@ -138,12 +144,21 @@ def _play(
             [sys.executable, *arguments], stdin=subprocess.DEVNULL, stdout=output, stderr=output
         ) as child,
     ):
-        while child.returncode is None and not interrupted():
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                child.wait(0.2)
-        child.terminate()
+        _await_end(child, interrupted)
     if child.returncode and not interrupted():
         raise LabUnusable(f"{playbook}.yml failed; see {os.path.relpath(log)}", ExitStatus.TESTBED_FAILED)
     log.unlink()
     if child.returncode:
         raise LabUnusable("it was interrupted")
+
+
+def _await_end(child: subprocess.Popen[bytes], interrupted: Callable[[], bool]) -> None:
+    """Wait for a playbook; end it if it is interrupted or has hung."""
+    deadline_s = time.monotonic() + OVERHEAD_S
+    while child.returncode is None and not interrupted() and time.monotonic() < deadline_s:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            child.wait(0.2)
+    child.terminate()  # Ansible passes this on to its workers
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        child.wait(EXIT_S)
+    child.kill()

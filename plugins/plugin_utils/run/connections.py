@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import resource
 import shlex
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible import constants
@@ -19,20 +19,30 @@ from ansible.plugins.loader import become_loader, connection_loader
 from ...module_utils.paths import AGENT
 from ..engine.contained import ContainedHost
 from ..engine.hosts import Host, Hosts, Settings
-from ..engine.session import SessionHost
+from ..engine.logins import Logins
+from ..engine.session import GREET
+from ..engine.session_host import SessionHost
+from . import main_process
 from .agent_archive import agent_archive
+from .node_command import prepared_sudo, terminal_choices
 from .provider import InventoryProvider
 from .task_host import TaskHost
 
-SERVE = f"/usr/bin/python3 {AGENT} serve"
+SERVE = f"{GREET}; exec /usr/bin/python3 {AGENT} serve"
 OPEN_FILES = 8192
 
 
 @contextlib.contextmanager
-def connected(action: Any, task_vars: Mapping[str, Any], names: Iterable[str]) -> Iterator[Hosts]:
+def connected(
+    action: Any,
+    task_vars: Mapping[str, Any],
+    names: Iterable[str],
+    interrupted: Callable[[], bool] = main_process.interrupted,
+) -> Iterator[Hosts]:
     """Yield these hosts, with the options of the command line and of an action plugin's task."""
     _allow_open_files()
-    hosts = {name: _host(action, name, task_vars["hostvars"][name]) for name in names}
+    logins = Logins(task_vars["ansible_forks"])
+    hosts = {name: _host(action, name, task_vars["hostvars"][name], logins, interrupted) for name in names}
     try:
         yield Hosts(hosts, InventoryProvider(task_vars), agent_archive)
     finally:
@@ -47,15 +57,17 @@ def _allow_open_files() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, min(hard, OPEN_FILES)), hard))
 
 
-def _host(action: Any, name: str, variables: Mapping[str, Any]) -> Host:
+def _host(
+    action: Any, name: str, variables: Mapping[str, Any], logins: Logins, interrupted: Callable[[], bool]
+) -> Host:
     """Return a host with a lasting session, unless only Ansible can log in to it."""
     settings, connection = Settings.of(variables), _connection(action, name, variables)
-    command = _serve_command(connection, connection._play_context.executable)
-    if command is None:
+    serving = [_serve_command(connection, on_terminal) for on_terminal in terminal_choices(connection)]
+    if not all(serving):
         commands = _Commands(action._task, connection, connection._play_context, action._loader, None)
-        return ContainedHost(TaskHost(name, settings, commands))
+        return ContainedHost(TaskHost(name, settings, commands), logins, interrupted)
     retries = connection.get_option("reconnection_retries") if connection.transport == "ssh" else 0
-    return SessionHost(name, settings, command, int(retries))
+    return SessionHost(name, settings, serving, logins, interrupted, int(retries))
 
 
 class _Commands(ActionBase):  # type: ignore[misc]
@@ -66,19 +78,20 @@ class _Commands(ActionBase):  # type: ignore[misc]
         return {}
 
 
-def _serve_command(connection: Any, shell: str) -> list[str | bytes] | None:
-    """Return the command that starts a host's standing agent; None if it would ask for a password."""
+def _serve_command(connection: Any, on_terminal: bool) -> list[str | bytes]:
+    """Return the command that starts a host's standing agent; empty if it would ask for a password."""
     become, context, command = connection.become, connection._play_context, SERVE
     if become and (constants.BECOME_ALLOW_SAME_USER or context.become_user != context.remote_user):
-        command = become.build_become_command(command, connection._shell)
+        with prepared_sudo(become, on_terminal):
+            command = become.build_become_command(command, connection._shell)
         if become.prompt:
-            return None
+            return []
     if connection.transport == "local":
-        return [shell, "-c", command]
+        return [context.executable, "-c", command]
     if connection.transport != "ssh" or connection.get_option("password") or context.password:
-        return None
+        return []
     connection.host = connection.get_option("host") or context.remote_addr
-    remote = shlex.join([shell, "-c", command])
+    remote = shlex.join([context.executable, "-c", command])
     ssh = connection.get_option("ssh_executable")
     return list(connection._build_command(ssh, "ssh", "-T", connection.host, remote))
 

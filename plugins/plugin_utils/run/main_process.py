@@ -20,7 +20,7 @@ from ansible.utils.display import Display
 
 from ..engine.user import User
 
-PHASES = ("before", "during", "ending", "after", "pipeline", "campaign")
+PHASES = ("outside", "before", "during", "ending", "after", "suite", "pipeline", "campaign")
 _INTERRUPTED, _PHASE = mmap.mmap(-1, 1), mmap.mmap(-1, 1)  # shared with every process forked from here
 _TERMINAL: list[str] = []
 

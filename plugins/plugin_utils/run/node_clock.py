@@ -16,10 +16,15 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...module_utils.clock_reading import compare_clock
+from ...module_utils.remote_shell import BEGIN
 from ..inputs.printable import printable
+from .node_command import run_command
 
-# Answers each line of its input with the time.
-PROGRAM = "import sys, time\nfor _ in sys.stdin: print(time.time_ns(), flush=True)"
+# Marks the end of the login, then answers each line of its input with the time.
+PROGRAM = (
+    f"import sys, time\nprint(end={BEGIN!r}, flush=True)\n"
+    "for _ in sys.stdin: print(time.time_ns(), flush=True)"
+)
 # Seconds for all readings, including the login.
 TIMEOUT_S = 60.0
 MOST_ANSWER_BYTES = 100
@@ -46,6 +51,7 @@ def measure_clock_through(command: Sequence[str | bytes], timeout_s: float = TIM
         )
     with near, process:
         try:
+            _skip_login(near, deadline_s)
             return compare_clock(lambda: _parse_ns(_ask(near, deadline_s)))
         except TimeoutError:
             raise ValueError(f"no answer within {timeout_s:g} s") from None
@@ -55,20 +61,33 @@ def measure_clock_through(command: Sequence[str | bytes], timeout_s: float = TIM
             process.kill()
 
 
+def _skip_login(connection: socket.socket, deadline_s: float) -> None:
+    """Drop what login scripts print; raises TimeoutError or ConnectionError."""
+    last = b""
+    while not last.endswith(BEGIN.encode()):
+        last = last[-len(BEGIN) :] + _receive(connection, 1, deadline_s)
+
+
 def _ask(connection: socket.socket, deadline_s: float) -> str:
     """Send an empty line and return the answer; raises TimeoutError or ConnectionError."""
     answer = b""
     connection.sendall(b"\n")
     while not answer.endswith(b"\n") and len(answer) < MOST_ANSWER_BYTES:
-        connection.settimeout(max(deadline_s - time.monotonic(), 0.001))
-        if not (more := connection.recv(MOST_ANSWER_BYTES)):
-            raise ConnectionResetError
-        answer += more
+        answer += _receive(connection, MOST_ANSWER_BYTES, deadline_s)
     return answer.decode(errors="replace")
 
 
+def _receive(connection: socket.socket, most: int, deadline_s: float) -> bytes:
+    if (left_s := deadline_s - time.monotonic()) <= 0:
+        raise TimeoutError
+    connection.settimeout(left_s)
+    if not (data := connection.recv(most)):
+        raise ConnectionResetError
+    return data
+
+
 def _run_date(action: Any) -> str:
-    return str(action._low_level_execute_command("date +%s%N", executable="/bin/sh")["stdout"])
+    return str(run_command(action, "date +%s%N")["stdout"])
 
 
 def _parse_ns(answer: str) -> int:

@@ -17,6 +17,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ...module_utils.paths import AGENT, ENROLMENT
 from ..engine.answers import RETURNED, agent_failed, allowed
 from .agent_archive import rescue_archive
+from .node_command import run_command
 
 TASK = f"/usr/bin/python3 {AGENT} task"
 RESCUED = ("heal", "fault_info", "collect", "deployment")
@@ -55,13 +56,13 @@ def _module(action: Any) -> str:
 def ask_agent(action: Any, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
     """Let the agent run a module's task with these arguments, on the action plugin's host."""
     task = json.dumps({"module": module, "check": action._task.check_mode, "arguments": arguments})
-    done = action._low_level_execute_command(TASK, in_data=task.encode())
+    done = run_command(action, TASK, task.encode())
     answer = _answer(done, module)
     if answer is None and module in RESCUED:
         rescue = RESCUE.format(task=shlex.quote(task))
-        again = action._low_level_execute_command(rescue, in_data=rescue_archive())
-        answer, done = _answer(again, module), again if again["stderr"] else done
-    return agent_failed(done["stderr"] or done["stdout"]) if answer is None else answer
+        again = run_command(action, rescue, rescue_archive())
+        answer, done = _answer(again, module), again if again["stderr"].strip() else done
+    return agent_failed(done["stderr"].strip() or done["stdout"]) if answer is None else answer
 
 
 def _answer(done: dict[str, Any], module: str) -> dict[str, Any] | None:

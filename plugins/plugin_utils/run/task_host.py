@@ -4,9 +4,8 @@
 
 from __future__ import annotations
 
-import contextlib
-import resource
-from collections.abc import Iterator, Mapping
+import base64
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -15,9 +14,13 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ...module_utils.paths import packed_run, run_dir
 from ..engine.answers import Answer
 from ..engine.hosts import ANSWER_S, Host, Settings
+from ..inputs.printable import printable
 from ..records.node_archive import MOST_BYTES
 from .node_clock import measure_clock
+from .node_command import run_command
 from .node_task import ask_agent
+
+PIECE_BYTES = 2**22
 
 
 class TaskHost(Host):
@@ -39,27 +42,24 @@ class TaskHost(Host):
         return measure_clock(self._action)
 
     def fetch(self, run: str, target: Path) -> None:
-        """Copy the packed records of a run to a file."""
-        archive, connection = packed_run(run), self._action._connection
+        """Copy the packed records of a run to a file. A login script that prints would break sftp and scp."""
+        with target.open("wb") as file:
+            while file.write(self._piece(packed_run(run), file.tell() // PIECE_BYTES)) == PIECE_BYTES:
+                if file.tell() > MOST_BYTES:
+                    raise OSError(f"they are larger than {MOST_BYTES // 2**30} GiB")
+
+    def _piece(self, archive: Path, number: int) -> bytes:
+        read = f"dd if={archive} bs={PIECE_BYTES} skip={number} count=1 status=none"
         try:
-            if connection.become is not None:  # files are fetched as the login user
-                self._action._low_level_execute_command(f'[ -z "$SUDO_UID" ] || chown "$SUDO_UID" {archive}')
-            with file_size_limit(MOST_BYTES):
-                connection.fetch_file(str(archive), str(target))
+            done = run_command(self._action, f"test -r {archive} && {read} | base64 -w0")
+            if done["rc"] == 0:
+                return base64.b64decode(done["stdout"], validate=True)
         except AnsibleError as error:
-            raise OSError(str(error)) from None
+            raise OSError(printable(error, 500)) from None
+        except ValueError:
+            pass
+        raise OSError("it sent no archive")
 
     def forget(self, run: str) -> None:
         """Remove the packed records of a run."""
-        self._action._low_level_execute_command(f"rm {packed_run(run)}; touch {run_dir(run) / 'collected'}")
-
-
-@contextlib.contextmanager
-def file_size_limit(size: int) -> Iterator[None]:
-    """Limit files to `size` bytes, including those written by child processes such as sftp."""
-    before = resource.getrlimit(resource.RLIMIT_FSIZE)
-    resource.setrlimit(resource.RLIMIT_FSIZE, (size, before[1]))
-    try:
-        yield
-    finally:
-        resource.setrlimit(resource.RLIMIT_FSIZE, before)
+        run_command(self._action, f"rm {packed_run(run)}; touch {run_dir(run) / 'collected'}")

@@ -71,6 +71,7 @@ def controller(module, stdout, **arguments):
     action = SimpleNamespace(
         _task=SimpleNamespace(action=f"foundation.testbed.{module}", check_mode=False, args=arguments),
         validate_argument_spec=lambda specification: (None, {**dict.fromkeys(specification), **arguments}),
+        _connection=SimpleNamespace(become=None),
         _low_level_execute_command=execute,
     )
     return run_on_node(action, {"testbed_id": "inventory"}), commands
@@ -80,7 +81,7 @@ def test_only_what_is_documented_comes_back_from_a_node():
     text = {"changed": True, "stopped": ["a"], "ansible_facts": {"x": 1}, "add_host": {"host_name": "x"}}
     returned, ((command, task),) = controller("heal", json.dumps(text), testbed_id="t")
     assert returned == {"changed": True, "stopped": ["a"]}
-    assert command == "/usr/bin/python3 /usr/local/lib/foundation-testbed/agent task"
+    assert "/usr/bin/python3 /usr/local/lib/foundation-testbed/agent task" in command
     assert task == {"module": "heal", "check": False, "arguments": {"testbed_id": "t"}}
 
 

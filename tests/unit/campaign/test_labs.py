@@ -8,8 +8,10 @@ import contextlib
 import os
 import signal
 from types import SimpleNamespace
+from unittest import mock
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import lab_process
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
     LabUnusable,
 )
@@ -31,6 +33,7 @@ EPISODES = {
     "is unhealthy": lambda: Outcome(void=UNHEALTHY),
     "raises": lambda: 1 / 0,
     "is killed": lambda: os.kill(os.getpid(), signal.SIGKILL),
+    "freezes": lambda: os.kill(os.getpid(), signal.SIGSTOP),
     "is locked out": give_up,
 }
 
@@ -84,6 +87,36 @@ def test_a_lab_that_stays_broken_ends_the_work_and_is_still_closed(tmp_path, epi
     with pytest.raises(LabUnusable) as error:
         Script(tmp_path, *[episode] * 5).run()
     assert error.value.status == status and (tmp_path / "1").exists()
+
+
+def test_a_lab_that_hangs_in_an_episode_is_replaced(tmp_path, monkeypatch):
+    script = Script(tmp_path, "freezes", "passes")
+    monkeypatch.setattr(lab_process.LabProcess, "call", with_deadline_for("freezes"))
+    assert script.run().causes == [CRASHED, ""]
+
+
+def with_deadline_for(episode):
+    """Return a `call` that gives one episode no time."""
+    call = lab_process.LabProcess.call
+
+    def limited(process, *arguments):
+        with mock.patch.object(lab_process, "CALL_S", 0 if episode in arguments else 600):
+            call(process, *arguments)
+
+    return limited
+
+
+def test_a_lab_that_hangs_while_it_closes_is_killed_with_a_warning(monkeypatch):
+    @contextlib.contextmanager
+    def open_lab(_number, _user):
+        yield SimpleNamespace(check=lambda *_: {})
+        EPISODES["freezes"]()
+
+    monkeypatch.setattr(lab_process, "CLOSE_S", 0.1)
+    warnings = []
+    with Labs(open_lab, {}, 1, 1, warnings.append) as labs:
+        labs.check({})
+    assert warnings == ["Lab 1 was not restored: The lab's process hung, and was killed."]
 
 
 def test_the_work_goes_on_without_a_copy_that_cannot_be_made(tmp_path):

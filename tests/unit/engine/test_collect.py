@@ -4,19 +4,21 @@
 
 from __future__ import annotations
 
+import base64
 import io
 import json
+import re
 import tarfile
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.action.collect import ActionModule
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.records import archive_names
+from ansible_collections.foundation.testbed.plugins.module_utils.remote_shell import BEGIN, END, framed
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import collecting
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_task
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.task_host import file_size_limit
+from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_task, task_host
 
 RUN = "20260101T000000Z-etcd"
 ARCHIVE = f"/var/lib/foundation-testbed/{RUN}.tar.gz"
@@ -41,10 +43,16 @@ class Node:
     def __init__(self, archive):
         self.archive, self.fetched, self.commands = archive, [], []
 
-    def fetch_file(self, path, target):
-        self.fetched.append(path)
-        with open(target, "wb") as file:  # noqa: PTH123
-            file.write(self.archive)
+    def execute(self, command, answer):
+        """Return the output of a command; the agent gives this answer."""
+        if command == framed(node_task.TASK):
+            return json.dumps({"changed": True, **answer})
+        if piece := re.search(r"dd if=(\S+) bs=(\d+) skip=(\d+)", command):
+            size, number = int(piece[2]), int(piece[3])
+            self.fetched.append(piece[1])
+            return base64.b64encode(self.archive[number * size :][:size]).decode()
+        self.commands.append(command)
+        return ""
 
 
 @pytest.fixture
@@ -62,8 +70,7 @@ def collect(node, folder, monkeypatch, /, **answer):
     monkeypatch.setattr(collecting, "_comeback", lambda *_: {})
 
     def execute(command, in_data=None):
-        node.commands += [] if command == node_task.TASK else [command]
-        return {"stdout": json.dumps({"changed": True, **answer})}
+        return {"rc": 0, "stdout": f"Welcome{BEGIN}{node.execute(command, answer)}{END}Bye", "stderr": ""}
 
     monkeypatch.setattr(action, "_low_level_execute_command", execute)
     return action.run(task_vars={"inventory_hostname": "n1", "hostvars": {"n1": {"testbed_id": "t"}}})
@@ -74,7 +81,7 @@ def test_the_node_does_not_choose_what_is_fetched(folder, monkeypatch, path):
     node = Node(packed(ledger="{}\n"))
     result = collect(node, folder, monkeypatch, archive=path, folder=path, dest=path)
     assert node.fetched == [ARCHIVE] and result["folder"] == str(folder / "nodes/n1")
-    assert node.commands == [f"rm {ARCHIVE}; touch /var/lib/foundation-testbed/runs/{RUN}/collected"]
+    assert node.commands == [framed(f"rm {ARCHIVE}; touch /var/lib/foundation-testbed/runs/{RUN}/collected")]
     assert (folder / "nodes/n1/ledger.jsonl").read_text() == "{}\n"
 
 
@@ -101,14 +108,18 @@ def test_records_that_are_not_whole_do_not_count_as_collected(folder, monkeypatc
     assert [path.name for path in (folder / "nodes").rglob("*")] == ["n1", "watched.json"]
 
 
-def test_an_endless_file_is_not_fetched(tmp_path):
-    with (
-        pytest.raises(OSError, match="too large"),
-        file_size_limit(2**16),
-        (tmp_path / "x").open("wb") as file,
-    ):
-        file.write(b"x" * 2**17)
-    (tmp_path / "y").write_bytes(b"x" * 2**17)
+@pytest.mark.parametrize("size", [7, len(packed(ledger="{}\n"))])
+def test_records_arrive_whole_in_pieces(folder, monkeypatch, size):
+    monkeypatch.setattr(task_host, "PIECE_BYTES", size)
+    collect(Node(packed(ledger="{}\n")), folder, monkeypatch)
+    assert (folder / "nodes/n1/ledger.jsonl").read_text() == "{}\n"
+
+
+def test_an_endless_file_is_not_fetched(folder, monkeypatch):
+    monkeypatch.setattr(task_host, "PIECE_BYTES", 10)
+    monkeypatch.setattr(task_host, "MOST_BYTES", 25)
+    node = Node(b"x" * 1000)
+    assert "larger than" in collect(node, folder, monkeypatch)["msg"] and len(node.fetched) == 3
 
 
 def test_the_first_reason_says_why_records_are_missing_until_they_are_collected(folder, monkeypatch):

@@ -11,6 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.session import GREET
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -107,7 +108,9 @@ def test_hostile_nodes_leave_the_controller_as_it_is(tmp_path):
 
 def test_the_engine_refuses_each_hostile_node_and_stays_as_it_is(tmp_path):
     task = {"foundation.testbed.carry_out": {"folder": str(tmp_path / "r")}}
-    output = play([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}], tmp_path, "head -1")
+    output = play(
+        [{"hosts": "localhost", "gather_facts": False, "tasks": [task]}], tmp_path, f"{GREET}; head -1"
+    )
     reasons = json.loads((tmp_path / "r/results.json").read_text())["reasons"]
     assert [reason.partition(" cannot run: ")[0] for reason in reasons] == list(answers(tmp_path)), output
     assert not (tmp_path / "owned").exists()

@@ -7,6 +7,7 @@ from __future__ import annotations
 import sys
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.remote_shell import BEGIN
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.node_clock import (
     PROGRAM,
     measure_clock_through,
@@ -36,7 +37,12 @@ def test_all_readings_come_from_one_process_so_that_its_start_is_no_error():
 )
 def test_an_answer_that_is_not_a_time_is_refused(program, problem):
     with pytest.raises(ValueError, match=problem):
-        measure_clock_through(python(program))
+        measure_clock_through(python(f"print(end={BEGIN!r}, flush=True)\n{program}"))
+
+
+def test_what_a_login_prints_is_not_taken_for_the_time():
+    clock = measure_clock_through(python(f"print(end='1\\nWelcome', flush=True)\n{PROGRAM}"))
+    assert abs(clock["offset_ms"]) <= clock["error_ms"] + 0.002
 
 
 def test_a_silent_node_runs_into_the_time_limit():

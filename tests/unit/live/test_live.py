@@ -205,6 +205,8 @@ def callback(monkeypatch):
     before = {number: signal.signal(number, lambda n, _frame: passed.append(n)) for number in live.SIGNALS}
     made = live.CallbackModule()
     made.lines, made.passed = lines, passed
+    monkeypatch.setattr(live, "exit_soon", lambda: None)
+    made.hold()
     begin(made, "compile")
     yield made
     made.release()
@@ -252,12 +254,10 @@ def test_once_records_are_collected_a_signal_is_ansibles_again(callback):
     assert "testbed.heal" not in callback.lines[0]
 
 
-def test_signals_are_ansibles_before_and_after_a_run(callback):
+def test_outside_a_run_the_first_signal_stops_at_once_and_says_what_cleans_up(callback):
     end(callback, "judge")
     signal.raise_signal(signal.SIGINT)
-    begin(callback, "watch")  # the callback has not seen this run start
-    signal.raise_signal(signal.SIGINT)
-    assert callback.passed == [signal.SIGINT] * 2 and not callback.lines
+    assert callback.passed == [signal.SIGINT] and "`testbed down`" in callback.lines[0]
 
 
 def test_a_new_run_is_not_interrupted_by_the_last_ones_interrupt(callback):

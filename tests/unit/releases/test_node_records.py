@@ -66,18 +66,24 @@ def ask(module):
     def execute(command, in_data):
         commands.append(command)
         sent_along = in_data.startswith(b"PK")
-        return {"stdout": '{"changed": true}' * sent_along, "stderr": "no such file" * (not sent_along)}
+        return {
+            "rc": 0,
+            "stdout": '{"changed": true}' * sent_along,
+            "stderr": "no such file" * (not sent_along),
+        }
 
-    action = SimpleNamespace(_task=SimpleNamespace(check_mode=False), _low_level_execute_command=execute)
+    action = SimpleNamespace(
+        _task=SimpleNamespace(check_mode=False),
+        _connection=SimpleNamespace(become=None),
+        _low_level_execute_command=execute,
+    )
     return node_task.ask_agent(action, module, {"testbed_id": "lab"}), commands
 
 
 @pytest.mark.parametrize("module", ["heal", "fault_info", "collect"])
 def test_the_emergency_tasks_bring_their_own_agent_to_enrolled_hosts(module):
     result, (_first, second) = ask(module)
-    assert result == {"changed": True} and second.startswith(
-        "test -e /etc/foundation-testbed/enrolment.json &&"
-    )
+    assert result == {"changed": True} and "eval 'test -e /etc/foundation-testbed/enrolment.json &&" in second
 
 
 def test_no_fault_is_started_by_an_agent_that_would_not_stay_to_end_it():
