@@ -195,7 +195,7 @@ class Lab:
         """Run a shell command on a node, and return its standard output."""
         done = subprocess.run(
             self.ssh_command(node, command),
-            text=True,
+            errors="replace",
             input=stdin or "",
             capture_output=True,
             check=False,

@@ -4,53 +4,147 @@
 
 from __future__ import annotations
 
+import contextlib
+import shutil
+
 import pytest
 import yaml
+from own_project import call
+from searching import Searching
 from support import HERE, Lab, deployed, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CLUSTER = {
-    "plugin": "foundation.testbed.cluster", "testbed_id": "ilogin", "node_count": 5,
-    "subnet": "10.77.82.0/24", "applications": ["etcd"], "image": {"packages": ["sudo"]},
+    "plugin": "foundation.testbed.cluster", "testbed_id": "seslogin", "node_count": 5,
+    "subnet": "10.77.112.0/24", "applications": ["etcd"], "image": {"packages": ["sudo"]},
 }  # fmt: skip
-USER = "useradd -m ada && cp -r /root/.ssh /home/ada && chown -R ada /home/ada && echo ada:secret | chpasswd"
+USER = (
+    "useradd -ms /bin/bash ada && cp -r /root/.ssh /home/ada && chown -R ada /home/ada "
+    "&& echo ada:secret | chpasswd"
+)
 SUDO = USER + " && echo 'ada ALL=(ALL) {} ALL' > /etc/sudoers.d/ada"
 SSHD = "sed -i '1i {}' /etc/ssh/sshd_config && systemctl restart ssh"
 ONLY_PASSWORDS = r"PermitRootLogin yes\nPasswordAuthentication yes\nPubkeyAuthentication no"
 BECOME = {"ansible_user": "ada", "ansible_become": True}
+NO_OPEN_CONNECTIONS = {"ANSIBLE_SSH_CONTROL_PATH": "none"}
+BRIEF = f"-escenario={HERE / 'scenarios/brief.yml'}"
+# Whole and broken lines on both outputs: JSON, a terminal title, and a byte that is not UTF-8.
+NOISE = r"""for fd in 1 2; do printf 'Welcome\n{"a": 1}\n\033]0;noise\007\377' >&$fd; done"""
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("logins")
+    (folder / "inventory").mkdir()
+    (folder / "inventory/cluster.yml").write_text(yaml.safe_dump(CLUSTER))
+    with deployed(Lab(folder / "inventory", folder / "runs")) as lab:
+        lab.on("n2", SUDO.format("NOPASSWD:"))
+        lab.on("n5", SUDO.format(""))
+        yield lab
+
+
+@pytest.fixture
+def lab(cluster):
+    """The cluster, without the variables of the last test."""
+    (cluster.inventory / "host_vars").mkdir()
+    yield cluster
+    shutil.rmtree(cluster.inventory / "host_vars")
+
+
+def set_variables(lab, **by_host):
+    for host, variables in by_host.items():
+        (lab.inventory / f"host_vars/{host}.yml").write_text(yaml.safe_dump(variables))
+
+
+@contextlib.contextmanager
+def first_line(lab, line, **paths):
+    """Start a file of each host with a line."""
+    for host, path in paths.items():
+        lab.on(host, f"cp -p {path} /root/kept && cat - /root/kept > {path}", stdin=f"{line}\n")
+    try:
+        yield
+    finally:
+        for host, path in paths.items():
+            lab.on(host, f"cp -p /root/kept {path}")
+
+
+def through_n1(lab):
+    jump = " ".join(lab.ssh_command("n1", "-W %h:%p")[1:])
+    return {"ansible_ssh_extra_args": f"-o 'ProxyCommand=ssh {jump}'"}
+
+
+def assert_passes(lab, playbook, *arguments):
+    outcome = lab.playbook(playbook, *arguments, env=NO_OPEN_CONNECTIONS)
+    assert outcome.status == 0, outcome.output[-3000:]
+
+
+def assert_searches(lab, folder):
+    with Searching(lab, folder, search={"faults": ["isolate"], "episode": "2s"}) as search:
+        search.wait_for(
+            lambda: any(not each.get("outcome", {}).get("void") for each in search.episodes()), "a pass"
+        )
+    assert search.process.returncode in (0, 11) and "not restored" not in search.output, search.output
+
+
+def test_what_login_scripts_print_disturbs_nothing(lab, tmp_path):
+    """The host n5 needs a password, so Ansible runs each of its requests."""
+    set_variables(lab, n2=BECOME, n5=BECOME | {"ansible_become_password": "secret"})
+    ada, root = "/home/ada/.bashrc", "/root/.bashrc"
+    with first_line(lab, NOISE, n1=root, n2=ada, n5=ada, observer1=root):
+        assert_passes(lab, "run", BRIEF)
+        assert record(lab.newest(), "results.json")["faults"][0]["proved"]
+        assert_passes(lab, "heal")
+        logs = call(tmp_path, "logs", "n1", "-i", str(lab.inventory))
+        assert "etcd" in logs and "Welcome" not in logs
+        set_variables(lab, n5={})  # testinfra cannot give sudo a password
+        assert_passes(lab, "up")
+
+
+@pytest.mark.parametrize("pipelining", [False, True])
+def test_run_search_and_heal_work_where_sudo_requires_a_terminal(lab, tmp_path, pipelining):
+    ada = BECOME | {"ansible_pipelining": pipelining}
+    set_variables(lab, n2=ada, n5=ada | {"ansible_become_password": "secret"})
+    with first_line(lab, "Defaults requiretty", n2="/etc/sudoers.d/ada", n5="/etc/sudoers.d/ada"):
+        assert "must have a tty" in lab.on("n2", "su ada -c 'sudo -n true' 2>&1", check=False)
+        assert_passes(lab, "run", BRIEF)
+        assert_searches(lab, tmp_path)
+        assert_passes(lab, "heal")
+        set_variables(lab, n5={})
+        assert_passes(lab, "verify")
+
+
+def test_forks_limits_the_logins_through_a_jump_host_and_dropped_ones_are_repeated(lab):
+    set_variables(lab, **dict.fromkeys(("n2", "n3", "n4", "n5", "observer1"), through_n1(lab)))
+    log = "journalctl -u ssh --no-pager"
+    with first_line(lab, "MaxStartups 2", n1="/etc/ssh/sshd_config"):
+        lab.on("n1", "systemctl restart ssh")
+        assert_passes(lab, "run", BRIEF, "--forks=1")
+        assert "MaxStartups" not in lab.on("n1", log)
+        assert_passes(lab, "run", BRIEF)
+        assert_passes(lab, "heal")
+        assert "MaxStartups" in lab.on("n1", log)
+    lab.on("n1", "systemctl restart ssh")
 
 
 def logins(lab):
     """Return how to prepare each host, so that the lab's usual login fails, and its variables."""
-    jump = " ".join(lab.ssh_command("n1", "-W %h:%p")[1:])
-    through_n1 = {"ansible_ssh_extra_args": f"-o 'ProxyCommand=ssh {jump}'"}
     address = lab.variables("n3")["ansible_host"]
     other_port = {"ansible_port": 2222, "ansible_ssh_extra_args": f"-o HostKeyAlias={address}"}
     password = {"ansible_password": "secret", "ansible_ssh_args": "-o PubkeyAuthentication=no"}
     return {
-        "n2": (f"{SUDO.format('NOPASSWD:')} && {SSHD.format('AllowUsers ada')}", BECOME),
+        "n2": (SSHD.format("AllowUsers ada"), BECOME),
         "n3": (SSHD.format("Port 2222"), other_port),
-        "n4": (SSHD.format(f"AllowUsers root@{lab.variables('n1')['ansible_host']}"), through_n1),
-        "n5": (
-            f"{SUDO.format('')} && {SSHD.format('AllowUsers ada')}",
-            BECOME | {"ansible_become_password": "secret"},
-        ),
+        "n4": (SSHD.format(f"AllowUsers root@{lab.variables('n1')['ansible_host']}"), through_n1(lab)),
+        "n5": (SSHD.format("AllowUsers ada"), BECOME | {"ansible_become_password": "secret"}),
         "observer1": (f"echo root:secret | chpasswd && {SSHD.format(ONLY_PASSWORDS)}", password),
     }
 
 
-def test_a_run_passes_with_sudo_another_port_a_jump_host_and_passwords(tmp_path):
-    inventory = tmp_path / "inventory"
-    (inventory / "host_vars").mkdir(parents=True)
-    (inventory / "cluster.yml").write_text(yaml.safe_dump(CLUSTER))
-    with deployed(Lab(inventory, tmp_path / "runs")) as lab:
-        for host, (prepare, variables) in logins(lab).items():
-            lab.on(host, prepare)
-            assert lab.on(host, "echo reached", check=False) == ""
-            (inventory / f"host_vars/{host}.yml").write_text(yaml.safe_dump(variables))
-        no_open_connections = {"ANSIBLE_SSH_CONTROL_PATH": "none"}
-        outcome = lab.playbook(
-            "run", "-e", f"scenario={HERE / 'scenarios/brief.yml'}", env=no_open_connections
-        )
-        assert outcome.status == 0, outcome.output[-3000:]
-        assert record(lab.newest(), "results.json")["faults"][0]["proved"]
+def test_a_run_passes_with_sudo_another_port_a_jump_host_and_passwords(lab):
+    """This test comes last: the lab's usual logins stay closed."""
+    for host, (prepare, variables) in logins(lab).items():
+        lab.on(host, prepare)
+        assert lab.on(host, "echo reached", check=False) == ""
+        set_variables(lab, **{host: variables})
+    assert_passes(lab, "run", BRIEF)
+    assert record(lab.newest(), "results.json")["faults"][0]["proved"]
