@@ -10,6 +10,7 @@
         by: "{{ lookup('ansible.builtin.env', 'SUDO_USER') or lookup('ansible.builtin.env', 'USER') or omit }}"
         reason: "{{ reason | default(omit) }}"
       register: lock_first
+      throttle: 8 # the first logins, of which a jump host takes only ten at once
       ignore_unreachable: true
       failed_when: false # a host that is off, or whose disk is full, must be healed first
 

@@ -25,7 +25,7 @@ _OTHER_CAUSE = re.compile(r"open failed|connect to host|resolve|denied|authentic
 def framed(command: str) -> str:
     """Return a shell command that prints `BEGIN` and `END` around a command's output."""
     mark = "printf '[foundation-testbed %s]'"  # a shell that traces the command does not print a mark
-    return f"{mark} begin; (eval {shlex.quote(command)}); status=$?; {mark} end; exit $status"
+    return f"{mark} begin; (eval {shlex.quote(command)}); status=$?; {mark} end; (exit $status)"
 
 
 def unframed(output: str) -> str:

@@ -59,8 +59,8 @@ class SessionHost(Host):
             return dict(self._given_up)
         after_drop_s, after_failure_s = pauses_s(), [1.0] * self._retries
         while True:
-            while (answer := self._try(task, arguments, timeout_s)) is None:
-                pass
+            if (answer := self._try(task, arguments, timeout_s)) is None:
+                continue
             pauses = (was_dropped(str(answer.get("msg"))) and after_drop_s) or after_failure_s
             if not (answer.get("unreachable") and pauses):
                 return answer
@@ -107,12 +107,15 @@ class SessionHost(Host):
         status, output = self.close(EXIT_S), session.last_words.decode(errors="replace")
         if session.has_answered:  # the host has rebooted, or its agent was idle or replaced
             return None
+        reason = printable(" ".join(output.split())[-300:], 300)
         if status == SSH_FAILED:
-            return {"unreachable": True, "msg": printable(" ".join(output.split())[-300:], 300)}
-        if session.agent_pid is None and len(self._commands) > 1:
-            del self._commands[0]
-            return None
-        return agent_failed(output)
+            return {"unreachable": True, "msg": reason}
+        if session.agent_pid is not None:
+            return agent_failed(output)
+        if len(self._commands) == 1:
+            return {"failed": True, "msg": f"its login or `become` did not start the agent: {reason}"}
+        del self._commands[0]
+        return None
 
     def read_clock(self) -> dict[str, float]:
         """Compare the host's clock with this machine's, by round trips to the standing agent."""

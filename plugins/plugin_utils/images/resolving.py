@@ -76,7 +76,9 @@ def _program() -> tuple[Sequence[str], bool]:
     """Return the command of Compose, and whether it can print JSON; raises OSError."""
     for program in PROGRAMS:
         with contextlib.suppress(OSError, subprocess.CalledProcessError):
-            version = subprocess.check_output([*program, "version", "--short"], stderr=subprocess.DEVNULL)
+            version = subprocess.check_output(
+                [*program, "version", "--short"], stderr=subprocess.DEVNULL, timeout=TIMEOUT_S
+            )
             return program, not version.startswith(b"1.")
     raise OSError(
         "needs Docker Compose, but no daemon; run `apt-get install --no-install-recommends docker-compose`, "

@@ -15,7 +15,7 @@ _BYTES = "latin-1"  # one character for each byte
 
 def pytest_configure() -> None:
     """Replace the way in which testinfra runs a command over ssh."""
-    SshBackend.run = _run  # type: ignore[assignment, unused-ignore]
+    SshBackend.run = _run
 
 
 def _run(backend: Any, command: str, *arguments: str, **_options: Any) -> Any:

@@ -11,6 +11,7 @@
   check_mode: true
   changed_when: ansible_check_mode and lab_baremetal_plan is changed
   register: lab_baremetal_plan
+  throttle: 8 # the first logins, of which a jump host takes only ten at once
 
 - name: Show what will be installed on all hosts
   ansible.builtin.debug:

@@ -4,3 +4,4 @@
     testbed_id: "{{ testbed_id }}"
     state: absent
     keep_packages: "{{ lab_baremetal_keep_packages }}"
+  throttle: 8 # the first logins, of which a jump host takes only ten at once

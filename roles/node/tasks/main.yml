@@ -7,6 +7,7 @@
 - name: Enrol the host in this testbed
   foundation.testbed.enrolment:
     testbed_id: "{{ testbed_id }}"
+  throttle: 8 # the first logins, of which a jump host takes only ten at once
 
 - name: Install the agent
   foundation.testbed.install_agent:

@@ -156,6 +156,11 @@ def test_an_answer_follows_what_a_login_prints_later_without_a_newline(host, tmp
     assert evaluate(agent, "1") == 1
 
 
+def test_a_refusal_of_sudo_is_not_blamed_on_the_agent(host):
+    answer = host(login="echo 'sudo: a password is required' >&2; exit 1").ask("heal", {})
+    assert answer["msg"] == "its login or `become` did not start the agent: sudo: a password is required"
+
+
 def test_the_next_command_is_used_if_sudo_refuses_the_first():
     commands = [["sh", "-c", "exit 1"], ["sh", "-c", f"{GREET}; {ARMED}"]]
     assert SessionHost("n1", Settings("t"), commands, Logins(), bool).ask("arm", {}) == {"armed": True}
