@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import shutil
 
 import pytest
 import yaml
@@ -46,14 +45,13 @@ def cluster(tmp_path_factory):
 @pytest.fixture
 def lab(cluster):
     """The cluster, without the variables of the last test."""
-    (cluster.inventory / "host_vars").mkdir()
     yield cluster
-    shutil.rmtree(cluster.inventory / "host_vars")
+    (cluster.inventory / "logins.yml").unlink(missing_ok=True)
 
 
 def set_variables(lab, **by_host):
-    for host, variables in by_host.items():
-        (lab.inventory / f"host_vars/{host}.yml").write_text(yaml.safe_dump(variables))
+    """Replace the variables of logins. In `host_vars`, they would make the next run deploy the system."""
+    (lab.inventory / "logins.yml").write_text(yaml.safe_dump({"all": {"hosts": by_host}}))
 
 
 @contextlib.contextmanager
@@ -79,11 +77,15 @@ def assert_passes(lab, playbook, *arguments):
 
 
 def assert_searches(lab, folder):
-    with Searching(lab, folder, search={"faults": ["isolate"], "episode": "2s"}) as search:
+    with Searching(lab, folder, search={"faults": ["pause"], "max_faults": 1, "episode": "4s"}) as search:
         search.wait_for(
             lambda: any(not each.get("outcome", {}).get("void") for each in search.episodes()), "a pass"
         )
     assert search.process.returncode in (0, 11) and "not restored" not in search.output, search.output
+
+
+def assert_logs_in_as_ada(lab, *hosts):
+    assert all("for ada" in lab.on(host, "journalctl -u ssh --no-pager") for host in hosts)
 
 
 def test_what_login_scripts_print_disturbs_nothing(lab, tmp_path):
@@ -93,11 +95,13 @@ def test_what_login_scripts_print_disturbs_nothing(lab, tmp_path):
     with first_line(lab, NOISE, n1=root, n2=ada, n5=ada, observer1=root):
         assert_passes(lab, "run", BRIEF)
         assert record(lab.newest(), "results.json")["faults"][0]["proved"]
+        assert_logs_in_as_ada(lab, "n2", "n5")
         assert_passes(lab, "heal")
         logs = call(tmp_path, "logs", "n1", "-i", str(lab.inventory))
         assert "etcd" in logs and "Welcome" not in logs
-        set_variables(lab, n5={})  # testinfra cannot give sudo a password
-        assert_passes(lab, "up")
+        set_variables(lab, n2=BECOME)  # testinfra cannot give sudo a password
+        assert_passes(lab, "deploy")
+        assert_passes(lab, "verify")
 
 
 @pytest.mark.parametrize("pipelining", [False, True])
@@ -107,9 +111,9 @@ def test_run_search_and_heal_work_where_sudo_requires_a_terminal(lab, tmp_path, 
     with first_line(lab, "Defaults requiretty", n2="/etc/sudoers.d/ada", n5="/etc/sudoers.d/ada"):
         assert "must have a tty" in lab.on("n2", "su ada -c 'sudo -n true' 2>&1", check=False)
         assert_passes(lab, "run", BRIEF)
-        assert_searches(lab, tmp_path)
         assert_passes(lab, "heal")
-        set_variables(lab, n5={})
+        set_variables(lab, n2=ada)
+        assert_searches(lab, tmp_path)
         assert_passes(lab, "verify")
 
 
@@ -142,9 +146,10 @@ def logins(lab):
 
 def test_a_run_passes_with_sudo_another_port_a_jump_host_and_passwords(lab):
     """This test comes last: the lab's usual logins stay closed."""
+    (lab.inventory / "host_vars").mkdir()
     for host, (prepare, variables) in logins(lab).items():
         lab.on(host, prepare)
         assert lab.on(host, "echo reached", check=False) == ""
-        set_variables(lab, **{host: variables})
+        (lab.inventory / f"host_vars/{host}.yml").write_text(yaml.safe_dump(variables))
     assert_passes(lab, "run", BRIEF)
     assert record(lab.newest(), "results.json")["faults"][0]["proved"]
