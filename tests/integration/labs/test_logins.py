@@ -100,7 +100,7 @@ def test_what_login_scripts_print_disturbs_nothing(lab, tmp_path):
         logs = call(tmp_path, "logs", "n1", "-i", str(lab.inventory))
         assert "etcd" in logs and "Welcome" not in logs
         set_variables(lab, n2=BECOME)  # testinfra cannot give sudo a password
-        assert_passes(lab, "deploy")
+        assert_passes(lab, "deploy", "-eansible_remote_tmp=$HOME/.ansible/tmp")
         assert_passes(lab, "verify")
 
 
