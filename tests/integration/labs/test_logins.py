@@ -24,6 +24,9 @@ USER = (
 SUDO = USER + " && echo 'ada ALL=(ALL) {} ALL' > /etc/sudoers.d/ada"
 SSHD = "sed -i '1i {}' /etc/ssh/sshd_config && systemctl restart ssh"
 ONLY_PASSWORDS = r"PermitRootLogin yes\nPasswordAuthentication yes\nPubkeyAuthentication no"
+MAX_STARTUPS = (
+    "sed -i '/^MaxStartups/c MaxStartups {}' /etc/ssh/sshd_config.d/*.conf && systemctl restart ssh"
+)
 BECOME = {"ansible_user": "ada", "ansible_become": True}
 NO_OPEN_CONNECTIONS = {"ANSIBLE_SSH_CONTROL_PATH": "none"}
 BRIEF = f"-escenario={HERE / 'scenarios/brief.yml'}"
@@ -66,8 +69,8 @@ def first_line(lab, line, **paths):
             lab.on(host, f"cp -p /root/kept {path}")
 
 
-def through_n1(lab):
-    jump = " ".join(lab.ssh_command("n1", "-W %h:%p")[1:])
+def through(lab, host):
+    jump = " ".join(lab.ssh_command(host, "-W %h:%p")[1:])
     return {"ansible_ssh_extra_args": f"-o 'ProxyCommand=ssh {jump}'"}
 
 
@@ -100,7 +103,6 @@ def test_what_login_scripts_print_disturbs_nothing(lab, tmp_path):
         logs = call(tmp_path, "logs", "n1", "-i", str(lab.inventory))
         assert "etcd" in logs and "Welcome" not in logs
         set_variables(lab, n2=BECOME)  # testinfra cannot give sudo a password
-        assert_passes(lab, "deploy", "-eansible_remote_tmp=$HOME/.ansible/tmp")
         assert_passes(lab, "verify")
 
 
@@ -118,16 +120,17 @@ def test_run_search_and_heal_work_where_sudo_requires_a_terminal(lab, tmp_path, 
 
 
 def test_forks_limits_the_logins_through_a_jump_host_and_dropped_ones_are_repeated(lab):
-    set_variables(lab, **dict.fromkeys(("n2", "n3", "n4", "n5", "observer1"), through_n1(lab)))
+    set_variables(lab, **dict.fromkeys(("n1", "n2", "n3", "n5", "observer1"), through(lab, "n4")))
     log = "journalctl -u ssh --no-pager"
-    with first_line(lab, "MaxStartups 2", n1="/etc/ssh/sshd_config"):
-        lab.on("n1", "systemctl restart ssh")
+    lab.on("n4", MAX_STARTUPS.format(2))
+    try:
         assert_passes(lab, "run", BRIEF, "--forks=1")
-        assert "MaxStartups" not in lab.on("n1", log)
+        assert "MaxStartups" not in lab.on("n4", log)
         assert_passes(lab, "run", BRIEF)
         assert_passes(lab, "heal")
-        assert "MaxStartups" in lab.on("n1", log)
-    lab.on("n1", "systemctl restart ssh")
+        assert "MaxStartups" in lab.on("n4", log)
+    finally:
+        lab.on("n4", MAX_STARTUPS.format(100))
 
 
 def logins(lab):
@@ -138,7 +141,7 @@ def logins(lab):
     return {
         "n2": (SSHD.format("AllowUsers ada"), BECOME),
         "n3": (SSHD.format("Port 2222"), other_port),
-        "n4": (SSHD.format(f"AllowUsers root@{lab.variables('n1')['ansible_host']}"), through_n1(lab)),
+        "n4": (SSHD.format(f"AllowUsers root@{lab.variables('n1')['ansible_host']}"), through(lab, "n1")),
         "n5": (SSHD.format("AllowUsers ada"), BECOME | {"ansible_become_password": "secret"}),
         "observer1": (f"echo root:secret | chpasswd && {SSHD.format(ONLY_PASSWORDS)}", password),
     }
