@@ -85,7 +85,10 @@ class ActionModule(ActionBase):
         """Return the compiler's view of an inventory's cluster; raises InputError."""
         # Mistakes in this file would end the process if the inventory plugin found them.
         parse_cluster(*read_source(inventory / "cluster.yml"), set(all_systems()), inventory)
-        manager = InventoryManager(loader=self._loader, sources=[str(inventory)])
+        try:
+            manager = InventoryManager(loader=self._loader, sources=[str(inventory)])
+        except SystemExit:  # the plugin has shown a mistake in another file
+            raise InputError([f"{inventory}: is not a valid inventory"]) from None
         variables = VariableManager(loader=self._loader, inventory=manager)
         hostvars = {host.name: variables.get_vars(host=host) for host in manager.get_hosts()}
         return cluster_view({"groups": manager.get_groups_dict(), "hostvars": hostvars})

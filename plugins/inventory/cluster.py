@@ -15,6 +15,8 @@ description:
     (C(provider_container)) and one for the topology (C(topology_ring)). The topology's group contains one
     group for each link, with its latency (C(link__n1__n2__5ms)).
   - Each error is one line with the file, the key, the given value and the allowed values.
+  - Keys and certificates in the folder of C(cluster.yml), and the files that it names, are not read as
+    inventories.
 requirements:
   - netaddr
   - pydantic
@@ -169,13 +171,14 @@ import json
 import os
 from pathlib import Path
 
-from ansible import context
+from ansible import constants, context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
 from ..plugin_utils.cluster.description import parse_cluster
+from ..plugin_utils.cluster.folder import NAMES, is_companion, is_foreign
 from ..plugin_utils.cluster.hosts import (
     LAB_COPY,
     expand,
@@ -192,37 +195,49 @@ from ..plugin_utils.cluster.service_nodes import (
     with_services,
 )
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, System, all_systems, read_system, role_name
+from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.project.settings import HOSTS_ONLY
+from ..plugin_utils.project.settings import HOSTS_ONLY, PLUGIN
 
 
 class InventoryModule(BaseInventoryPlugin):
     """Create hosts and groups from `cluster.yml`."""
 
-    NAME = "foundation.testbed.cluster"
+    NAME = PLUGIN
     # The file is the user's own, so the configuration of a node may contain templates.
     trusted_by_default = True
 
     def verify_file(self, path):
-        return super().verify_file(path) and Path(path).name in ("cluster.yml", "cluster.yaml")
+        file = Path(path)
+        if file.name in NAMES:
+            return os.path.lexists(file) and not is_foreign(file)
+        return file.is_file() and is_companion(file)
 
     def parse(self, inventory, loader, path, cache=True):
         super().parse(inventory, loader, path, cache)
-        folder, roles = Path(path).resolve().parent, all_systems()
+        # If only Ansible's plugin `auto` has led here, the folder's other files must come here too.
+        constants.INVENTORY_ENABLED = list(dict.fromkeys([PLUGIN, *constants.INVENTORY_ENABLED]))
         try:
-            data, source = read_source(Path(path))
-            if LAB_COPY in os.environ:
-                data |= json.loads(os.environ[LAB_COPY])
-            cluster, systems, fixed = read_cluster(data, source, roles, folder)
-            hosts = expand(cluster, systems, fixed=fixed)
+            if Path(path).name in NAMES:
+                self._add_cluster(inventory, loader, Path(path))
         except InputError as error:
             # After an AnsibleError, Ansible tries other plugins, whose errors would bury this one.
             Display().error(str(error), wrap_text=False)
             raise SystemExit(ExitStatus.BAD_INPUT) from None
+
+    def _add_cluster(self, inventory, loader, path):
+        folder, roles = path.resolve().parent, all_systems()
+        data, source = read_source(path)
+        if LAB_COPY in os.environ:
+            data |= json.loads(os.environ[LAB_COPY])
+        cluster, systems, fixed = read_cluster(data, source, roles, folder)
+        hosts = expand(cluster, systems, fixed=fixed)
+        if "plugin" not in data:
+            Display().warning(source.located(f"plugin: is missing; add the line `plugin: {PLUGIN}`"))
         for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
             Display().warning(warning)
         CLUSTER_SYSTEMS.update({short_name(name): system for name, system in systems.items()})
@@ -248,6 +263,10 @@ class InventoryModule(BaseInventoryPlugin):
             inventory.add_group(group)
             for one in inner:
                 inventory.add_child(group, one)
+        if cluster.provider != "baremetal" and playbook_names() == {"destroy"}:  # it needs no node
+            check_variable_files(loader, path.parent, ["all"], [])
+        else:
+            check_variable_files(loader, path.parent, inventory.groups, inventory.hosts)
 
 
 def read_cluster(data, source, roles, folder):
@@ -272,8 +291,12 @@ def read_cluster(data, source, roles, folder):
 def is_stopping(provider):
     """Whether this is a login, the end of faults or the removal of a lab, which no mistake may block."""
     stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
-    given = (Path(each).name.removesuffix(".yml") for each in context.CLIARGS.get("args") or [""])
-    return HOSTS_ONLY in os.environ or stopping.issuperset(map(short_name, given))
+    return HOSTS_ONLY in os.environ or stopping >= playbook_names()
+
+
+def playbook_names():
+    """Return the short names of the playbooks on the command line; one empty name if there are none."""
+    return {short_name(Path(each).name.removesuffix(".yml")) for each in context.CLIARGS.get("args") or [""]}
 
 
 def system_of(name, stopping):

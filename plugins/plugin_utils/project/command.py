@@ -22,7 +22,7 @@ from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from ..version import VERSION
-from .settings import HOSTS_ONLY, default_environment
+from .settings import HOSTS_ONLY, default_environment, inventory_plugins
 
 ROOT = Path(__file__).parents[3]
 RUNS = Path("runs")
@@ -63,7 +63,8 @@ def environment() -> dict[str, str]:
     """Return the environment for the Ansible that is installed with this command."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
-    return {**default_environment(), **quiet, **os.environ, "PATH": path, "PWD": str(Path.cwd())}
+    own = {**inventory_plugins(), "PATH": path, "PWD": str(Path.cwd())}
+    return {**default_environment(), **quiet, **os.environ, **own}
 
 
 def play(

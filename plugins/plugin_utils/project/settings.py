@@ -7,9 +7,13 @@ from __future__ import annotations
 import configparser
 import contextlib
 import os
+import stat
 from itertools import groupby
 from pathlib import Path
 
+PLUGIN = "foundation.testbed.cluster"
+ANSIBLES_PLUGINS = "host_list, script, auto, yaml, ini, toml"
+ENABLED = "ANSIBLE_INVENTORY_ENABLED"
 SETTINGS = (
     ("defaults", "forks", "ANSIBLE_FORKS", "50"),
     ("defaults", "inject_facts_as_vars", "ANSIBLE_INJECT_FACT_VARS", "false"),
@@ -23,6 +27,8 @@ SETTINGS = (
     ("connection", "pipelining", "ANSIBLE_PIPELINING", "true"),
     # Without a path, the checks of `verify` log in again for every command.
     ("ssh_connection", "control_path", "ANSIBLE_SSH_CONTROL_PATH", "%(directory)s/%%C"),
+    # First, so that it gets keys and a broken cluster.yml before a plugin that would misread them.
+    ("inventory", "enable_plugins", ENABLED, f"{PLUGIN}, {ANSIBLES_PLUGINS}"),
     ("inventory", "any_unparsed_is_failed", "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED", "true"),
 )
 # These depend on the user's hosts, so a value in `ansible.cfg` holds.
@@ -33,24 +39,8 @@ HOSTS_ONLY = "TESTBED_HOSTS_ONLY"
 
 def default_environment() -> dict[str, str]:
     """Return the settings as environment variables, which Ansible prefers to its configuration file."""
-    own = _configured_keys().intersection(USERS_KEYS)
+    own = {key for section in _users_config().values() for key in section if key in USERS_KEYS}
     return {variable: value for _section, key, variable, value in SETTINGS if key not in own}
-
-
-def _configured_keys() -> set[str]:
-    """Return the keys in the first of the files in which Ansible looks for its configuration."""
-    given = Path(os.environ.get("ANSIBLE_CONFIG", ".")).expanduser()
-    files = (
-        given,
-        given / "ansible.cfg",
-        "ansible.cfg",
-        Path.home() / ".ansible.cfg",
-        "/etc/ansible/ansible.cfg",
-    )
-    parser = configparser.ConfigParser()
-    with contextlib.suppress(configparser.Error, ValueError):  # Ansible reports a damaged file
-        next(filter(parser.read, files), None)
-    return {key for section in parser.values() for key in section}
 
 
 def ansible_cfg() -> str:
@@ -59,3 +49,28 @@ def ansible_cfg() -> str:
         f"[{section}]\n" + "".join(f"{key} = {value}\n" for _section, key, _variable, value in rows)
         for section, rows in groupby(SETTINGS, key=lambda row: row[0])
     )
+
+
+def inventory_plugins() -> dict[str, str]:
+    """Return the variable that puts the testbed's inventory plugin before those that the user has enabled."""
+    own = os.environ.get(ENABLED) or _users_config().get(
+        "inventory", "enable_plugins", fallback=ANSIBLES_PLUGINS
+    )
+    return {ENABLED: ",".join(dict.fromkeys([PLUGIN, *map(str.strip, own.split(","))]))}
+
+
+def _users_config() -> configparser.ConfigParser:
+    config = configparser.ConfigParser(inline_comment_prefixes=(";",), interpolation=None)
+    with contextlib.suppress(configparser.Error, UnicodeError):  # Ansible reports it
+        config.read(_config_files()[:1], encoding="utf-8")
+    return config
+
+
+def _config_files() -> list[Path]:
+    """Return the readable configuration files in Ansible's order; importing Ansible would take too long."""
+    given = os.path.expandvars(os.environ.get("ANSIBLE_CONFIG", ""))
+    here = "" if Path().stat().st_mode & stat.S_IWOTH else "."
+    places = filter(None, (given, here, "~/.ansible.cfg", "/etc/ansible"))
+    paths = (Path(os.path.expanduser(place)) for place in places)  # noqa: PTH111  # never raises
+    files = (path / "ansible.cfg" if os.path.isdir(path) else path for path in paths)  # noqa: PTH112
+    return [file for file in files if os.access(file, os.R_OK)]

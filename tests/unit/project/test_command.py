@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import SETTINGS
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import PLUGIN, SETTINGS
 from click.testing import CliRunner
 from hatchling.builders.wheel import WheelBuilder
 
@@ -122,4 +122,6 @@ def test_a_broken_system_keeps_nobody_from_logging_in(project):
 def test_other_projects_get_the_settings_that_this_one_is_tested_with():
     own = configparser.ConfigParser(interpolation=None)
     own.read(ROOT / "ansible.cfg")
-    assert all(own[section][key] == value for section, key, _variable, value in SETTINGS)
+    given = {key: (own[section][key], value) for section, key, _variable, value in SETTINGS}
+    assert {plugins.split(",")[0] for plugins in given.pop("enable_plugins")} == {PLUGIN}
+    assert all(here == there for here, there in given.values())
