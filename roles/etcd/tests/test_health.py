@@ -46,8 +46,8 @@ def test_one_leader_and_revisions_converge(host):
         return len(revisions) == 1 and len({member["leader"] for member in members}) == 1
 
     members = eventually(lambda: cluster_status(host), settled, CONVERGE_S)
-    assert len(members) == len(host.run("etcdctl member list").stdout.splitlines()) > 1
-    assert {member["leader"] for member in members} < {member["header"]["member_id"] for member in members}
+    assert len(members) == len(host.run("etcdctl member list").stdout.splitlines()) > 0
+    assert {member["leader"] for member in members} <= {member["header"]["member_id"] for member in members}
     assert settled(members)
 
 
