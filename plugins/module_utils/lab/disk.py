@@ -17,6 +17,7 @@ from typing import Optional
 
 from .command import LabError, run, wait_until
 from .disk_limit import DiskLimit, disk_limit
+from .holders import with_holders
 from .paths import NodePaths
 
 # A large value means few inodes: enough for a node, and a fault can use them all up within a second.
@@ -60,7 +61,8 @@ def await_release(paths: NodePaths) -> None:
     """Wait until the kernel has released an unmounted disk; mounted earlier, it would keep its old state."""
     attached = ["losetup", "--noheadings", "--output=NAME", f"--associated={paths.disk_image}"]
     if not wait_until(lambda: not run(attached).strip(), RELEASE_S):
-        raise LabError(f"the disk {paths.disk_image} is still in use after {RELEASE_S:g} s")
+        devices, problem = run(attached).split(), f"{paths.disk_image} is still in use after {RELEASE_S:g} s"
+        raise with_holders(problem, [*map(Path, devices), paths.disk, paths.root], mounted=devices)
 
 
 def device(paths: NodePaths) -> str:
@@ -105,4 +107,12 @@ def unmount(paths: NodePaths) -> None:
         # with cgroup v1, the limit stays on the loop device and would slow down its next user
         if paths.disk_image.exists() and (held := limit(paths, None)) is not None and held.get() is not None:
             held.set(None)
-        run(["umount", str(paths.disk)])
+        unmount_point(paths.disk)
+
+
+def unmount_point(point: Path) -> None:
+    """Unmount a node's disk or root; raises LabError, which names the processes that use it."""
+    try:
+        run(["umount", str(point)])
+    except LabError as error:
+        raise with_holders(error, [point]) from None

@@ -189,7 +189,7 @@ class Node:
         """Unmount the node's root and its disk, which must not be in use; raises LabError."""
         if os.path.ismount(self.paths.root):
             nspawn_remains.remove(self.machine, self.paths.root)
-            run(["umount", str(self.paths.root)])
+            disk.unmount_point(self.paths.root)
         disk.unmount(self.paths)
 
     def has_disk(self) -> bool:

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 from typing import ClassVar, Optional
 
+from .boot_kernel import DISK
 from .command import LabError, run
+from .holders import with_holders
 from .paths import LabPaths
 from .switch import Record
 from .switch_host import HostSwitch
@@ -46,7 +48,10 @@ class VmSwitch(HostSwitch):
     def on(self, note: Record) -> None:
         """Switch the power on; does nothing if it is on."""
         if not self.running():
-            self._virsh("start")
+            try:
+                self._virsh("start")
+            except LabError as error:  # QEMU refuses a disk that another process has locked
+                raise with_holders(error, [self.lab.node(self.name).home / DISK]) from None
 
     def _virsh(self, verb: str) -> str:
         return run(["virsh", "--quiet", "--connect", self.uri, verb, self.domain], timeout_s=ANSWER_S)

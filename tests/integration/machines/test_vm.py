@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import libvirt
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_vm import VmSwitch
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import switch_settings
@@ -265,6 +266,19 @@ def test_a_power_cut_loses_what_was_not_fsynced(lab):
     boot_again(lab, "n1")
     assert witness.read() == {"synced_kept": True, "unsynced_lost": True}
     witness.remove()
+
+
+def test_a_machine_whose_disk_is_locked_names_the_process(made):
+    switch = switch_of(made.lab, "n2")
+    made.lab.on("n2", "sync")
+    switch.cut()
+    reader = ["qemu-io", str(STATE_DIR / "labs/ivm/nodes/n2/disk.qcow2")]
+    with subprocess.Popen(reader, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+        assert holder.stdout.read(8) == b"qemu-io>"
+        with pytest.raises(LabError, match=rf"its disk is held by qemu-io \(pid {holder.pid}\)"):
+            switch.on({})
+    switch.on({})
+    wait_until(switch.boot_id, "n2 to boot", BOOT_S)
 
 
 def test_a_kernel_that_panics_boots_again(lab):
