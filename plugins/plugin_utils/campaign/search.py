@@ -66,7 +66,8 @@ class Search:
             each.at_s for each in resuming.restore(self._campaign, summary.inherited, self._folder)
         )
         journal.prepare(self._folder)
-        self._began_s -= max([summary.inherited.spent_s, *self._ends_s])
+        # The budget starts now: checking slow hosts can take minutes.
+        self._began_s = time.monotonic() - max([summary.inherited.spent_s, *self._ends_s])
         summary.variants, summary.notes = list(space.choices), [*notes_of(space), *words.inherited(summary)]
         summary.totals = self._campaign.totals
         self._save()

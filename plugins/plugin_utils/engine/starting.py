@@ -24,6 +24,8 @@ from .user import User
 AHEAD_S, FAULT_AHEAD_S, SLOW_AHEAD_S = 0.3, 2.0, 3.0
 # A run also waits for this share of its duration, up to `SLOW_AHEAD_S`: a busy machine may stall.
 AHEAD_SHARE = 0.08
+# Hosts that take this long to arm would be late for most episodes, so these wait as long as other runs.
+SLOW_ARMING_S = 0.5
 
 
 def start(run: Run, hosts: Hosts, user: User) -> bool:
@@ -49,7 +51,7 @@ def ahead_s(plan: Plan, arming_s: float, episode: bool = False) -> float:
     """Return the seconds from now to the start instant, if arming the hosts may take `arming_s`."""
     if provider_faults(plan) or any(part.locustfile for part in plan.load):
         return SLOW_AHEAD_S + arming_s
-    if episode:  # a late start costs only this episode
+    if episode and arming_s < SLOW_ARMING_S:  # a late start costs only this episode
         return AHEAD_S + arming_s / 2
     spare_s = min(AHEAD_SHARE * plan.duration_s, SLOW_AHEAD_S)
     return max([AHEAD_S, spare_s, *(FAULT_AHEAD_S - fault.start_s for fault in plan.faults)]) + arming_s

@@ -219,6 +219,12 @@ def test_the_start_leaves_time_for_the_first_fault_and_for_the_provider(faults, 
     assert ahead_s(plan(faults=faults, duration_s=3), arming_s=1) == pytest.approx(expected_s)
 
 
+def test_an_episode_starts_sooner_than_a_run_unless_its_hosts_are_slow():
+    early = plan(faults=[{"start_s": 0.3}], duration_s=3)
+    assert ahead_s(early, arming_s=0.2, episode=True) == pytest.approx(0.4)
+    assert ahead_s(early, arming_s=2, episode=True) == ahead_s(early, arming_s=2)
+
+
 def test_a_long_run_leaves_time_for_a_machine_that_stalls():
     assert [ahead_s(plan(duration_s=each), arming_s=0) for each in (25, 3600)] == [2, 3]
 
