@@ -13,6 +13,7 @@ import shlex
 import shutil
 import sys
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -21,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.image impor
     recipe,
     recipe_hash,
 )
+from campaigning import Campaigns
 from support import ROOT, STATE_DIR, wait_until
 
 sys.path.insert(0, str(ROOT / "tests" / "support"))
@@ -30,7 +32,8 @@ from emulated_host import EmulatedHost, powered_on
 BOOT_S, STEP_S = 1800, 3600
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(4 * STEP_S)]
 
-PLAYBOOK = "ansible-playbook -i tests/integration/inventory_debian13"
+INVENTORY = Path("tests/integration/inventory_debian13")
+PLAYBOOK = f"ansible-playbook -i {INVENTORY}"
 DESTROY = f"{PLAYBOOK} playbooks/destroy.yml"
 SCENARIO = f"{debian13.PROJECT}/tests/integration/scenarios/emulated.yml"
 TRACES = "import json, support; print(json.dumps(support.traces_on_machine()))"
@@ -146,3 +149,10 @@ def test_a_run_proves_a_partition_a_kill_memory_pressure_and_a_power_cut(host: E
     assert results["verdict"] == "pass", results["reasons"]
     proved = [fault["type"] for fault in results["faults"] if fault["proved"]]
     assert proved == ["partition", "process", "pressure", "power"]
+
+
+def test_a_search_passes_and_a_finding_fails_until_it_is_fixed(host: EmulatedHost) -> None:
+    host.run(f"{PLAYBOOK} playbooks/provision.yml playbooks/deploy.yml", 2 * STEP_S)
+    campaigns = Campaigns(INVENTORY, Path("/root/campaigns"), partial(host.attempt, timeout_s=STEP_S))
+    campaigns.assert_search_passes()
+    campaigns.assert_only_the_unfixed_finding_fails()

@@ -9,9 +9,11 @@ import subprocess
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import run
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import CONTAINER, CONTAINER_IMAGES
+from campaigning import Campaigns
 from own_project import call
 from support import ROOT, STATE_DIR, Lab, kill_tree, record, wait_until
 from witnessing import assert_felt, write_project
@@ -90,6 +92,30 @@ def test_a_whole_night_from_strangers_to_a_verdict_and_back(metal, untouched):
         assert released.status == 0, released.output[-3000:]
         assert (released.changed() > 0) is expected
         assert_untouched(metal, untouched)
+
+
+def with_fingerprints(folder):
+    """Write the inventory with each host's fingerprint instead of a file with the keys."""
+    cluster = yaml.safe_load(INVENTORY.read_text())
+    known_hosts = cluster["baremetal"].pop("known_hosts")
+    for host in (*cluster["nodes"], *cluster["baremetal"]["observers"]):
+        line = run(["ssh-keygen", "-q", "-l", "-F", host["address"], "-f", known_hosts])
+        host["host_key"] = line.split()[2]
+    folder.mkdir()
+    (folder / "cluster.yml").write_text(yaml.safe_dump(cluster))
+    return folder
+
+
+def test_a_search_and_regressions_run_from_the_folder_that_provision_wrote_the_keys_to(untouched, tmp_path):
+    inventory = with_fingerprints(tmp_path / "inventory")
+    try:
+        call(tmp_path, "up", "-i", "inventory", *ENROL)
+        assert len((inventory / "known_hosts").read_text().splitlines()) == len(HOSTS)
+        campaigns = Campaigns(inventory, tmp_path / "runs")
+        campaigns.assert_search_passes()
+        campaigns.assert_only_the_unfixed_finding_fails()
+    finally:
+        call(tmp_path, "down", "-i", "inventory")
 
 
 def interrupted(metal, playbook, host, *arguments):
