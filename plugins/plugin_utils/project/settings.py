@@ -53,9 +53,8 @@ def ansible_cfg() -> str:
 
 def inventory_plugins() -> dict[str, str]:
     """Return the variable that puts the testbed's inventory plugin before those that the user has enabled."""
-    own = os.environ.get(ENABLED) or _users_config().get(
-        "inventory", "enable_plugins", fallback=ANSIBLES_PLUGINS
-    )
+    configured = _users_config().get("inventory", "enable_plugins", fallback=ANSIBLES_PLUGINS)
+    own = os.environ.get(ENABLED) or configured
     return {ENABLED: ",".join(dict.fromkeys([PLUGIN, *map(str.strip, own.split(","))]))}
 
 
