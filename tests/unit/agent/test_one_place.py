@@ -21,7 +21,13 @@ PROTOCOLS = dict.fromkeys(
 # Names that are also common words.
 OTHER_MEANINGS = {"events", "set", "queue", "counter", "lock", "clock", "disk", "link", "power", "process"}
 # Helpers of the faults, and translators from other vocabularies.
-EXCEPT = ("module_utils/faults/_", "scenario/short_forms.py", "chaos_toolkit/", "histories/")
+EXCEPT = (
+    "module_utils/faults/_",
+    "scenario/short_forms.py",
+    "chaos_toolkit/",
+    "histories/",
+    "campaign/format_2.py",
+)
 
 
 def named_in(path: Path) -> set[str]:

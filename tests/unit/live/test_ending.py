@@ -33,7 +33,10 @@ class ActionModule(ActionBase):
 
 @pytest.mark.parametrize(
     ("arguments", "made"),
-    [(["new", "kv"], "inventories/kv/cluster.yml"), (["check", "h.edn", "--model=register"], "runs/latest")],
+    [
+        (["new", "kv"], "inventories/kv/cluster.yml"),
+        (["check", "h.edn", "--model=register"], "runs/index.html"),
+    ],
 )
 def test_a_command_whose_output_is_closed_finishes_its_work(tmp_path, arguments, made):
     (tmp_path / "h.edn").write_text(HISTORY)

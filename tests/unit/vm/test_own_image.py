@@ -79,7 +79,7 @@ def test_what_is_no_image_is_refused(tmp_path, monkeypatch):
         OwnImage.at(tmp_path / "nothing")
     there = tmp_path / "there"
     there.touch()
-    module = "ansible_collections.foundation.testbed.plugins.module_utils.lab.boot_image.run"
+    module = "ansible_collections.foundation.testbed.plugins.module_utils.lab.disk_image.run"
     monkeypatch.setattr(module, lambda *_args, **_kw: json.dumps({"format": "vdi", "virtual-size": 1}))
     with pytest.raises(LabError, match="in the format vdi; allowed"):
         OwnImage.at(there)
