@@ -705,3 +705,80 @@ releases:
     fragments:
       - services.yml
     release_date: '2026-12-28'
+  0.9.0:
+    changes:
+      bugfixes:
+        - A closed output, as with ``| head``, no longer hangs a command. A run or
+          a search ends as after Ctrl-C.
+        - A frozen standing agent is replaced after 30 s, or 5 s after Ctrl-C. A search
+          warns if it could not reset the system at its end.
+        - A refused image no longer stays in the cache, where it got the good image
+          refused too. A cache that is already spoiled heals at its next use.
+        - A second Ctrl-C ends every command within 2 s. After the first, a suite
+          prints its table.
+        - A syntax error in ``cluster.yml``, ``group_vars`` or ``host_vars`` ends
+          ``testbed`` with one line and status 12.
+        - An etcd with one member passes its health check.
+        - An image archive that is replaced by one with the same manifest is read
+          again.
+        - An inventory's folder may contain ``known_hosts``, ssh keys, certificates
+          and the files that ``cluster.yml`` names. None of their lines becomes a
+          host. For ``ansible-playbook`` in an existing project, files that sort before
+          ``cluster.yml`` need the line ``enable_plugins`` of ``docs/exit-statuses.md``
+          in its ``ansible.cfg``.
+        - At most ``forks`` sessions log in at once, and never more than eight. A
+          login that a jump host drops is repeated.
+        - For ``testbed check``, a transaction that completes with other steps, keys
+          or written values than its invocation makes the verdict ``unknown``.
+        - If a node cannot be switched on or removed because its disk is in use, the
+          error names the processes that hold it.
+        - On slow hosts, an episode waits as long for its start as a run does, and
+          checking the hosts no longer uses up the budget of a search.
+        - Runs, searches, ``heal`` and ``verify`` work where sudo has ``requiretty``.
+        - The ``testbed`` command no longer overrides ``forks`` and ``pipelining``
+          of your ``ansible.cfg``.
+        - The process of a lab, its playbooks, every command on a node and ``testbed
+          logs`` have a time limit.
+        - The time limits of checks count CPU time, so a busy machine does not make
+          a correct history ``unknown``.
+        - What a login script prints no longer hangs a run, or disturbs ``heal``,
+          ``verify``, ``logs``, collecting or a power switch.
+        - With the planted bug ``slow_answers``, mabeam passes its health check, so
+          that the run starts.
+      minor_changes:
+        - A search of another release resumes with its findings. Its episodes do not
+          count towards a pass.
+        - At a terminal, ``search``, ``regress`` and ``reset`` ask before they erase
+          data on existing hosts, and otherwise warn. The flag ``--yes``, the key
+          ``baremetal.allow_erase`` or the variable ``testbed_allow_erase`` allows
+          it.
+        - Campaigns and findings have format 3. ``episodes.jsonl`` has each plan with
+          named fields and real values. It states its format, as do findings and ``cpu.jsonl``,
+          and ``campaign.json`` states the testbed's version.
+      security_fixes:
+        - A ``vm.image`` could show its machine any file of the host. An external
+          data file is now refused, and so is a backing file that is not a disk image.
+        - A finding has a variable ``testbed_secret_*`` in place of a password or
+          token among its client options. Set it before you run the finding.
+        - A warning names the files outside the project, the controller's variables
+          and the private folders, such as ``.git`` and ``inventories``, that a Compose
+          file sends to nodes.
+        - An ``oci-archive:`` image could overwrite any file on the controller through
+          a link. The testbed now reads every image archive itself, and refuses links
+          that lead outside, devices and similar entries.
+        - An image may unpack to at most 32 GiB; ``testbed_max_image_size`` raises
+          the limit.
+        - The command ``testbed merge`` follows no link in a shard, renders all pages
+          again, and checks every text and number that it takes from one.
+    fragments:
+      - checks.yml
+      - images-from-outside.yml
+      - lab-hardware.yml
+      - sessions.yml
+      - slow-answers.yml
+      - stored-campaigns.yml
+    modules:
+      - description: Ask before data is erased on existing hosts (internal)
+        name: confirm_erasing
+        namespace: ''
+    release_date: '2026-12-28'
