@@ -20,7 +20,7 @@ from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .room import STARVED_SHARE
 
-SERVER_DOWN, NO_ANSWER, LOG_ERROR = "server down", "no answer", "log error"
+SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "no answer", "log error"
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
 UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the testbed"
 """Causes of void episodes that have nothing to do with their plans."""
@@ -85,6 +85,7 @@ def _anomalies(check: JudgedCheck, named: bool) -> list[tuple[str, str]]:
 
 def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
     yield from ((SERVER_DOWN, server.reason) for server in results.down if server.verdict == "fail")
+    yield from ((SERVER_CRASHED, one.reason) for one in results.exits if one.verdict == "fail")
     if records.plan and any(one.name == "log_errors" and one.verdict == "fail" for one in results.criteria):
         for pattern in records.plan.logs.errors:
             if line := next((each for each in records.log_errors if re.search(pattern, each["text"])), None):

@@ -187,6 +187,10 @@ class JudgedFault(Part):
     reverted_s: float | None = None
     skew_ms: float | None = None
     heal_skew_ms: float | None = None
+    late_ms: float | None = None
+    """How long after its planned start the last node observed the fault."""
+    out_of_order: str = ""
+    """A sentence if the fault started or ended on the other side of another fault's start than planned."""
     proved: bool
     reason: str = ""
     recovery_s: float | None = None
@@ -322,6 +326,15 @@ class DownServer(Part):
     reason: str
 
 
+class ServerExit(Part):
+    """An exit of a server during a run, and its last log lines; the verdict `fail` means `crashed`."""
+
+    node: str
+    server: str
+    verdict: Verdict
+    reason: str
+
+
 class MachineLoad(Part):
     """How the machine's CPU time was used during the load, as shares of all its processors."""
 
@@ -353,6 +366,7 @@ class Results(Part):
     steady_state: SteadyStates = SteadyStates()
     would_have_caught: list[Detection] = []
     down: list[DownServer] = []
+    exits: list[ServerExit] = []
     machine: MachineLoad | None = None
     notes: list[str] = []
     """What a reader should know, although it changes no verdict."""
