@@ -1,0 +1,144 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`server.py OWN_ADDRESS PRIMARY_ADDRESS TIMEOUT_MS DELAY_MS [DEFECT ...]`: sets on a primary and replicas.
+
+The primary syncs each element before it answers. Replicas copy its log, and serve reads that may be stale.
+The defects begin when a node hears from a peer again after missing it for longer than the timeout.
+
+A replica: `segfault`; `leak` (takes all memory); `exits` (with status 1); `complains` (logs an error);
+`unavailable` (answers 503); `stops_applying`.
+The primary: `read_only` (refuses writes); `hang` (answers no read or write); `drops` (acknowledges one
+element without storing it); `repeats` (stores an element again, once the writes have paused for 1.5 s).
+"""
+
+import ctypes
+import json
+import os
+import sys
+import threading
+import time
+from contextlib import suppress
+from http.client import HTTPConnection, HTTPException
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+PORT, DATA = 7500, Path("/var/lib/tally/log")
+OWN, PRIMARY, TIMEOUT_MS, DELAY_MS, *DEFECTS = sys.argv[1:]
+log = []  # key, element, and the time from which reads return it
+heard, active, lock = {}, set(), threading.Lock()
+
+
+def hear(peer):
+    now = time.monotonic()
+    if now - heard.get(peer, now) > int(TIMEOUT_MS) / 1000:
+        print(f"{peer} was away for {now - heard[peer]:.2f} s", flush=True)
+        active.update(DEFECTS)
+    heard[peer] = now
+
+
+def fires_once(defect):
+    if defect not in active:
+        return False
+    active.discard(defect)
+    return True
+
+
+def store(key, element):
+    entry = [key, element, time.time() + int(DELAY_MS) / 1000]
+    with lock, DATA.open("a") as file:
+        file.write(f"\n{json.dumps(entry)}")
+        file.flush()
+        os.fsync(file.fileno())
+        log.append(entry)
+
+
+def answer(peer, operation, key, body):
+    if operation in ("health", "leader"):
+        return 200, OWN == PRIMARY
+    if operation == "log":
+        hear(peer)
+        return 200, log[int(key) :]
+    if OWN == PRIMARY and "hang" in active:
+        time.sleep(3600)
+    if operation == "elements":
+        if OWN != PRIMARY and "unavailable" in active:
+            return 503, None
+        now = time.time()
+        return 200, [element for own, element, due in log if own == key and (DELAY_MS == "0" or due <= now)]
+    if OWN != PRIMARY or "read_only" in active:
+        return 503, None
+    if not fires_once("drops"):
+        store(key, json.loads(body)[0])
+    return 200, None
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self):
+        operation, _, key = self.path[1:].partition("/")
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        status, value = answer(self.client_address[0], operation, key, body)
+        data = json.dumps({"value": value}).encode()
+        self.wfile.write(b"HTTP/1.1 %d \r\nContent-Length: %d\r\n\r\n%s" % (status, len(data), data))
+
+    def do_POST(self):
+        self.do_GET()
+
+
+class Server(ThreadingHTTPServer):
+    request_queue_size = 256
+
+    def handle_error(self, _request, _address):
+        """Ignore clients that have gone."""
+
+
+def lead():
+    with suppress(FileNotFoundError):
+        for line in DATA.read_text(errors="replace").split("\n"):
+            with suppress(ValueError):  # cut off by a kill
+                log.append(json.loads(line))
+    DATA.touch()
+    os.fsync(os.open(DATA, os.O_RDONLY))
+    os.fsync(os.open(DATA.parent, os.O_RDONLY))
+
+
+def repeat_when_idle():
+    while True:
+        count = len(log)
+        time.sleep(1.5)
+        if count and count == len(log) and fires_once("repeats"):
+            store(*log[0][:2])
+
+
+def follow():
+    connection = HTTPConnection(PRIMARY, PORT, timeout=0.3)
+    while True:
+        try:
+            connection.request("GET", f"/log/{len(log)}")
+            entries = json.loads(connection.getresponse().read())["value"]
+        except (OSError, HTTPException, ValueError):
+            connection.close()
+        else:
+            hear(PRIMARY)
+            misbehave()
+            log.extend([] if "stops_applying" in active else entries)
+        time.sleep(0.1)
+
+
+def misbehave():
+    if fires_once("complains"):
+        print("error: the session has expired", flush=True)
+    if "segfault" in active:
+        ctypes.string_at(0)
+    if "exits" in active:
+        os._exit(1)
+    taken = []
+    while "leak" in active:
+        taken.append(b"x" * (1 << 24))
+
+
+if OWN == PRIMARY:
+    lead()
+threading.Thread(target=repeat_when_idle if OWN == PRIMARY else follow, daemon=True).start()
+Server(("", PORT), Handler).serve_forever()

@@ -1,0 +1,36 @@
+---
+- name: Install the server
+  ansible.builtin.copy:
+    src: server.py
+    dest: /opt/tally.py
+    mode: "0644"
+  register: tally_server
+
+- name: Install its unit
+  ansible.builtin.copy:
+    content: |
+      [Unit]
+      StartLimitIntervalSec=0
+      [Service]
+      ExecStart=/usr/bin/python3 -S /opt/tally.py {{ testbed_address }} {{ hostvars[groups['tally'][0]].testbed_address }} \
+        {{ tally_timeout_ms }} {{ tally_delay_ms }} {{ tally_defects | join(' ') }}
+      StateDirectory=tally
+      Restart=always
+      [Install]
+      WantedBy=multi-user.target
+    dest: /etc/systemd/system/tally.service
+    mode: "0644"
+  register: tally_unit
+
+- name: Start the server
+  ansible.builtin.systemd_service:
+    name: tally.service
+    state: "{{ (tally_server is changed or tally_unit is changed) | ternary('restarted', 'started') }}"
+    enabled: true
+    daemon_reload: "{{ tally_unit is changed }}"
+
+- name: Wait until the server is healthy
+  foundation.testbed.healthy:
+    testbed_id: "{{ testbed_id }}"
+    system: tally
+  when: not ansible_check_mode
