@@ -35,6 +35,7 @@ class ClusterView:
     - `units`, `states`, `data_paths`, `series`, `options`, `client_options` (allowed values of each),
       `operations` (of a ready-made client), `ports`, `log_errors` and `warnings`: by system.
     - `described`: the `system.yml` of each system that has a ready-made client.
+    - `promises`: by system, the promise that its `system.yml` names for a workload.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
     - `groups`: the inventory's groups, with their nodes.
@@ -73,6 +74,7 @@ class ClusterView:
     sends_to_leader: Collection[str] = ()
     containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
     secrets: Collection[str] = ()
+    promises: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:

@@ -25,6 +25,8 @@ ADDED_ROLES: dict[str, Path] = {}
 """Roles of other projects that this process uses, by the name of their system."""
 CONVERGE, OVERDUE = "converge", "overdue"
 """Phases of final reads on every node: while they may still catch up, and once after the time is up."""
+EVENTUAL = "eventual"
+"""The promise under which an acknowledged write may take any time to show."""
 LOSSES = ("one lost write", "a loss of 5 ms", "a loss of 50 ms", "a loss of 500 ms")
 REPEATED_WRITE = "a repeated write"
 
@@ -128,6 +130,21 @@ class Workload:
     def has_converged(self, key: str, values: Sequence[Any]) -> bool:
         """Whether the nodes have caught up, given what each one returned for a key."""
         return all(value == values[0] for value in values)
+
+    def probe_write(self, number: int) -> Any:
+        """Return an operation and its value that change a new key, to probe writes after the faults.
+
+        With None, the recovery of writes is not checked, and nodes are not read one by one.
+        """
+        return None
+
+    def can_be_probed(self) -> bool:
+        """Whether a final read can be sent to any node at any time, without changing anything."""
+        return self.probe_write(0) is not None and self.final_read in self.returns_value and not self.drains
+
+    def must_catch_up(self) -> bool:
+        """Whether the promise demands that a node which serves reads shows a new write in the end."""
+        return self.promise in (None, *list(self.promises)[:1]) or self.terms().converges
 
     @classmethod
     def promising(cls, promise: Optional[str]) -> type[Workload]:

@@ -22,6 +22,8 @@ from .recover import ledger_of, read_program
 POLL_S = 0.2
 # The longest wait; two of them and the operator's step must fit into the time for collecting.
 LONGEST_WAIT_S = 600.0
+# The shortest wait, in which a server that exits again and again is seen to do so.
+LEAST_WAIT_S = 10.0
 STEP_TIMEOUT_S = 120.0
 # Seconds after the planned end from which the server's state no longer says anything about the run.
 TOO_LATE_S = 900.0
@@ -35,12 +37,16 @@ def await_comeback(folder: Path, system: str, units: list[str], wait_s: float, s
     disturbed = set(active_units()) - {unit_name(program["run"])}
     if stopped or disturbed or ledger.clock.now_s() > program["duration_s"] + TOO_LATE_S:
         return
-    trouble = _trouble_after(min(wait_s, LONGEST_WAIT_S), system, units)
+    wait_s = min(wait_s, LONGEST_WAIT_S)
+    # The generators may have waited for the system since the end.
+    end_s = max([program["duration_s"], *(fault["end_s"] for fault in program.get("faults", ()))])
+    left_s = max(wait_s - max(ledger.clock.now_s() - end_s, 0.0), min(wait_s, LEAST_WAIT_S))
+    trouble = _trouble_after(left_s, system, units)
     if trouble and step:
         ledger.write("recovery_step", command=step, outcome=_run(step))
-        trouble = _trouble_after(min(wait_s, LONGEST_WAIT_S), system, units)
+        trouble = _trouble_after(wait_s, system, units)
     if trouble:
-        ledger.write("unhealthy", **trouble)
+        ledger.write("unhealthy", waited_s=wait_s, **trouble)
 
 
 def _trouble_after(wait_s: float, system: str, units: Sequence[str]) -> dict[str, Any]:
@@ -51,7 +57,7 @@ def _trouble_after(wait_s: float, system: str, units: Sequence[str]) -> dict[str
         first = first or states
         if time.monotonic() - began_s >= wait_s:
             exited = [now.name for before, now in zip(first, states) if has_exited(before, now)]
-            return {"waited_s": wait_s, "error": health.get("error"), "exited": exited}
+            return {"error": health.get("error"), "exited": exited}
         time.sleep(POLL_S)
     return {}
 

@@ -27,6 +27,8 @@ def plan_end_s(program: dict[str, Any]) -> float:
     """Return the seconds from the start instant until the run ends on a host."""
     final_read_s = max([part["final_read_timeout_s"] for part in program["load"]], default=0.0)
     ends = [fault["end_s"] for fault in program["faults"]]
+    probes = [part["recovery"] for part in program["load"] if "recovery" in part]
+    ends += [each["from_s"] + each["wait_s"] for each in probes]
     return float(max([program["duration_s"] + final_read_s, *ends]))
 
 

@@ -7,14 +7,18 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterable
 from itertools import count
-from typing import Any
+from typing import Any, Optional
 
-from ..workload import CONVERGE, OVERDUE
+from ..workload import CONVERGE, EVENTUAL, OVERDUE
 from .engine import Engine
 from .final import WORKERS, attempt
 from .schedule import NS
 
 PAUSE_S = 0.5
+QUIET_S = 2.0
+"""Under `eventual`, the least time for which agreeing nodes must not change: a duplicate may come late."""
+ARRIVING_SHARE = 0.5
+"""Writes are still arriving if a key changed in this last share of the time for the final read."""
 OVERDUE_S = 10.0
 """Time limit of the last sweep, which starts when the time for the final read is up."""
 
@@ -43,18 +47,38 @@ class Convergence:
         self._silent = {key: list(engine.program["replicas"]) for key in engine.workload.keys}
         """For each key, the nodes that did not answer its last round."""
         self._behind: set[str] = set()
+        self._held: dict[tuple[str, str], Any] = {}
+        self._changed_ns: Optional[int] = None
+        """When a node last returned something else for a key than before."""
 
     async def run(self) -> dict[str, Any]:
         """Return how many keys there were, how many every node returned, and which are missing."""
-        deadline_ns = self._in(self._engine.program["final_read_timeout_s"])
-        while self._engine.now_ns() < deadline_ns:
-            await self._sweep(self._silent, CONVERGE, deadline_ns)
-            if not self._behind and not any(self._silent.values()):
-                break
-            await asyncio.sleep(PAUSE_S)
+        timeout_s = self._engine.program["final_read_timeout_s"]
+        deadline_ns = self._in(timeout_s)
+        await self._settle(deadline_ns)
         await self._sweep(sorted(self._behind), OVERDUE, self._in(OVERDUE_S))
         unread = sorted(f"{key} ({', '.join(nodes)})" for key, nodes in self._silent.items() if nodes)
-        return {"keys": len(self._silent), "read": len(self._silent) - len(unread), "unread": unread}
+        final = {"keys": len(self._silent), "read": len(self._silent) - len(unread), "unread": unread}
+        is_arriving = self._behind and self._changed_since(deadline_ns - int(ARRIVING_SHARE * timeout_s * NS))
+        return {**final, "still_arriving": True} if is_arriving else final
+
+    async def _settle(self, deadline_ns: int) -> None:
+        """Sweep until the nodes agree; under `eventual`, until they also stay unchanged for a while."""
+        engine, began_ns, agreed_ns = self._engine, self._engine.now_ns(), None
+        while engine.now_ns() < deadline_ns:
+            await self._sweep(self._silent, CONVERGE, deadline_ns)
+            if self._behind or any(self._silent.values()):
+                agreed_ns, pause_s = None, PAUSE_S
+            elif engine.workload.promise != EVENTUAL or (agreed_ns and not self._changed_since(agreed_ns)):
+                return
+            else:  # a system that took long to deliver may take as long to deliver again
+                agreed_ns = engine.now_ns()
+                left_s = (deadline_ns - agreed_ns) / NS
+                pause_s = min(max(QUIET_S, (agreed_ns - began_ns) / NS), left_s / 2)
+            await asyncio.sleep(pause_s)
+
+    def _changed_since(self, instant_ns: int) -> bool:
+        return self._changed_ns is not None and self._changed_ns > instant_ns
 
     def _in(self, seconds: float) -> int:
         return self._engine.now_ns() + int(seconds * NS)
@@ -74,7 +98,15 @@ class Convergence:
             *(attempt(engine, next(self._numbers), f, key, group, phase) for group in self._groups)
         )
         self._silent[key] = [group.name for group, one in zip(self._groups, outcomes) if one.type != "ok"]
+        for group, one in zip(self._groups, outcomes):
+            if one.type == "ok":
+                self._note(key, group.name, one.value)
         if self._silent[key] or engine.workload.has_converged(key, [one.value for one in outcomes]):
             self._behind.discard(key)
         else:
             self._behind.add(key)
+
+    def _note(self, key: str, node: str, value: Any) -> None:
+        size = len(value) if isinstance(value, list) else value  # elements may come in any order
+        if self._held.setdefault((key, node), size) != size:
+            self._held[key, node], self._changed_ns = size, self._engine.now_ns()

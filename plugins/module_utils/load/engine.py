@@ -23,6 +23,7 @@ GRACE_S = 1.0
 """How long after its own timeout a client may still answer before its operation is given up."""
 MAX_TRACEBACK = 4000
 """Characters kept of a client's exception."""
+FIRST_WRITES = 10
 TYPES = frozenset({"ok", "fail", "info"})
 
 
@@ -55,6 +56,10 @@ class Engine:
         self.timeout_ns = int(program["operation_timeout_s"] * NS)
         self.tally, self.flights = Tally(), {}  # type: Tally, dict[int, Flight]
         self.groups: dict[str, Group] = {}
+        self.succeeded: set[tuple[str, str]] = set()
+        """The client groups and the operations that succeeded for them."""
+        self.written_keys: list[str] = []
+        """The keys of the first successful operations that may have changed something."""
         self.namespace = program.get("namespace", "")
         self.module, self._numbers, self._start_mono_ns = module, Numbers(program), start_mono_ns
         self._arrivals, self._operations = arrivals_of(program), Operations(program)
@@ -190,10 +195,17 @@ class Engine:
         if flight.phase == "main":
             self.tally.complete(kind, answered, outcome.node, (now_ns - flight.op.intended_ns) / NS)
             self._arrivals.ended(flight.op.user, now_ns)
+            if kind == "ok":
+                self._note_success(flight)
         if not flight.expired:  # else the client hangs: its slot is not used again
             slot.group.give(slot, retired=kind == "info")
         del self.flights[flight.op.number]
         self._flush_soon()
+
+    def _note_success(self, flight: Flight) -> None:
+        self.succeeded.add((flight.op.client, flight.f))
+        if len(self.written_keys) < FIRST_WRITES and flight.f not in self.workload.read_only:
+            self.written_keys.append(flight.op.key)
 
     def _flush_soon(self) -> None:
         if not self._flush_due:

@@ -24,6 +24,7 @@ from .engine import Engine
 from .final import NOTHING, FinalRead
 from .pacing import wall_to_mono_ns
 from .recorder import Recorder, summary
+from .recovery import Recovery
 from .schedule import NS
 
 Adapter = Union[str, Path, ModuleType]
@@ -73,6 +74,7 @@ class _Run:
         self.workload = workload
         self.start_mono_ns = wall_to_mono_ns(start_wall_ns)
         self.phase, self.final = "waiting", dict(NOTHING)
+        self.recovery: dict[str, Any] = {}
 
     async def go(self) -> int:
         """Run all phases."""
@@ -96,16 +98,19 @@ class _Run:
             finished,
             self.recorder.written,
         )
-        write_json(self.out / f"load.{generator}.json", report)
+        write_json(self.out / f"load.{generator}.json", {**report, **self.recovery})
         self._progress()
         await self.engine.close()
         return FINISHED if finished else STOPPED
 
     async def _work(self) -> None:
+        recovery = Recovery(self.engine) if "recovery" in self.program else None
         await self.engine.run()
         self.phase = "final"
         final_read = Convergence if self.workload.terms().converges else FinalRead
         self.final = await final_read(self.engine, self.engine.drawn).run()
+        if recovery:
+            self.recovery = {"recovery": await recovery.run()}
 
     async def _ended(self, work: asyncio.Task[None]) -> bool:
         try:

@@ -53,6 +53,10 @@ class Bank(Workload):
         if f == "open" and outcome == "ok":
             self._open.add(key)
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Open the bank."""
+        return "open", OPENING
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""

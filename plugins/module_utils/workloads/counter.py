@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
-from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
+from ..workload import EVENTUAL, LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
 
 
 class Counter(Workload):
@@ -29,7 +29,7 @@ class Counter(Workload):
     }
     promises = {
         "linearizable": Promise("A read counts every increment before it."),
-        "eventual": Promise(
+        EVENTUAL: Promise(
             "Reads may be stale. At the end all nodes agree, and count every acknowledged increment.",
             (*LOSSES, REPEATED_WRITE),
             converges=True,
@@ -52,11 +52,15 @@ class Counter(Workload):
         """Whether all nodes have the same number, and enough: they may each miss other increments."""
         return super().has_converged(key, values) and values[0] >= self._acknowledged[key]
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Increment the counter."""
+        return "increment", None
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
         checks = checks_of("counter")
-        check = checks.check_eventual_counter if cls.promise == "eventual" else checks.check_counter
+        check = checks.check_eventual_counter if cls.promise == EVENTUAL else checks.check_counter
         return {"linearizable-counter": check}
 
     @staticmethod

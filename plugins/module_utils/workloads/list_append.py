@@ -72,6 +72,10 @@ class ListAppend(Workload):
         """Read all lists of a group."""
         return f, [["r", name, None] for name in LISTS]
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Append to one list."""
+        return "txn", [["append", LISTS[0], self.unique(number)]]
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""

@@ -51,6 +51,10 @@ class Lock(Workload):
         """Return nothing: locks cannot be read."""
         return []
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Acquire the lock."""
+        return "acquire", self.unique(number)
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""

@@ -62,6 +62,10 @@ class Queue(Workload):
         """Whether the queue is empty."""
         return key in self._empty
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Enqueue a message."""
+        return "enqueue", self.unique(number)
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""

@@ -98,6 +98,10 @@ class Register(Workload):
         else:
             self._held[key] = held
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Write a value."""
+        return "write", self.unique(number)
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history; none if linearizability with `model` is all."""

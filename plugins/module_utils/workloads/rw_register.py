@@ -46,6 +46,10 @@ class RwRegister(ListAppend):
                 steps.append(["w", name, self.unique(MOST_STEPS * number + place)])
         return f, steps
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Write to one register."""
+        return "rw_txn", [["r", LISTS[0], None], ["w", LISTS[0], self.unique(number)]]
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
-from ..workload import LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
+from ..workload import EVENTUAL, LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
 
 
 class Set(Workload):
@@ -27,26 +28,39 @@ class Set(Workload):
     }
     promises = {
         "linearizable": Promise("A read returns every element that was added before it."),
-        "eventual": Promise(
+        EVENTUAL: Promise(
             "Reads may be stale. At the end all nodes agree, and have every acknowledged element.",
             (*LOSSES, REPEATED_WRITE),
             converges=True,
         ),
     }
 
+    def __init__(self, first: int, step: int) -> None:
+        super().__init__(first, step)
+        self._acknowledged: defaultdict[str, set[int]] = defaultdict(set)
+
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Add unique elements."""
         return f, self.unique(number) if f == "add" else None
 
+    def observe(self, f: str, key: str, value: Any, outcome: str) -> None:
+        """Remember the acknowledged elements, if the final read waits for them."""
+        if f == "add" and outcome == "ok" and self.promise == EVENTUAL:
+            self._acknowledged[key].add(value)
+
     def has_converged(self, key: str, values: Sequence[Any]) -> bool:
-        """Whether all nodes have the same elements, in any order."""
-        return len(set(map(frozenset, values))) == 1
+        """Whether all nodes have the same elements, in any order, and all that were acknowledged."""
+        return len(set(map(frozenset, values))) == 1 and self._acknowledged[key].issubset(values[0])
+
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Add an element."""
+        return "add", self.unique(number)
 
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""
         checks = checks_of("set")
-        check = checks.check_eventual_set if cls.promise == "eventual" else checks.check_set
+        check = checks.check_eventual_set if cls.promise == EVENTUAL else checks.check_set
         return {"linearizable-set": check}
 
     @staticmethod

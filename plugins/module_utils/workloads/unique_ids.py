@@ -29,6 +29,10 @@ class UniqueIds(Workload):
         """Return nothing: ids cannot be read."""
         return []
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Ask for an id."""
+        return "new_id", None
+
     @classmethod
     def checkers(cls) -> dict[str, Any]:
         """Return the function that judges a history."""

@@ -95,6 +95,10 @@ class Ycsb(Workload):
         if f == "insert" and outcome == "ok":
             self._inserted.append(key)
 
+    def probe_write(self, number: int) -> tuple[str, Any]:
+        """Insert a record."""
+        return "insert", self.unique(number)
+
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:
         """Return the version of a record, or replace it."""

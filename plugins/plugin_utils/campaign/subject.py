@@ -98,8 +98,11 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
             raise InputError(
                 [f"{error}; or a system of the cluster: {', '.join(cluster.workloads)}"]
             ) from None
-        workload = {"type": cluster.workloads[system][0], "rate": RATE}
-        note = f"The load is {workload['type']}, at {RATE} operations/s; for another, search a scenario."
+        first = cluster.workloads[system][0]
+        promise = cluster.promises.get(system, {}).get(first)
+        workload = {"type": first, "rate": RATE, **({"promise": promise} if promise else {})}
+        load = f"{first} ({promise})" if promise else first
+        note = f"The load is {load}, at {RATE} operations/s; for another, search a scenario."
         return system, {"name": system, "system": system, "workload": workload}, Source(system), [note]
     data, source = read_source(path, path.name)
     if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):

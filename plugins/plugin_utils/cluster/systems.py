@@ -97,6 +97,7 @@ class System(HandWritten):
     recovery_step: Annotated[str, AfterValidator(_command)] = ""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
+    promises: dict[WorkloadName, str] = Field(default={})
     states: list[str] = Field(default=[])
     metrics: Metrics | None = None
     options: dict[Name, Option] = Field(default={})
@@ -123,6 +124,17 @@ class System(HandWritten):
                 raise ValueError(
                     f"options.{name}.at_least.option: {not_allowed(option.at_least.option, self.options)}"
                 )
+        return self
+
+    @model_validator(mode="after")
+    def _known_promises(self) -> System:
+        for name, promise in self.promises.items():
+            if name not in self.workloads:
+                raise ValueError(f"promises: {not_allowed(name, self.workloads)}, the system's workloads")
+            try:
+                all_workloads()[name].promising(promise)
+            except LookupError as error:
+                raise ValueError(f"promises.{name}: {error}") from None
         return self
 
     @model_validator(mode="after")

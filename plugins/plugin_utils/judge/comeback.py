@@ -39,7 +39,7 @@ def down_servers(
         what = "it was started, and exited again"
         if not exited:
             what = f"it was still unhealthy {duration(waited_s)} after the end{error and f' ({error})'}"
-        verdict, doubt = _blame(plan, faults, node if exited else None, waited_s, starvation)
+        verdict, doubt = blame(plan, faults, node if exited else None, waited_s, starvation)
         lines = last_lines.get(node, [])
         said = f" Its last log line: {lines[-1]}" if lines and not doubt else ""
         servers.append(
@@ -51,7 +51,7 @@ def down_servers(
     return servers
 
 
-def _blame(
+def blame(
     plan: Plan, faults: Sequence[JudgedFault], exited_on: str | None, waited_s: float, starvation: str
 ) -> tuple[Verdict, str]:
     """Return the verdict on a server that exited on a node or was unhealthy, and why it is no failure."""

@@ -32,6 +32,8 @@ from .limit import load_steps
 from .load_proof import fault_load_problems, late_seconds, load_problems, load_results, overloaded, shortened
 from .machine import full_processors, machine_load, starvation
 from .measured import switched_off
+from .recovery import judge_recovery
+from .unsettled import without_late_writes
 
 NOTHING_ANSWERED = "No operation was answered."
 
@@ -88,6 +90,7 @@ def decide(
         return Results(run=name, scenario=str(run.get("scenario", "")), verdict="unknown", reasons=reasons)
     faults = [] if preflight else fault_results(plan, records.ledger, records.start_wall_ns)
     machine = machine_load(plan, run.get("provider"), records.cpu)
+    checks = without_late_writes(checks, records, starvation(plan, machine))
     evidence = _evidence(plan, records, faults, checks, starvation(plan, machine))
     for fault in faults:
         fault.recovery_s = measures.fault_recovery(evidence, fault).value
@@ -106,12 +109,14 @@ def decide(
     down = (
         [] if stopped else down_servers(plan, records.ledger, faults, records.last_lines, evidence.starvation)
     )
+    recovery = [] if stopped or down else judge_recovery(plan, records, faults, evidence.starvation)
     problems = list(preflight) or _problems(plan, records, evidence, aborted)
     doubts = [fault.reason for fault in faults if not fault.proved]
     if plan.expect:
         checks, judged = with_expectation(plan.expect, checks, judged, not (problems or doubts))
     judgements = [(one.verdict, one.reason) for one in down]
     judgements += [(check.verdict, check.reason) for check in sorted(checks, key=lambda one: one.order)]
+    judgements += [(one.verdict, one.reason) for one in recovery]
     judgements += [(item.verdict, item.reason) for item in judged]
     judgements += [] if stopped else steady_state.after_verdicts(plan, steady, evidence.starvation)
     failures = [reason for verdict, reason in judgements if verdict == "fail"]
@@ -123,7 +128,7 @@ def decide(
         verdict="fail" if failures else "unknown" if problems or doubts else "pass",
         reasons=list(dict.fromkeys([*failures, *problems, *([] if stopped else doubts)])),
         criteria=judged, checks=list(checks), faults=faults,
-        recovery_s=measures.recovery_time(evidence).value,
+        recovery_s=measures.recovery_time(evidence).value, recovery=recovery,
         load=load,
         overhead_s=round(run["wall_s"] - plan.duration_s, 3) if "wall_s" in run else None,
         aborted=aborted, steady_state=steady, would_have_caught=records.would_have_caught or [],
@@ -131,6 +136,7 @@ def decide(
         notes=[
             *expected_notes(checks), *program_errors(records.operations),
             *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
+            *(one.reason for one in recovery if one.verdict == "pass"),
             *(full_processors(machine) if failures else ()),
         ],
     )  # fmt: skip

@@ -9,7 +9,8 @@ from typing import Any
 
 from pydantic import BaseModel
 
-from ..records.plan import Plan, Program
+from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ..records.plan import Plan, PlannedLoad, Program
 
 
 def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, systems: Sequence[str]) -> Program:
@@ -29,7 +30,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
         ],
         # Each run has its own keys, as the cluster still holds those of earlier runs.
         "load": [
-            {**as_written(part), "namespace": f"{run}/{part.workload}/"}
+            {**as_written(part), "namespace": f"{run}/{part.workload}/", **_recovery(plan, part)}
             for part in plan.load
             if part.host == host
         ],
@@ -37,6 +38,19 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
     if host == plan.observers[0].name:
         program.update(monitor=as_written(plan.monitor), provider_faults=provider_faults(plan))
     return program
+
+
+def _recovery(plan: Plan, part: PlannedLoad) -> Program:
+    """Return the probes of the recovery, which the first generator of each workload sends."""
+    if not plan.faults or part.index or part.locustfile or not part.peak:
+        return {}
+    probes = {
+        "nodes": plan.monitor.endpoints,
+        "first_fault_s": min(fault.start_s for fault in plan.faults),
+        "from_s": max(plan.duration_s, *(fault.end_s for fault in plan.faults)),
+        "wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
+    }
+    return {"recovery": probes}
 
 
 def as_episode(program: Program, plan: Plan) -> Program:

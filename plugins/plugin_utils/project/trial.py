@@ -22,7 +22,7 @@ from ...module_utils.load.engine import GRACE_S
 from ...module_utils.load.leader import CLAIMS
 from ...module_utils.load.main import run_load
 from ...module_utils.words import listed
-from ...module_utils.workload import workload_class
+from ...module_utils.workload import Workload, workload_class
 from ..cluster.client_source import described_module
 from ..cluster.client_values import required_values
 from ..cluster.clients import Sql
@@ -35,6 +35,8 @@ from ..judge.checks import checkers_of
 from ..records.history import read_with_parts
 from .server_address import find_server
 
+CONVERGING_S = 30.0
+"""The time for a system that promises only to converge, as in a scenario."""
 Finding = tuple[str, str]
 """What was tried, and what is wrong; nothing if it is right."""
 # Title, operation, key, value; and the right outcome with its value or error.
@@ -197,19 +199,25 @@ class Trial:
         )
         for error, _count in errors.most_common(1):
             return printable(error)
-        for checker in checkers_of(workload_class(workload, self.name)).values():
+        for checker in checkers_of(self._promised(workload)).values():
             check = checker(operations, 0, False)
             if check.verdict != "pass":
                 reason = check.anomalies[0].message if check.anomalies else check.reason
                 return printable(f"the client or the server is wrong: {reason}")
         return ""
 
+    def _promised(self, workload: str) -> type[Workload]:
+        return workload_class(workload, self.name).promising(self.system.promises.get(workload))
+
     def _program(self, workload: str) -> dict[str, Any]:
+        promised = self._promised(workload)
+        final_read_s = max(3 * self.timeout_s, CONVERGING_S * promised.terms().converges)
         return {
             "generator": "trial", "system": self.name, "workload": workload, "seed": 1, "index": 0,
             "generators": 1, "closed": True, "levels": [[0, 2], [0.4, 2]], "think_time_s": 0.002, "keys": 2,
             "operations_per_key": 200, "mix": self._mix(workload), "namespace": f"{self.prefix}{workload}/",
-            "operation_timeout_s": 3 * self.timeout_s, "final_read_timeout_s": 3 * self.timeout_s,
+            "operation_timeout_s": 3 * self.timeout_s, "final_read_timeout_s": final_read_s,
+            "promise": promised.promise, "replicas": {"server": self.address},
             "clients": [{"name": "any", "pinned": False, "weight": 1, "endpoints": {"server": self.address}}],
         }  # fmt: skip
 

@@ -313,6 +313,14 @@ class Detection(Part):
         return round(max(low, 0.0), 4), round(min(high, 1.0), 4)
 
 
+class JudgedRecovery(Part):
+    """Something that did not work again after the faults, or that was not checked."""
+
+    kind: str
+    verdict: Verdict
+    reason: str
+
+
 class DownServer(Part):
     """A server that was still unhealthy `waited_s` after the run, and its last log lines."""
 
@@ -365,6 +373,7 @@ class Results(Part):
     aborted: str | None = None
     steady_state: SteadyStates = SteadyStates()
     would_have_caught: list[Detection] = []
+    recovery: list[JudgedRecovery] = []
     down: list[DownServer] = []
     exits: list[ServerExit] = []
     machine: MachineLoad | None = None

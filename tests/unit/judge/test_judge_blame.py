@@ -17,6 +17,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.machine i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.last_lines import last_lines
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedLogs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
+    Anomaly,
+    CheckDetail,
+    JudgedCheck,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.junit import junit_xml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import render
@@ -272,3 +277,62 @@ def test_only_the_receiver_of_a_one_way_cut_need_not_drop_anything(run, directio
         entry | {"packets": {}, "probes": {}} if entry["node"] == "n4" else entry for entry in records.ledger
     ]
     assert judged().faults[0].proved is proved
+
+
+def probed(records, accepted=True, **states):
+    nodes = {
+        node: {"state": states.get(node, "recovered"), "error": "503\x1b"} for node in records.plan.served_by
+    }
+    probes = {"waited_s": records.plan.recovery_wait_s, "write": {"accepted": accepted}, "nodes": nodes}
+    records.load = [{**records.load[0], "recovery": probes}]
+
+
+@pytest.mark.parametrize(
+    ("probes", "kind"),
+    [({"accepted": False}, "no writes"), ({"n2": "silent"}, "no reads"), ({"n2": "behind"}, "stuck replica")],
+)
+def test_a_system_that_does_not_recover_fails_unless_the_machine_is_starved(run, probes, kind):
+    records, judged = run
+    probed(records, **probes)
+    results = judged()
+    assert (results.verdict, [each.kind for each in results.recovery]) == ("fail", [kind])
+    assert results.reasons[0].isprintable() and results.reasons[0] in sentence(results, records.plan)
+    records.cpu = readings(records.plan.hosts, *STARVED)
+    assert judged().verdict == "unknown"
+
+
+def test_a_pass_names_the_nodes_whose_recovery_was_not_checked(run):
+    records, judged = run
+    probed(records, n2="unread", n3="not compared")
+    results = judged()
+    assert results.verdict == "pass"
+    assert "Reads on n2 were not checked" in results.notes[0] and "whether n3 caught up" in results.notes[1]
+
+
+def test_probes_before_a_recovery_step_fail_nothing(run):
+    records, judged = run
+    probed(records, accepted=False)
+    records.ledger.append({"event": "recovery_step", "node": "n1"})
+    assert judged().verdict == "pass"
+
+
+@pytest.mark.parametrize(
+    ("kind", "arriving", "load", "verdict"),
+    [
+        ("lost", False, IDLE, "fail"),
+        ("lost", True, IDLE, "unknown"),
+        ("diverged", False, STARVED, "unknown"),
+        ("duplicate", True, STARVED, "fail"),
+    ],
+)
+def test_an_eventual_write_is_not_lost_while_it_may_still_arrive(run, kind, arriving, load, verdict):
+    records, judged = run
+    records.cpu = readings(records.plan.hosts, *load)
+    final_read = {**records.load[0]["final_read"], "still_arriving": arriving}
+    records.load = [{**records.load[0], "final_read": final_read}]
+    failed = JudgedCheck(
+        name="linearizable-set", verdict="fail", promise="eventual", reason="Wrong.",
+        anomalies=[Anomaly(key="k", kind=kind, message="", window_s=(1, 2))],
+        detail=CheckDetail(keys=2, failed_keys=["k"]),
+    )  # fmt: skip
+    assert judged([failed]).verdict == verdict

@@ -26,6 +26,7 @@ def judged(run, tmp_path, monkeypatch):
     n3 answers the first `lag` reads of a key as if nothing was written, or with an error.
     """
     monkeypatch.setattr(convergence, "PAUSE_S", 0.01)
+    monkeypatch.setattr(convergence, "QUIET_S", 0.01)
 
     def call(name: str, lag: float, error: str | None = None, timeout_s: float = 60.0) -> tuple[Any, Any]:
         workload, asked = workload_class(name, "etcd"), Counter[str]()
@@ -80,3 +81,49 @@ def test_a_node_is_read_with_the_options_of_the_clients_that_reached_it():
     failover = {"name": "failover", "pinned": False, "endpoints": ENDPOINTS, "options": {"local": False}}
     specs = convergence.replica_specs([failover, {**ONLY_N1[0], "options": {"local": True}}], ENDPOINTS)
     assert [spec["options"]["local"] for spec in specs] == [True, False, False]
+
+
+@pytest.fixture
+def queued(run, tmp_path, monkeypatch):
+    """A function that loads one entry point, whose reads return what `deliver` makes of the added elements."""
+    monkeypatch.setattr(convergence, "PAUSE_S", 0.01)
+    monkeypatch.setattr(convergence, "QUIET_S", 0.01)
+
+    def call(deliver, timeout_s=60.0):
+        added, reads = defaultdict(list), Counter[str]()
+
+        class Shop(Client):
+            def apply(self, f: str, key: str, value: Any) -> Completion:
+                if f == "add":
+                    added[key].append(value)
+                    return Completion("ok", value, None, self.node)
+                reads[key] += 1
+                return Completion("ok", deliver(added[key], reads[key]), None, self.node)
+
+        records = run(
+            Shop, workload="set", promise="eventual", replicas={"n1": "192.0.2.1"}, clients=ONLY_N1, keys=1,
+            mix={"add": 1}, duration_s=0.05, final_read_timeout_s=timeout_s,
+        )  # fmt: skip
+        operations = read_history(tmp_path / "history.observer1-0.jsonl")
+        return check("set", operations, "eventual"), "still_arriving" in records.summary["final_read"]
+
+    return call
+
+
+def test_a_single_entry_point_is_read_until_it_has_every_acknowledged_element(queued):
+    result, arriving = queued(lambda added, reads: added[: reads - 1])
+    assert (result.verdict, arriving) == ("pass", False)
+
+
+def test_a_duplicate_that_arrives_after_everything_else_is_seen(queued):
+    result, _arriving = queued(lambda added, reads: added + added[:1] * (reads > 1))
+    assert list(result.kinds) == ["duplicate"]
+
+
+def test_an_element_that_never_arrives_is_lost(queued):
+    result, arriving = queued(lambda added, _reads: added[1:], timeout_s=0.3)
+    assert (list(result.kinds), arriving) == (["lost"], False)
+
+
+def test_elements_that_arrive_until_the_timeout_are_reported_as_arriving(queued):
+    assert queued(lambda added, reads: added[: 1 + reads % 2], timeout_s=0.3)[1]
