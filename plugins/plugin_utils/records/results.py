@@ -398,6 +398,11 @@ class Results(Part):
         write_json(folder / NAME, {"format": FORMAT, **self.model_dump(by_alias=True)})
 
     @property
+    def not_recovered(self) -> list[JudgedRecovery]:
+        """What did not work again after the faults, unless that is excused."""
+        return [one for one in self.recovery if one.verdict != "pass"]
+
+    @property
     def anomalies(self) -> list[Anomaly]:
         """All anomalies: those of the gravest kind first, and of these the earliest."""
         return sorted((one for check in self.checks for one in check.anomalies), key=lambda one: one.order)

@@ -31,8 +31,9 @@ def sentence(results: Results, plan: Plan | None) -> str:
     plan = plan and as_applied(plan, results.faults)
     system, faults = (plan.scenario.system, plan.faults) if plan else ("The system", [])
     if not results.anomalies and (down := [one for one in results.down if one.verdict == "fail"]):
-        after = _while(faults).replace(" while ", " after ", 1).replace(" under ", " after ", 1)
-        return f"{down[0].server} on {listed([one.node for one in down])} did not come back{after}."
+        return f"{down[0].server} on {listed([one.node for one in down])} did not come back{_after(faults)}."
+    if not results.anomalies and any(one.verdict == "fail" for one in results.recovery):
+        return f"{system} did not recover{_after(faults)}."
     if results.verdict == "unknown":
         return _inconclusive(results.reasons)
     if results.verdict == "fail":
@@ -124,6 +125,10 @@ def _blamed(results: Results, faults: Sequence[PlannedFault]) -> str:
     earlier = [fault for fault in faults if fault.id in begun]
     last = max(earlier, key=lambda fault: begun[fault.id].window(fault)[1], default=None)
     return f" after {happened(last)}" if last else ""
+
+
+def _after(faults: Sequence[PlannedFault]) -> str:
+    return _while(faults).replace(" while ", " after ", 1).replace(" under ", " after ", 1)
 
 
 def _while(faults: Sequence[PlannedFault]) -> str:

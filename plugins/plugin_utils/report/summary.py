@@ -59,6 +59,8 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
             "excused" * (one.verdict == "pass"),
             one.verdict,
         )
+    for each in results.not_recovered:
+        yield "recovery", "works again", each.kind, "", each.verdict
     for fault in results.faults:
         proved, verdict = ("yes", "pass") if fault.proved else ("no", "unknown")
         verdict = "-" if fault.proved and not results.load.answered else verdict  # it tested nothing

@@ -72,7 +72,7 @@ def may_have_broken(folder: Path) -> bool:
         results = Results.read(folder)
     except (OSError, ValueError):
         return True
-    return bool(results.down or results.aborted)
+    return bool(results.down or results.not_recovered or results.aborted)
 
 
 def worst(runs: Sequence[Run]) -> Verdict:

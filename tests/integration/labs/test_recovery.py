@@ -23,7 +23,7 @@ def run(tmp_path_factory):
         scenario = {
             "name": "cut", "system": "tally", "duration": "5s", "recovery_wait": "8s", "options": options,
             "excuse_starvation": False, "workload": {"type": "set", "rate": 50, **workload},
-            "conditions": [{"type": "partition", "shape": "alone", "nodes": ["n3"], "at": 2, "for": 1.5}],
+            "conditions": [{"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "2s", "for": "1.5s"}],
             "success_criteria": {"data_consistency": 1.0},
         }  # fmt: skip
         (folder / "cut.yml").write_text(yaml.safe_dump(scenario))

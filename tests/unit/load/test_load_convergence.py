@@ -85,7 +85,7 @@ def test_a_node_is_read_with_the_options_of_the_clients_that_reached_it():
 
 @pytest.fixture
 def queued(run, tmp_path, monkeypatch):
-    """A function that loads one entry point, whose reads return what `deliver` makes of the added elements."""
+    """A function that loads one entry point, whose reads return what `deliver` makes of the additions."""
     monkeypatch.setattr(convergence, "PAUSE_S", 0.01)
     monkeypatch.setattr(convergence, "QUIET_S", 0.01)
 
