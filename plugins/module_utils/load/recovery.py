@@ -26,6 +26,8 @@ LEARNING_S = 5.0
 """How long after its first answer a node may take to show what the load wrote."""
 LEAST_ROUNDS = 3
 """The rounds of probes that are sent even if the final read has used up the time."""
+OVERTIME = 4 * LEAST_ROUNDS
+"""The most operation timeouts that these rounds take."""
 RECOVERED, SILENT, BEHIND, UNREAD, NOT_COMPARED = "recovered", "silent", "behind", "unread", "not compared"
 
 
@@ -162,21 +164,24 @@ class Recovery:
         return []
 
     async def _write(self, writers: list[Probe]) -> str:
-        """Write on the first node that accepts it, which then stays first; return the errors if none does.
+        """Write on the first node, or else on all others; return the errors if no node accepts it.
 
         Every round writes, as a leader that is about to be deposed may acknowledge a write and lose it.
         """
-        errors = []
-        for _ in list(writers):
-            number = next(self._numbers)
-            key, (f, value) = self._written or self._key(number), self._engine.workload.probe_write(number)
-            outcome = await writers[0].ask(f, key, value)
-            if outcome.type == "ok":
-                self._written = key
-                return ""
-            errors.append(_error(outcome))
-            writers.append(writers.pop(0))
-        return "; ".join(sorted(set(errors)))
+        errors = set()
+        for batch in (writers[:1], writers[1:]):
+            for writer, (key, outcome) in zip(batch, await asyncio.gather(*map(self._write_on, batch))):
+                if outcome.type == "ok":
+                    self._written = key
+                    writers.insert(0, writers.pop(writers.index(writer)))
+                    return ""
+                errors.add(_error(outcome))
+        return "; ".join(sorted(errors))
+
+    async def _write_on(self, writer: Probe) -> tuple[str, Outcome]:
+        number = next(self._numbers)
+        key, (f, value) = self._written or self._key(number), self._engine.workload.probe_write(number)
+        return key, await writer.ask(f, key, value)
 
     async def _look(self, node: str, writes: bool) -> dict[str, str]:
         owed = duties(self._habits, node, await self._role(node))

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ...module_utils.load.recovery import OVERTIME
 from ..judge.abort import abort_reason, combined
 from ..records.plan import Plan
 from ..records.run_records import write_json
@@ -55,8 +56,11 @@ def _number(value: Any) -> float:
 def give_up_s(plan: Plan) -> float:
     """Return how many seconds after the start instant to stop waiting for the load to end."""
     final_read_s = max((part.final_read_timeout_s for part in plan.load), default=0.0)
-    recovery_s = min(plan.recovery_wait_s, LONGEST_WAIT_S) if plan.faults else 0.0
-    return plan.duration_s + max(final_read_s, recovery_s) + PATIENCE_S
+    if not plan.faults:
+        return plan.duration_s + final_read_s + PATIENCE_S
+    overtime_s = OVERTIME * max((part.operation_timeout_s for part in plan.load), default=0.0)
+    waits_s = max(final_read_s, min(plan.recovery_wait_s, LONGEST_WAIT_S))
+    return plan.duration_s + waits_s + overtime_s + PATIENCE_S
 
 
 def pause_s(left_s: float, took_s: float) -> float:

@@ -29,7 +29,7 @@ def _may_be_late(check: JudgedCheck) -> bool:
 
 def _undecided(check: JudgedCheck, doubt: str) -> JudgedCheck:
     keys, detail = len(check.anomalies), check.detail
-    reason = f"The final read is incomplete: on {keys} of {detail.keys} keys, a node still missed writes."
+    reason = f"At the end, writes were missing on {keys} of {detail.keys} keys."
     detail = detail.model_copy(update={"failed_keys": [], "undecided": detail.undecided + keys})
     return check.model_copy(
         update={"verdict": "unknown", "anomalies": [], "detail": detail, "reason": f"{reason} {doubt}"}

@@ -12,6 +12,7 @@ from own_project import call, cluster
 from support import HERE
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
+CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "2s", "for": "1.5s"}
 EVENTUAL = {"promise": "eventual", "final_read_timeout": "10s"}
 
 
@@ -23,8 +24,7 @@ def run(tmp_path_factory):
         scenario = {
             "name": "cut", "system": "tally", "duration": "5s", "recovery_wait": "8s", "options": options,
             "excuse_starvation": False, "workload": {"type": "set", "rate": 50, **workload},
-            "conditions": [{"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "2s", "for": "1.5s"}],
-            "success_criteria": {"data_consistency": 1.0},
+            "conditions": [CUT], "success_criteria": {"data_consistency": 1.0},
         }  # fmt: skip
         (folder / "cut.yml").write_text(yaml.safe_dump(scenario))
         call(folder, "reset")

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
@@ -118,6 +120,12 @@ def test_a_search_says_what_it_replaces_and_leaves_out():
     ]
     assert subject.keys["workload"] == {"type": "queue", "promise": "at least once", "rate": 80}
     assert subject.keys["success_criteria"] == {"data_consistency": 1.0, "log_errors": 2}
+
+
+def test_the_promise_in_system_yml_is_searched_if_only_the_system_is_named():
+    cluster = replace(cluster_of(3), promises={"etcd": {"register": "linearizable writes"}})
+    assert read_subject("etcd", cluster, None).parsed.workload.promise == "linearizable writes"
+    assert space_of(cluster={"promises": cluster.promises}).subject.parsed.workload.promise is None
 
 
 def test_the_name_of_a_system_is_enough():

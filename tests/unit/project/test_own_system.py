@@ -101,6 +101,26 @@ def test_the_trial_explains_a_wrong_description(change, trial, old, new, title, 
     assert words in dict(asyncio.run(trial()._one_at_a_time()))[title]
 
 
+def test_the_trial_checks_the_promise_in_system_yml(change, trial):
+    change("workloads:", "promises: {register: linearizable writes}\nworkloads:")
+    promising = trial()
+    assert promising._program("register")["promise"] == "linearizable writes"
+    assert promising._two_at_once("register") == ""
+
+
+@pytest.mark.parametrize(
+    ("promises", "error"),
+    [
+        ("{register: eventual}", "promises.register: given 'eventual'; allowed: linearizable"),
+        ("{set: eventual}", "promises: given 'set'; allowed: register"),
+    ],
+)
+def test_a_promise_that_does_not_fit_the_workloads_is_refused(change, promises, error):
+    change("workloads:", f"promises: {promises}\nworkloads:")
+    with pytest.raises(InputError, match=error):
+        read_system(NAME)
+
+
 def test_the_trial_finds_a_client_that_takes_a_lost_answer_for_a_failure(trial):
     careless = trial()
     careless.module.Client.description["read_only"].append("write")
