@@ -34,6 +34,7 @@ class ClusterView:
     - `management`: addresses from which the controller reaches the nodes; no fault may cut them off.
     - `units`, `states`, `data_paths`, `series`, `options`, `client_options` (allowed values of each),
       `operations` (of a ready-made client), `ports`, `log_errors` and `warnings`: by system.
+    - `exit_rules`: what the `system.yml` of each system says about exits.
     - `described`: the `system.yml` of each system that has a ready-made client.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
@@ -73,6 +74,7 @@ class ClusterView:
     sends_to_leader: Collection[str] = ()
     containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
     secrets: Collection[str] = ()
+    exit_rules: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:
@@ -229,6 +231,11 @@ class Fault:
     @staticmethod
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
         """Whether a correct system may panic because of it; the judge then ignores errors in its log."""
+        return False
+
+    @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Whether a correct server in this unit may crash or exit because of a node's part of the fault."""
         return False
 
     @staticmethod

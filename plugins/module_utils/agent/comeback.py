@@ -37,7 +37,9 @@ def await_comeback(folder: Path, system: str, units: list[str], wait_s: float, s
         return
     trouble = _trouble_after(min(wait_s, LONGEST_WAIT_S), system, units)
     if trouble and step:
-        ledger.write("recovery_step", command=step, outcome=_run(step))
+        ledger.write(
+            "recovery_step", began_s=round(ledger.clock.now_s(), 6), command=step, outcome=_run(step)
+        )
         trouble = _trouble_after(min(wait_s, LONGEST_WAIT_S), system, units)
     if trouble:
         ledger.write("unhealthy", **trouble)

@@ -20,7 +20,7 @@ from ..linux.cpu_time import machine_cpu
 from ..linux.files import Lines, sync, write_json
 from ..record_format import FORMAT
 from ..run_clock import TOO_LATE, RunClock
-from . import enrolment, system
+from . import enrolment, exits, system
 from .helpers import Helpers, end
 from .ledger import STOPPED_EARLY, Ledger
 from .lifecycle import FaultRun
@@ -190,10 +190,15 @@ class Agent:
             at_s = round(at_s + self.sample_every_s, 3)
 
     async def _sample_cpu(self) -> None:
-        """Record the CPU time of this host and of its machine, from the start to the end of the load."""
+        """Record the CPU time of this host and of its machine, and the marks for exits, during the load."""
         lines, at_s = Lines(self.folder / "cpu.jsonl"), max(0.0, self.clock.now_s())
+        marks, is_first = Lines(self.folder / exits.MARKS), True
         while True:
             await self.clock.until(at_s)
+            with contextlib.suppress(OSError, ValueError):
+                if self.program["systems"]:
+                    marks.append(exits.mark(self.clock, with_units=is_first))
+                is_first = False
             with contextlib.suppress(OSError, ValueError):
                 times = {"used_s": own_limits.cpu_used_s(), **machine_cpu()}
                 about = {"format": FORMAT, "node": self.program["node"], "t_s": round(self.clock.now_s(), 3)}
@@ -206,7 +211,7 @@ class Agent:
         """Sync the records to disk at regular intervals; disk errors are ignored."""
         while self.durable:
             await asyncio.sleep(SYNC_EVERY_S)
-            for path in (self.folder, self.ledger.path, self.samples.path):
+            for path in (self.folder, self.ledger.path, self.samples.path, self.folder / exits.MARKS):
                 with contextlib.suppress(OSError):
                     await asyncio.get_running_loop().run_in_executor(None, sync, path)
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import json
 import sys
 import tempfile
@@ -28,9 +29,11 @@ from .ad_hoc import fault
 from .claim import NodeBusy, claimed
 from .comeback import await_comeback
 from .enrolment import NotEnrolled, require
+from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
 from .problems import TaskFailed
+from .recover import ledger_of, read_program
 from .states import holds
 from .unit import start_unit
 
@@ -275,6 +278,8 @@ def collect(
     if not check:
         if comeback and finished:
             await_comeback(folder, **comeback)
+        with contextlib.suppress(OSError, ValueError, KeyError):  # the run never started here
+            record_exits(folder, ledger_of(folder, read_program(folder)), units, until_now=bool(comeback))
         records.pack(run, units, log_paths, since_wall_ns)
         records.forget_old_runs()
     return {"changed": True, "finished": finished}

@@ -73,6 +73,11 @@ class Disk(Fault):
             yield f"iops: given for {params['action']}; allowed: with slow only"
 
     @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return True: a server may give up on its disk."""
+        return True
+
+    @staticmethod
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
         """Return True: writes may fail or take very long."""
         return True

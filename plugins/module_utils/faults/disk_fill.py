@@ -173,6 +173,11 @@ class DiskFill(Fault):
         self.denied = {"asked": 0, "denied": 0}
 
     @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return True: a server may give up if it cannot write."""
+        return True
+
+    @staticmethod
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
         """Return True: writes may fail."""
         return True

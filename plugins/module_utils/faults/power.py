@@ -118,6 +118,11 @@ class Power(Fault):
         return True
 
     @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return True: every server of the node goes down, and starts again."""
+        return True
+
+    @staticmethod
     def boots(params: Mapping[str, Any]) -> bool:
         """Return True: the node boots after every action."""
         return True

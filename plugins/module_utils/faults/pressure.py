@@ -177,6 +177,11 @@ class Pressure(Fault):
         return bool(params["resource"] != "cpu")
 
     @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return whether memory or the disk runs short."""
+        return program["resource"] in ("memory", "oom", "io")
+
+    @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
         """Return whether a service is killed; other kinds of pressure do not end it for certain."""
         return bool(params["resource"] == "oom")

@@ -162,6 +162,11 @@ class ProcessFault(Fault):
         return True
 
     @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return whether it is aimed at the unit; a pattern may match processes of any."""
+        return "pattern" in program or unit in program["units"]
+
+    @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:
         """Return the node's state for the report."""
         return "paused" if params.get("action") == "pause" else "down"

@@ -153,6 +153,11 @@ class Storage(Fault):
                 yield f"{key}: given for {action}; allowed: {', '.join(MAY[action])}"
 
     @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return True: a server may give up on damaged or read-only data."""
+        return True
+
+    @staticmethod
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
         """Return True: data is damaged, or writes may fail."""
         return True

@@ -54,7 +54,7 @@ def _groups() -> dict[str, Path]:
     return parse_groups(Path("/proc/self/mounts").read_text(encoding="utf-8", errors="surrogateescape"))
 
 
-def _file(controller: str, v1_name: str, v2_name: str) -> Optional[str]:
+def group_file(controller: str, v1_name: str, v2_name: str) -> Optional[str]:
     """Return the text of a file in this node's root control group, or None if there is none."""
     groups = _groups()
     for place, name in ((groups.get(controller), v1_name), (groups.get("unified"), v2_name)):
@@ -88,7 +88,7 @@ def _meminfo(key: str) -> int:
 
 def memory_limit() -> Optional[int]:
     """Return the bytes of memory that this node may use."""
-    own = limit_of(_file("memory", "memory.limit_in_bytes", "memory.max"))
+    own = limit_of(group_file("memory", "memory.limit_in_bytes", "memory.max"))
     if own is not None:
         return own
     return limits().get("memory_bytes") if in_container() else _meminfo("MemTotal")
@@ -96,10 +96,10 @@ def memory_limit() -> Optional[int]:
 
 def memory_used() -> Optional[int]:
     """Return the bytes of memory that this node uses, without page cache that is easily reclaimed."""
-    if not in_container() and limit_of(_file("memory", "memory.limit_in_bytes", "memory.max")) is None:
+    if not in_container() and limit_of(group_file("memory", "memory.limit_in_bytes", "memory.max")) is None:
         return _meminfo("MemTotal") - _meminfo("MemAvailable")
-    used = limit_of(_file("memory", "memory.usage_in_bytes", "memory.current"))
-    stat = _file("memory", "memory.stat", "memory.stat")
+    used = limit_of(group_file("memory", "memory.usage_in_bytes", "memory.current"))
+    stat = group_file("memory", "memory.stat", "memory.stat")
     idle = key_of(stat, "total_inactive_file")
     idle = key_of(stat, "inactive_file") if idle is None else idle
     return None if used is None else max(used - (idle or 0), 0)
@@ -107,7 +107,7 @@ def memory_used() -> Optional[int]:
 
 def oom_kills() -> Optional[int]:
     """Return how many processes of this node the OOM killer has ended."""
-    kills = key_of(_file("memory", "memory.oom_control", "memory.events"), "oom_kill")
+    kills = key_of(group_file("memory", "memory.oom_control", "memory.events"), "oom_kill")
     if kills is None and not in_container():
         kills = key_of(Path("/proc/vmstat").read_text(encoding="utf-8"), "oom_kill")
     return kills
@@ -115,10 +115,10 @@ def oom_kills() -> Optional[int]:
 
 def cpu_limit() -> Optional[float]:
     """Return the number of CPUs that this node may use, which can be a fraction."""
-    quota = _file("cpu", "cpu.cfs_quota_us", "")
-    own = quota_of(quota, _file("cpu", "cpu.cfs_period_us", "")) if quota else None
+    quota = group_file("cpu", "cpu.cfs_quota_us", "")
+    own = quota_of(quota, group_file("cpu", "cpu.cfs_period_us", "")) if quota else None
     if own is None:
-        words = (_file("", "", "cpu.max") or "").split()
+        words = (group_file("", "", "cpu.max") or "").split()
         own = quota_of(*words) if len(words) == 2 else None
     if own is not None:
         return own
@@ -134,10 +134,10 @@ def quota_of(quota: str, period: Optional[str]) -> Optional[float]:
 
 def cpu_used_s() -> Optional[float]:
     """Return the seconds of CPU time that this node has used since some fixed moment."""
-    used_us = key_of(_file("", "", "cpu.stat"), "usage_usec")
+    used_us = key_of(group_file("", "", "cpu.stat"), "usage_usec")
     if used_us is not None:
         return used_us / 1e6
-    used_ns = number_of(_file("cpuacct", "cpuacct.usage", ""))
+    used_ns = number_of(group_file("cpuacct", "cpuacct.usage", ""))
     if used_ns is not None:
         return used_ns / 1e9
     if in_container():
@@ -149,7 +149,7 @@ def cpu_used_s() -> Optional[float]:
 
 def pids_limit() -> Optional[int]:
     """Return the number of tasks (processes and threads) that this node may have."""
-    own = limit_of(_file("pids", "pids.max", "pids.max"))
+    own = limit_of(group_file("pids", "pids.max", "pids.max"))
     if own is not None:
         return own
     if in_container():
@@ -160,14 +160,14 @@ def pids_limit() -> Optional[int]:
 
 def pids_used() -> Optional[int]:
     """Return the number of tasks on this node."""
-    if limit_of(_file("pids", "pids.max", "pids.max")) is not None or in_container():
-        return limit_of(_file("pids", "pids.current", "pids.current"))
+    if limit_of(group_file("pids", "pids.max", "pids.max")) is not None or in_container():
+        return limit_of(group_file("pids", "pids.current", "pids.current"))
     return int(Path("/proc/loadavg").read_text(encoding="ascii").split()[3].split("/")[1])
 
 
 def stalled(resource: str) -> Optional[float]:
     """Return the percentage of the last 10 s in which some task waited for a resource: cpu, io or memory."""
-    text = _file("", "", f"{resource}.pressure")
+    text = group_file("", "", f"{resource}.pressure")
     if text is None and not in_container():
         with contextlib.suppress(OSError):
             text = Path(f"/proc/pressure/{resource}").read_text(encoding="ascii")

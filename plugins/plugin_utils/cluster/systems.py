@@ -28,6 +28,7 @@ from ..inputs.fields import RegularExpression, WorkloadName, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
+from ..records.exit_rules import AllowedCrash, ExitRules
 from . import image_system
 from .client_files import file_problems, files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
@@ -90,6 +91,8 @@ class System(HandWritten):
     units: list[str]
     log_paths: list[str] = Field(default=[])
     log_errors: list[RegularExpression] = Field(default=[])
+    never_exits: bool = False
+    allowed_crashes: list[AllowedCrash] = Field(default=[])
     data_paths: list[str] = Field(default=[])
     config_paths: list[str] = Field(default=[])
     self_contained: bool = False
@@ -144,6 +147,11 @@ class System(HandWritten):
                 "send_to: given leader, which is not in states; allowed: with `states: [leader]`"
             )
         return self
+
+    @property
+    def exit_rules(self) -> dict[str, Any]:
+        """The keys about exits that differ from their defaults, for the plan."""
+        return self.model_dump(include=set(ExitRules.model_fields), exclude_defaults=True)
 
     @property
     def variables(self) -> set[str]:

@@ -54,6 +54,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         warnings={system: description.warnings for system, description in descriptions.items()},
         ports={system: description.ports for system, description in descriptions.items()},
         log_errors={system: description.log_errors for system, description in descriptions.items()},
+        exit_rules={system: description.exit_rules for system, description in descriptions.items()},
         provider={name: str(hostvars[name]["testbed_provider"]) for name in nodes},
         switches={name: switch_name(hostvars[name]) for name in nodes},
         containers={

@@ -24,6 +24,7 @@ from .abort import ended_early
 from .checks import run_checks
 from .client_errors import answered_meanwhile, program_errors, untested
 from .comeback import down_servers, recovery_steps
+from .crashes import server_exits
 from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
 from .expectation import expected_notes, with_expectation
@@ -110,7 +111,9 @@ def decide(
     doubts = [fault.reason for fault in faults if not fault.proved]
     if plan.expect:
         checks, judged = with_expectation(plan.expect, checks, judged, not (problems or doubts))
+    exits = server_exits(plan, records.exits, records.ledger, run.get("provider"))
     judgements = [(one.verdict, one.reason) for one in down]
+    judgements += [(one.verdict, one.reason) for one in exits]
     judgements += [(check.verdict, check.reason) for check in sorted(checks, key=lambda one: one.order)]
     judgements += [(item.verdict, item.reason) for item in judged]
     judgements += [] if stopped else steady_state.after_verdicts(plan, steady, evidence.starvation)
@@ -127,10 +130,11 @@ def decide(
         load=load,
         overhead_s=round(run["wall_s"] - plan.duration_s, 3) if "wall_s" in run else None,
         aborted=aborted, steady_state=steady, would_have_caught=records.would_have_caught or [],
-        down=down, machine=machine,
+        down=down, exits=exits, machine=machine,
         notes=[
             *expected_notes(checks), *program_errors(records.operations),
             *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
+            *(one.reason for one in exits if one.verdict == "pass"),
             *(full_processors(machine) if failures else ()),
         ],
     )  # fmt: skip

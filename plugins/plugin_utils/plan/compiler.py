@@ -75,6 +75,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
             (state.planned() for state in scenario.steady_state), "promql", cluster.scrape_interval_s
         ),
         "logs": logs,
+        **({"exits": rules} if (rules := cluster.exit_rules.get(scenario.system)) else {}),
         "recovery_wait_s": scenario.recovery_wait,
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),

@@ -28,6 +28,13 @@ def last_lines(logs: Path) -> list[str]:
     return [printable(message_first(line), LONGEST_TEXT) for end in list(ends)[-MOST_FILES:] for line in end]
 
 
+def own_text(line: str) -> str:
+    """Return the text of a journal's line; empty if it is systemd's, or a frame of a stack trace."""
+    match = _JOURNAL.match(line)
+    text = line[match.end() :] if match and match["process"] != "systemd" else ""
+    return "" if _FRAME.match(text) else text
+
+
 def _is_journal(path: Path) -> bool:
     return path.name.endswith(".service.log")
 
@@ -38,6 +45,5 @@ def _end(path: Path) -> list[str]:
         stream.seek(max(0, stream.seek(0, os.SEEK_END) - TAIL_BYTES))
         lines = [] if b"\0" in (tail := stream.read()) else tail.decode("utf-8", "replace").splitlines()
     if _is_journal(path):
-        matches = filter(None, map(_JOURNAL.match, lines))
-        lines = [match.string[match.end() :] for match in matches if match["process"] != "systemd"]
+        lines = list(map(own_text, lines))
     return [line for line in lines if line and not _FRAME.match(line)][-LINES_OF_FILE:]

@@ -17,6 +17,7 @@ from ...module_utils.load.schedule import total
 from ...module_utils.values import text
 from ..inputs.fields import Figure, Query, Scalar, Strict
 from ..inputs.validation import InputError, problems_of
+from .exit_rules import ExitRules
 from .format_1 import converted_plan
 
 Seconds = Annotated[float, Field(ge=0, le=365 * 24 * 3600)]
@@ -278,6 +279,7 @@ class Plan(Strict):
     abort_conditions: list[PlannedAbort]
     minimum_load: MinimumLoad
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])
+    exits: ExitRules = ExitRules()
     monitor: PlannedMonitor
 
     @classmethod

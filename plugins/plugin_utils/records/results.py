@@ -331,6 +331,10 @@ class ServerExit(Part):
 
     node: str
     server: str
+    at_s: float = 0.0
+    count: int = 1
+    """How often the server ended in this way; the time and the lines are those of the first."""
+    lines: list[str] = []
     verdict: Verdict
     reason: str
 

@@ -14,6 +14,7 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from ...module_utils.record_format import UnknownFormat, require_known_format
 from ..inputs.validation import InputError
+from .exits import NodeExits, read_exits
 from .format_1 import with_checksums
 from .history import Operation, read_with_parts
 from .last_lines import last_lines
@@ -68,6 +69,7 @@ class RunRecords:
     log_errors: list[Entry] = field(default_factory=list)
     last_lines: dict[str, list[str]] = field(default_factory=dict)
     """The end of the logs of each node whose server did not come back."""
+    exits: dict[str, NodeExits] = field(default_factory=dict)
     cpu: list[Entry] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
@@ -113,6 +115,8 @@ def read_run(folder: Path) -> RunRecords:
     records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
     if records.plan:
         records.log_errors = log_errors(folder, records.plan.logs, records.problems)
+        if records.run.get("records_exits"):
+            records.exits = read_exits(folder, records.plan, records.ledger, records.problems)
         down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
         records.last_lines = {
             node: last_lines(folder / "logs" / node) for node in records.plan.members if node in down

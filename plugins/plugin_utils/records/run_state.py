@@ -56,6 +56,8 @@ class RunState(_Record):
     provider: str = ""
     episode: bool = False
     """Whether the run is one of a campaign: it follows a reset, and has no probes and metrics."""
+    records_exits: bool = False
+    """Whether its nodes must record the exits of their servers; those of earlier releases did not."""
     warnings: list[str] = []
     client_settings: Any = None
     versions: dict[str, Any] = {}

@@ -1,0 +1,53 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `system.yml` says about the exits of its servers, as it is also stored in the plan."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+from pydantic import BeforeValidator, Field, model_validator
+
+from ...module_utils.values import not_allowed
+from ..inputs.fields import RegularExpression, Strict
+from ..inputs.hand_written import HandWritten
+
+MEMORY = "memory"
+SIGNALS = dict(
+    enumerate(
+        "SIGHUP SIGINT SIGQUIT SIGILL SIGTRAP SIGABRT SIGBUS SIGFPE SIGKILL SIGUSR1 SIGSEGV SIGUSR2 SIGPIPE "
+        "SIGALRM SIGTERM SIGSTKFLT SIGCHLD SIGCONT SIGSTOP SIGTSTP SIGTTIN SIGTTOU SIGURG SIGXCPU SIGXFSZ "
+        "SIGVTALRM SIGPROF SIGWINCH SIGIO SIGPWR SIGSYS".split(),
+        1,
+    )
+)
+"""The signals of the nodes' Linux, whatever the controller runs."""
+
+
+def _cause(given: Any) -> Any:
+    causes = [MEMORY, *SIGNALS.values()]
+    if given is None or given in causes or (type(given) is int and 0 <= given <= 255):
+        return given
+    raise ValueError(f"{not_allowed(given, causes)}; or an exit status from 0 to 255")
+
+
+class AllowedCrash(HandWritten):
+    """A crash that is no failure; all of its keys must match."""
+
+    by: Annotated[str | int | None, BeforeValidator(_cause)] = None
+    """A signal such as SIGABRT, `memory`, or an exit status."""
+    log: RegularExpression | None = None
+    """Matches one of the last lines that the server logged."""
+
+    @model_validator(mode="after")
+    def _says_something(self) -> AllowedCrash:
+        if self.by is None and not self.log:
+            raise ValueError("given neither by nor log; allowed: at least one of them")
+        return self
+
+
+class ExitRules(Strict):
+    """Whether every exit of a server is a crash, and which crashes are accepted."""
+
+    never_exits: bool = False
+    allowed_crashes: list[AllowedCrash] = Field(default=[])
