@@ -13,14 +13,11 @@ from ..inputs.fields import RegularExpression, Strict
 from ..inputs.hand_written import HandWritten
 
 MEMORY = "memory"
-SIGNALS = dict(
-    enumerate(
-        "SIGHUP SIGINT SIGQUIT SIGILL SIGTRAP SIGABRT SIGBUS SIGFPE SIGKILL SIGUSR1 SIGSEGV SIGUSR2 SIGPIPE "
-        "SIGALRM SIGTERM SIGSTKFLT SIGCHLD SIGCONT SIGSTOP SIGTSTP SIGTTIN SIGTTOU SIGURG SIGXCPU SIGXFSZ "
-        "SIGVTALRM SIGPROF SIGWINCH SIGIO SIGPWR SIGSYS".split(),
-        1,
-    )
+_NAMES = (
+    "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN "
+    "TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
 )
+SIGNALS = {number: f"SIG{name}" for number, name in enumerate(_NAMES.split(), 1)}
 """The signals of the nodes' Linux, whatever the controller runs."""
 
 
