@@ -1,0 +1,208 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A server that crashes fails its run, unless a fault on its own node explains that."""
+
+from __future__ import annotations
+
+import json
+import random
+from datetime import UTC, datetime
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.crashes import killer_of, server_exits
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exit_rules import ExitRules
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import NodeExits, OomKills
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedFault
+from ansible_collections.foundation.testbed.tests.support.small_run import judge
+from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
+from pydantic import ValidationError
+
+UNIT, WALL_S = "db.service", 1_800_000_000
+PLAN = Plan.model_validate(Shape().plan())
+SEGFAULT = {"code": "killed", "status": 11, "result": "signal"}
+KILLED = {"code": "killed", "status": 9, "result": "signal"}
+KILL = {"action": "kill", "units": [UNIT]}
+NOTHING = {"exits": [], "oom_kills": [], "unrecorded": []}
+
+
+def ended(at_s=11.0, **how):
+    return {"unit": UNIT, "id": UNIT, "at_s": at_s, "wall_ns": WALL_S * 10**9, "asked": False, **how}
+
+
+def status(number):
+    return {"code": "exited", "status": number, "result": "exit-code"}
+
+
+def fault(kind, program, node="n1"):
+    return PlannedFault(
+        id="one", type=kind, start_s=10, end_s=12, for_s=2, targets=[node], params=program, takes_down=False,
+        nodes={node: program},
+    )  # fmt: skip
+
+
+def judged(*exits, faults=(), ledger=(), kills=(), **rules):
+    plan = PLAN.model_copy(update={"faults": list(faults), "exits": ExitRules(**rules)})
+    record = NodeExits(exits=list(exits), oom_kills=list(kills), unrecorded=[])
+    entries = [{"node": "n1", "fault": "one", **entry} for entry in ledger]
+    return server_exits(plan, {"n1": record}, entries, "container")
+
+
+def verdicts(*exits, **keys):
+    return [one.verdict for one in judged(*exits, **keys)]
+
+
+@pytest.mark.parametrize(
+    ("how", "verdict", "words"),
+    [
+        (SEGFAULT, "fail", "crashed: it died by SIGSEGV at 11.0 s."),
+        ({"code": "dumped", "status": 6}, "fail", "died by SIGABRT"),
+        (status(139), "fail", "died by SIGSEGV (status 139)"),
+        (status(143), "pass", "exited with status 143"),
+        (status(2), "pass", "db on n1 exited with status 2 at 11.0 s."),
+        ({"result": "success"}, "pass", "exited without an error"),
+        ({**KILLED, "result": "timeout"}, "pass", "after a timeout"),
+    ],
+)
+def test_a_signal_is_a_crash_and_a_status_is_only_noted(how, verdict, words):
+    (one,) = judged(ended(**how))
+    assert one.verdict == verdict and words in one.reason
+    assert verdicts(ended(**how), never_exits=True) == ["fail"]
+
+
+def test_exits_that_are_alike_are_counted():
+    (one,) = judged(ended(3, **status(1)), ended(4, **status(1)))
+    assert one.count == 2 and "2 times, first at 3.0 s" in one.reason
+
+
+@pytest.mark.parametrize(
+    ("kind", "program", "excused"),
+    [
+        ("process", KILL, True),
+        ("process", {"action": "kill", "pattern": "db"}, True),
+        ("process", {"action": "kill", "units": ["other.service"]}, False),
+        ("power", {"action": "crash"}, True),
+        ("pressure", {"resource": "memory"}, True),
+        ("pressure", {"resource": "cpu"}, False),
+        ("disk", {}, True),
+        ("disk_fill", {}, True),
+        ("storage", {"action": "read_only"}, True),
+        ("partition", {}, False),
+        ("link", {}, False),
+        ("name_service", {}, False),
+        ("clock", {}, False),
+    ],
+)
+def test_only_some_faults_excuse_a_crash_and_only_on_their_node(kind, program, excused):
+    assert verdicts(ended(**SEGFAULT), faults=[fault(kind, program)]) == ["fail"] * (not excused)
+    assert verdicts(ended(**SEGFAULT), faults=[fault(kind, program, "n2")]) == ["fail"]
+
+
+def test_a_fault_excuses_from_its_start_until_shortly_after_the_node_has_recovered():
+    draw = random.Random(1)
+    for _ in range(200):
+        at_s, gone_s = draw.uniform(8, 22), draw.uniform(12, 18)
+        ledger = [{"event": "revert", "t_s": 12.0}, {"event": "gone", "t_s": gone_s}]
+        found = verdicts(ended(at_s, **SEGFAULT), faults=[fault("process", KILL)], ledger=ledger)
+        assert (not found) == (9.95 <= at_s <= gone_s + 2)
+
+
+@pytest.mark.parametrize("entry", [{"event": "idle", "t_s": 9.9}, {"event": "when", "t_s": 11.5}])
+def test_a_fault_that_spared_the_node_or_still_waited_excuses_nothing(entry):
+    assert verdicts(ended(**KILLED), faults=[fault("process", KILL)], ledger=[entry]) == ["fail"]
+
+
+def test_damaged_data_excuses_until_the_end():
+    assert not judged(ended(99, **SEGFAULT), faults=[fault("storage", {"action": "bit_flip"})])
+
+
+def test_a_stop_and_the_operators_step_are_no_crash():
+    step = [{"event": "recovery_step", "fault": None, "began_s": 30, "t_s": 31}]
+    assert not judged(ended(**KILLED, asked=True), ended(30.5, **KILLED), ledger=step, never_exits=True)
+    assert verdicts(ended(29, **KILLED), ledger=step) == ["fail"]
+
+
+@pytest.mark.parametrize(
+    ("counters", "provider", "killer"),
+    [
+        ({"ooms": 1, "sees_limit": True, "stalls": 9}, "container", "own"),
+        ({"ooms": 0, "sees_limit": True, "stalls": 0}, "container", "host"),
+        ({"ooms": 0, "near_limit": True, "stalls": 0}, "container", "own"),
+        ({"ooms": 0, "near_limit": False, "stalls": 0}, "container", "host"),
+        ({"limit_hits": 40, "stalls": 0}, "container", "own"),
+        ({"limit_hits": 0, "stalls": 7}, "container", "host"),
+        ({"limit_hits": 40, "stalls": 7}, "container", "either"),
+        ({"ooms": 0, "sees_limit": True, "stalls": 7}, "vm", "own"),
+        ({"ooms": 0, "sees_limit": True, "stalls": 7}, "baremetal", "host"),
+        ({"ooms": 1, "sees_limit": True}, "baremetal", "own"),
+    ],
+)
+def test_the_hosts_oom_killer_is_told_from_the_own_limit(counters, provider, killer):
+    assert killer_of(OomKills(from_s=0, to_s=1, **counters), provider) == killer
+
+
+def test_a_kill_at_the_own_limit_fails_and_one_by_the_host_is_unknown_even_if_excused():
+    own, host = ([{"from_s": 10, "to_s": 12, "ooms": ooms, "sees_limit": True}] for ooms in (1, 0))
+    assert "killed at its memory limit" in judged(ended(**KILLED), kills=own)[0].reason
+    assert verdicts(ended(**KILLED), kills=host) == verdicts(kills=host) == ["unknown"]
+    pressure = [fault("pressure", {"resource": "memory"})]
+    assert verdicts(ended(**KILLED), kills=host, faults=pressure) == ["unknown"]
+    assert not judged(ended(**KILLED), kills=own, faults=pressure)
+
+
+@pytest.mark.parametrize(
+    ("allowed", "verdict"),
+    [
+        ({"by": "SIGSEGV"}, "pass"),
+        ({"by": "SIGABRT"}, "fail"),
+        ({"log": "lost .* peer"}, "pass"),
+        ({"by": "SIGSEGV", "log": "disk"}, "fail"),
+    ],
+)
+def test_an_allowed_crash_is_only_noted(allowed, verdict):
+    assert verdicts(ended(**SEGFAULT, lines=["lost my peer"]), allowed_crashes=[allowed]) == [verdict]
+
+
+@pytest.mark.parametrize("allowed", [{}, {"by": "SEGFAULT"}, {"by": 256}, {"by": True}, {"log": "("}])
+def test_an_allowed_crash_must_say_which(allowed):
+    with pytest.raises(ValidationError):
+        ExitRules(allowed_crashes=[allowed])
+
+
+def stored_run(folder, events, is_new=True):
+    run = write_run(folder / "run", Shape(rate_per_s=50.0))
+    for name, keys in (
+        ("plan.json", {"logs": {"nodes": [], "units": [UNIT], "errors": []}}),
+        ("run.json", {"records_exits": True} if is_new else {}),
+    ):
+        (run / name).write_text(json.dumps(json.loads((run / name).read_text()) | keys))
+    with (run / "ledger.jsonl").open("a") as ledger:
+        for node, event in (dict.fromkeys(PLAN.members, NOTHING) | events).items():
+            ledger.write(json.dumps({"node": node, "event": "exits", **event}) + "\n" if event else "")
+    return run
+
+
+def test_a_crash_fails_the_run_with_the_lines_before_it(tmp_path):
+    run = stored_run(tmp_path, {"n2": {**NOTHING, "exits": [ended(**SEGFAULT)]}})
+    (run / "logs/n2").mkdir(parents=True)
+    (run / f"logs/n2/{UNIT}.log").write_text(
+        "".join(
+            f"{datetime.fromtimestamp(WALL_S + after_s, UTC).isoformat()} n2 db[7]: {text}\n"
+            for after_s, text in ((-1, "about to \x1b[2Jdie"), (1, "started again"))
+        )
+    )
+    results = judge(run)
+    assert results.verdict == "fail" and results.reasons[0].startswith("db on n2 crashed: it died by SIGSEGV")
+    assert results.reasons[0].endswith("die") and "\x1b" not in results.reasons[0]
+
+
+def test_another_exit_is_a_note(tmp_path):
+    results = judge(stored_run(tmp_path, {"n2": {**NOTHING, "exits": [ended(**status(1))]}}))
+    assert (results.verdict, results.notes) == ("pass", ["db on n2 exited with status 1 at 11.0 s."])
+
+
+@pytest.mark.parametrize(
+    "event", [None, {"error": "no journal"}, {**NOTHING, "exits": [7]}, {**NOTHING, "unrecorded": [UNIT]}]
+)
+def test_missing_evidence_is_no_pass_unless_an_earlier_release_stored_the_run(tmp_path, event):
+    assert judge(stored_run(tmp_path / "new", {"n2": event})).verdict == "unknown"
+    assert judge(stored_run(tmp_path / "old", {"n2": event}, is_new=False)).verdict == "pass"
