@@ -43,7 +43,9 @@ def await_comeback(folder: Path, system: str, units: list[str], wait_s: float, s
     left_s = max(wait_s - max(ledger.clock.now_s() - end_s, 0.0), min(wait_s, LEAST_WAIT_S))
     trouble = _trouble_after(left_s, system, units)
     if trouble and step:
-        ledger.write("recovery_step", command=step, outcome=_run(step))
+        ledger.write(
+            "recovery_step", began_s=round(ledger.clock.now_s(), 6), command=step, outcome=_run(step)
+        )
         trouble = _trouble_after(wait_s, system, units)
     if trouble:
         ledger.write("unhealthy", waited_s=wait_s, **trouble)
