@@ -11,6 +11,7 @@
       foundation.testbed.search:
         scenario: "{{ scenario | default('') }}"
         budget: "{{ budget | default(omit) }}"
+        min_episodes: "{{ min_episodes | default(omit) }}"
         seed: "{{ seed | default(omit) }}"
         shard: "{{ shard | default(omit) }}"
         resume: "{{ resume | default(omit) }}"

@@ -26,9 +26,7 @@ class ActionModule(CampaignAction):
         names, miss = self.options["findings"], self.options["miss"]
         chosen, left_out = regress.choose(names, Path(self.options["findings_dir"]), self.cluster, miss)
         for each in chosen:
-            self.live.say(
-                f"{each.name}: up to {each.runs} runs, for a failure rate of {100 * each.least_rate:.2g} %"
-            )
+            self.live.say(each.planned_words)
         if self._task.check_mode:
             return {"changed": False}
         self.confirm_erasing()

@@ -9,9 +9,10 @@ from typing import Any, ClassVar
 
 from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.campaign import Campaign
+from ..plugin_utils.campaign.coverage import MOST_MIN_EPISODES
 from ..plugin_utils.campaign.episode import scenario_text
 from ..plugin_utils.campaign.fault_plan import FaultPlan
-from ..plugin_utils.campaign.search import Search, notes_of
+from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
 from ..plugin_utils.campaign.space import Space
 from ..plugin_utils.campaign.subject import read_subject
 from ..plugin_utils.campaign.summary import Summary
@@ -27,6 +28,7 @@ class ActionModule(CampaignAction):
     ARGUMENTS: ClassVar = {
         "scenario": {"type": "str", "required": True},
         "budget": {"type": "str"},
+        "min_episodes": {"type": "str"},
         "seed": {"type": "str"},
         "shard": {"type": "str", "default": "1/1"},
         "resume": {"type": "bool", "default": False},
@@ -39,7 +41,7 @@ class ActionModule(CampaignAction):
         if self._task.check_mode:
             campaign = Campaign(space, (summary.shards[0], summary.of_shards))
             first = scenario_without_secrets(scenario_text(campaign.scenario(campaign.next_episode([], 0))))
-            self.live.say("\n".join([*notes_of(space), "An episode:", first]))
+            self.live.say("\n".join([*notes_of(space), minimum_words(space, summary), "An episode:", first]))
             return {"changed": False}
         self.confirm_erasing()
         shard = f"-{summary.shards[0]}-of-{summary.of_shards}" * (summary.of_shards > 1)
@@ -68,6 +70,8 @@ class ActionModule(CampaignAction):
             [self.variables["hostvars"][name]["testbed_checksums"]["variables"] for name in space.members],
         ]
         summary = beginning.new_summary(space, shard, budget_s, deployed)
+        least = self.whole_number("min_episodes", 1, MOST_MIN_EPISODES)
+        summary.min_episodes = least or summary.min_episodes
         if folder and earlier:
-            summary = resuming.resumed(summary, earlier, budget_s, len(journal.read_episodes(folder)))
+            summary = resuming.resumed(summary, earlier, budget_s, len(journal.read_episodes(folder)), least)
         return space, summary, folder

@@ -9,6 +9,7 @@ module: regress
 short_description: Run the findings of a search again
 description:
   - Runs each finding until it fails, or until a bug that is still there would hardly have been missed.
+  - Also runs longer and shifted versions of each plan, which show a bug that has only moved.
   - The task fails unless the verdict is C(pass).
 version_added: 0.5.0
 extends_documentation_fragment: foundation.testbed.campaign_module
@@ -19,7 +20,7 @@ options:
     elements: str
     default: []
   miss:
-    description: Accepted chance of missing a bug that is still there.
+    description: Accepted chance of missing a bug that the exact plan still shows as often as before.
     type: str
     default: 1%
 seealso:

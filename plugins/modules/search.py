@@ -21,6 +21,12 @@ options:
   budget:
     description: Time for searching, shrinking and certifying together; C(10m), or that of a resumed search.
     type: str
+  min_episodes:
+    description:
+      - Judged episodes that a pass needs; C(20), or those of a resumed search.
+      - A pass also needs every variant, or with fewer than 20 episodes, one variant for each.
+    type: str
+    version_added: 0.10.0
   seed:
     description: Seed that replaces the scenario's own.
     type: str

@@ -45,11 +45,11 @@ class Campaigns:
     def assert_search_passes(self) -> None:
         """Search until there are a few episodes, however long they take here."""
         for step in range(1, MOST_STEPS + 1):
-            resume = ["--resume"] * (step > 1)
-            done = self.testbed("search", f"{FILES}/etcd.yml", f"--budget={step * STEP_S}s", *resume)
+            options = [f"--min-episodes={EPISODES}", *["--resume"] * (step > 1)]
+            done = self.testbed("search", f"{FILES}/etcd.yml", f"--budget={step * STEP_S}s", *options)
             assert done.returncode in (0, 11) and "ended early" not in done.stdout
             summary = json.loads(self.shell(f"cat {self.folder}/*-search-etcd/campaign.json").stdout)
-            if summary["totals"]["searched"] >= EPISODES:
+            if summary["verdict"] == "pass":
                 break
         assert (done.returncode, summary["verdict"]) == (0, "pass")
         assert summary["totals"]["searched"] >= EPISODES and summary["totals"]["proved"]

@@ -16,7 +16,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.fault_
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.subject import read_subject
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
+    certificates,
+    open_hangs,
+)
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 
 SCENARIO = {"name": "s", "system": "etcd", "workload": {"rate": 150}}
@@ -81,5 +84,6 @@ def simulate(campaign, system, runs, labs=3):
 def summary_of(campaign, shard=(1, 1), **parts):
     """Return the summary of a campaign that has run to its end."""
     results = {"totals": campaign.totals, "findings": certificates(campaign), "ended_early": ""}
+    results |= {"hangs": open_hangs(campaign), "explained_hangs": campaign.explained_hangs}
     about = {"run": "r", "spent_s": 600.0, "variants": list(campaign.space.choices)}
     return new_summary(campaign.space, shard, None, "").model_copy(update=results | about | parts)

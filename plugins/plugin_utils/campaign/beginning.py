@@ -12,6 +12,7 @@ from ...module_utils.words import duration, listed
 from ..cluster.systems import read_system
 from ..inputs.validation import InputError
 from ..version import VERSION
+from .coverage import MIN_EPISODES
 from .space import Space
 from .summary import MOST_SHARDS, Summary, checksum, slug
 
@@ -62,7 +63,8 @@ def new_summary(space: Space, shard: tuple[int, int], budget_s: float | None, sy
     return Summary(
         run="", scenario=slug(space.subject.name), title=parsed.name, seed=parsed.seed, shards=[shard[0]],
         of_shards=shard[1], budget_s=budget_s or BUDGET_S, max_faults=parsed.search.max_faults,
-        version=VERSION, inputs={name: checksum(value) for name, value in inputs.items()},
+        version=VERSION, min_episodes=MIN_EPISODES,
+        inputs={name: checksum(value) for name, value in inputs.items()},
     )  # fmt: skip
 
 

@@ -10,16 +10,19 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from itertools import combinations
-from typing import Annotated, Any
+from typing import Any
 
-from pydantic import BaseModel, Field, model_validator
+from pydantic import BaseModel, model_validator
 
 from ..inputs.seeds import sub_seed
 from ..records.anomaly_kinds import rank
+from .coverage import FREE_EPISODES, MOST_ATTEMPTS
 from .draw import draw_plan
 from .fault_plan import FaultPlan
 from .finding import CONFIRMING_RUNS, Finding, Trial
-from .outcome import Outcome
+from .hangs import Hang, HungPlan
+from .limits import MOST, Amount, Count
+from .outcome import NO_ANSWER, Outcome
 from .space import Space
 
 # While findings are worked on, every so many episodes one still searches.
@@ -32,10 +35,6 @@ DEPLOYING_RUNS = 10
 MARGIN = 1.2
 # From this failure rate on, a finding is quick to shrink.
 COMMON = 0.5
-# The limit of every number in the files of a campaign, which may come from an untrusted shard.
-MOST = 10**15
-Count = Annotated[int, Field(ge=0, le=MOST)]
-Amount = Annotated[float, Field(ge=0, le=MOST)]
 
 
 class Episode(BaseModel):
@@ -120,6 +119,10 @@ class Campaign:
         """By kind, the failures that need no work, as another release has `certified` them."""
         self._unfinished: Mapping[str, FaultPlan] = {}
         self._retried = Counter[Trial]()
+        self.hangs: dict[FaultPlan, HungPlan] = {}
+        """Those that are neither confirmed nor explained."""
+        self.explained_hangs = 0
+        self._attempts = Counter[str]()
 
     def retry(self, unfinished: Mapping[str, FaultPlan]) -> None:
         """Begin with the plans of the findings that another release left unfinished, by their kinds."""
@@ -138,11 +141,16 @@ class Campaign:
         trial, outcome = episode.trial, episode.outcome
         if trial.purpose == "retry":
             self._retried[trial] += 1
+        if trial.purpose == "search":
+            self._attempts.update({fault.variant for fault in episode.plan.faults})
+        self._follow_hang(episode)
         if trial.kind:
             self.findings[trial.kind].record(trial, outcome.shows(trial.kind))
         for kind in outcome.failures:
             if kind in self.seen_again:
                 self.seen_again[kind] += 1
+                continue
+            if kind == NO_ANSWER and (kind not in self.findings or trial.purpose == "repeat"):
                 continue
             if kind not in self.findings:
                 self.findings[kind] = Finding(kind, episode.at_s, self.space)
@@ -152,19 +160,55 @@ class Campaign:
             if kind in self.findings and episode.plan in self.findings[kind].candidates:
                 self.findings[kind].sentences.setdefault(episode.plan, sentence)
 
+    def _follow_hang(self, episode: Episode) -> None:
+        """Note a new hang or the repeat of one; the first that is confirmed becomes the finding."""
+        outcome, hung = episode.outcome, self.hangs.get(episode.plan)
+        if NO_ANSWER in self.findings or NO_ANSWER in self.seen_again:
+            return
+        if hung is None:
+            is_decided = self.findings or self.seen_again  # their work goes before a doubtful hang
+            if NO_ANSWER in outcome.failures or (outcome.hung and not is_decided):
+                self.hangs[episode.plan] = HungPlan(episode.plan, episode.seed, Hang.of(outcome))
+        elif episode.trial.purpose == "repeat" or NO_ANSWER in outcome.failures:
+            hung.hang.add(outcome)
+            if hung.hang.is_explained:
+                del self.hangs[hung.plan]
+                self.explained_hangs += 1
+            elif hung.hang.is_confirmed:
+                self._confirm(hung, episode.at_s)
+
+    def _confirm(self, hung: HungPlan, at_s: float) -> None:
+        finding = self.findings[NO_ANSWER] = Finding(NO_ANSWER, at_s, self.space)
+        finding.witness(hung.plan)
+        for failed in [False] * hung.hang.answered + [True] * hung.hang.again:
+            finding.record(Trial("confirm", hung.plan, NO_ANSWER), failed)
+        self.hangs.clear()
+
     def next_episode(self, running: Sequence[Episode], runs_left: float) -> Episode:
         """Return the most useful episode beside those that are running; the budget lasts for `runs_left`."""
         self._number += 1
         seed, trials = self.space.subject.parsed.seed, Counter(each.trial for each in running)
+        due = [each for each in self.hangs.values() if each.hang.needs_repeat]
+        if due and all(trial.purpose != "repeat" for trial in trials):
+            hung = max(due, key=lambda each: each.hang.again)
+            return Episode(number=self._number, trial=Trial("repeat", hung.plan), seed=hung.seed)
         if trial := self._retry(trials) or self._wanted(trials, runs_left):
             return Episode(
                 number=self._number, trial=trial, seed=sub_seed(seed, f"run/{self._number}") % 10**9
             )
         own, self._round = self._round, self._round + self._shards
         seed = sub_seed(seed, f"round/{own}") % 10**9
-        return Episode(
-            number=self._number, trial=Trial("search", draw_plan(self.space, seed)), seed=seed, round=own
-        )
+        plan = draw_plan(self.space, seed, self._untried(running))
+        return Episode(number=self._number, trial=Trial("search", plan), seed=seed, round=own)
+
+    def _untried(self, running: Sequence[Episode]) -> str:
+        """Return a variant that chance has left out, and that a pass needs; empty if there is none."""
+        if self.findings or self.totals.searched < FREE_EPISODES:
+            return ""
+        drawn = {fault.variant for each in running for fault in each.plan.faults}
+        names = (name for name in self.space.choices if not self.totals.proved[name] and name not in drawn)
+        hopeful = (name for name in names if self._attempts[name] < MOST_ATTEMPTS)
+        return min(hopeful, key=self._attempts.__getitem__, default="")
 
     def scenario(self, episode: Episode) -> dict[str, Any]:
         """Return the scenario of an episode."""

@@ -24,25 +24,25 @@ AT_LEADER, AT_SAME_NODE = 0.6, 0.15
 UNSETTLED_SHARE = 0.3
 
 
-def draw_plan(space: Space, seed: int) -> FaultPlan:
-    """Return a plan with at least one fault."""
+def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
+    """Return a plan with at least one fault; with `only`, it has just one, of that variant."""
     dice = random.Random(seed)
     for _round in range(100):
         plan = FaultPlan(dice.choices(list(space.durations_ms), list(space.durations_ms.values()))[0])
         names = [
             name
             for name, choice in space.choices.items()
-            if dice.random() < choice.variant.chance
+            if (name == only if only else dice.random() < choice.variant.chance)
             and space.shortest_ms(name) <= space.longest_ms(name, plan.duration_ms)
         ]
-        count = max(dice.randint(1, space.subject.search.max_faults) for _die in range(2))
+        count = 1 if only else max(dice.randint(1, space.subject.search.max_faults) for _die in range(2))
         for _fault in range(count if names else 0):
             name = dice.choice(names)
             longer = [plan.with_fault(_draw_fault(space, plan, name, dice)) for _try in range(TRIES)]
             plan = next(filter(space.fits, longer), plan)
         if plan.faults:
             return _aimed_by_role(space, plan, dice)
-    return space.sample(dice.choice(list(space.choices)))  # there is hardly room for any other
+    return space.sample(only or dice.choice(list(space.choices)))  # there is hardly room for any other
 
 
 def _draw_fault(space: Space, plan: FaultPlan, name: str, dice: random.Random) -> Drawn:

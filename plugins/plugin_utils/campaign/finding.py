@@ -20,8 +20,8 @@ WAITING_PLANS, MOST_PLANS = 3, 12
 # By the least estimated rate: so many runs are likely to tell a plan from one that never fails.
 CERTIFYING_RUNS = ((0.88, 10), (0.45, 20), (0.0, 40))
 DEFAULT_TIMER_RUNS = 5
-Purpose = Literal["search", "retry", "confirm", "shrink", "certify", "timers"]
-"""Why an episode is run; `retry` is for the plan of a finding that another release left unfinished."""
+Purpose = Literal["search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
+"""Why an episode is run; `retry` is for a finding that another release left unfinished, `repeat` for a hang."""
 
 
 class Trial(NamedTuple):

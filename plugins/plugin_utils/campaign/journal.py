@@ -15,7 +15,7 @@ from ..inputs.validation import InputError
 from . import format_2
 from .campaign import Campaign, Episode
 from .stored_episode import StoredEpisode
-from .summary import records_name, slug
+from .summary import hang_records_name, records_name, slug
 from .words import RECORDS
 
 EPISODES = "episodes.jsonl"
@@ -54,6 +54,7 @@ def store(
     """
     outcome, wanted = episode.outcome, {*_wanted_records(campaign), *kept}
     names = {records_name(kind, episode.plan) for kind in (*outcome.failures, *outcome.also)}
+    names |= {hang_records_name(episode.plan)} if outcome.hung else set()
     for name in wanted & {*names, void_records_name(outcome.void)}:
         if records and not (folder / RECORDS / name).exists():
             part = shutil.copytree(records, folder / RECORDS / f".{records.name}")
@@ -71,8 +72,9 @@ def void_records_name(cause: str) -> str:
 
 
 def _wanted_records(campaign: Campaign) -> Iterator[str]:
-    """Yield the names for one run of each cause, and of each plan that may become that of a finding."""
+    """Yield the names for one run of each cause, open hang, and plan that may become that of a finding."""
     yield from map(void_records_name, campaign.totals.void)
+    yield from map(hang_records_name, campaign.hangs)
     for finding in campaign.findings.values():
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

@@ -29,12 +29,13 @@ WORTH_A_LAB_S = 120.0
 
 @dataclass(frozen=True)
 class Job:
-    """An episode to run; `about` is the work's own."""
+    """An episode to run; `about` is the work's own. All other labs rest during one that runs `alone`."""
 
     name: str
     scenario: ScenarioData
     about: Any
     plant: bool = False
+    alone: bool = False
 
 
 class Work(Protocol):
@@ -60,6 +61,10 @@ class _Slot:
     job: Job | None = None
     broken: int = 0
 
+    def start(self, job: Job) -> None:
+        self.job = job
+        self.process.call("run", job.name, job.scenario, job.plant)
+
 
 class Labs:
     """Lab 1 is the user's own cluster. There are `first` labs, and up to `most` if there is room."""
@@ -71,6 +76,8 @@ class Labs:
         self._wanted, self._most = first, most
         self._slots: dict[int, _Slot] = {}
         self._room: Room | None = None
+        self._held: Job | None = None
+        """A job that waits until it is alone."""
 
     def __enter__(self) -> Labs:
         return self
@@ -98,13 +105,13 @@ class Labs:
         if self._wanted < self._most and work.left_s() > WORTH_A_LAB_S:
             self._wanted = min(labs_at_first(), self._most)
         while work.left_s() > 0 and not interrupted():
-            self._adapt(work)
+            if self._is_resting():
+                self._room = None  # the idle time of resting labs is no room for more
+            else:
+                self._adapt(work)
             working = [slot for _number, slot in sorted(self._slots.items()) if slot.is_ready][: self._wanted]
-            for slot in (slot for slot in working if slot.job is None):
-                slot.job = work.next_job([each.job for each in self._slots.values() if each.job])
-                if slot.job:
-                    slot.process.call("run", slot.job.name, slot.job.scenario, slot.job.plant)
-            work.show(len(working))
+            self._hand_out(work, working)
+            work.show(1 if self._is_resting() else len(working))
             for number in self._await_results():
                 try:
                     self._take_result(number, work)
@@ -114,6 +121,25 @@ class Labs:
                     self._warn(f"Going on without lab {number}: {error.reason}")
                     self._close(number)
                     self._most = len(self._slots)
+
+    def _running(self) -> list[Job]:
+        return [slot.job for slot in self._slots.values() if slot.job]
+
+    def _is_resting(self) -> bool:
+        return bool(self._held) or any(job.alone for job in self._running())
+
+    def _hand_out(self, work: Work, working: Sequence[_Slot]) -> None:
+        """Give jobs to idle labs; one that runs alone waits until no lab works or is being created."""
+        for slot in working:
+            if slot.job is None and not self._is_resting():
+                job = work.next_job(self._running())
+                if job and job.alone:
+                    self._held = job
+                elif job:
+                    slot.start(job)
+        if self._held and all(slot.is_ready and not slot.job for slot in self._slots.values()):
+            working[0].start(self._held)
+            self._held = None
 
     def _await_results(self) -> list[int]:
         """Wait a moment; returns the labs that have a result, or have hung."""

@@ -16,10 +16,11 @@ from ..inputs.validation import InputError
 from ..records import run_folder
 from .beginning import differences
 from .campaign import Totals
+from .limits import MOST
 from .publish import publish, report_episode
 from .shard import Shard, find_shards, read_shard
-from .summary import LONGEST_TEXT, Inherited, Summary, simplest_of_each_kind
-from .words import RECORDS
+from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary, simplest_of_each_kind
+from .words import RECORDS, void_sentence
 
 # The records of a shard may be made so that their report never ends.
 RENDERING_S, RENDERING_BYTES = 120.0, 4 << 30
@@ -49,10 +50,11 @@ def merge(
 
 
 def _copy_records(shards: Sequence[Shard], summary: Summary, folder: Path) -> None:
-    """Copy the run of each finding from the shard that certified it, and one run of each void cause."""
+    """Copy the run of each finding from the shard that certified it, and one of each void cause and hang."""
     owners: dict[str, Shard] = {}
     for shard in sorted(shards, key=lambda shard: shard.summary.shards, reverse=True):  # the first one stays
-        owners |= {name: shard for name, files in shard.files.items() if files and name.startswith("void-")}
+        names = (name for name, files in shard.files.items() if files)
+        owners |= {name: shard for name in names if name.startswith(("void-", "hang-"))}
     for finding in summary.findings:
         own = finding.model_dump(exclude={"seen", "first_s", "file", "secrets"})
         owners[finding.records] = next(
@@ -81,7 +83,7 @@ def _render_reports(folder: Path, inventory: str) -> Iterator[str]:
 
 
 def merged(by_folder: Mapping[Path, Summary]) -> Summary:
-    """Return the summary of all shards; one that is missing prevents a pass. Pure; raises InputError."""
+    """Return the summary of all shards; each must pass, or merely be short. Pure; raises InputError."""
     (first_folder, first), seen = next(iter(by_folder.items())), dict[int, Path]()
     for folder, shard in by_folder.items():
         if shard.version != first.version:
@@ -101,7 +103,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
     problems = [
         f"Shard {number} is missing." for number in range(1, first.of_shards + 1) if number not in seen
     ]
-    problems += [f"Shard {shard.shards[0]}: {shard.ended_early}" for shard in shards if shard.ended_early]
+    problems += [f"Shard {shard.shards[0]}: {doubt}" for shard in shards if (doubt := _doubt(shard))]
     findings = (
         each.model_copy(update={"file": "", "secrets": []}) for shard in shards for each in shard.findings
     )
@@ -111,11 +113,23 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "spent_s": max(shard.spent_s for shard in shards),
         "totals": sum((shard.totals for shard in shards), Totals()),
         "findings": simplest_of_each_kind(findings),
+        "hangs": [hang for shard in shards for hang in shard.hangs][:MOST_ITEMS],
+        "explained_hangs": min(sum(shard.explained_hangs for shard in shards), MOST),
+        "min_episodes": max(shard.min_episodes for shard in shards),
         "inherited": Inherited(spent_s=min(shard.inherited.spent_s for shard in shards)),
         "notes": list(dict.fromkeys(note for shard in shards for note in shard.notes)),
         "ended_early": " ".join(problems),
     }
     return shards[0].model_copy(update=together)
+
+
+def _doubt(shard: Summary) -> str:
+    """Return why the episodes of other shards cannot make up for a shard; its hangs are kept anyway."""
+    if shard.ended_early or shard.findings:
+        return shard.ended_early
+    if shard.is_mostly_void:
+        return void_sentence(shard)
+    return "" if shard.totals.searched else "The budget ended before the first episode did."
 
 
 def _identity(shard: Summary) -> dict[str, str]:

@@ -24,6 +24,9 @@ SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "n
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
 UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the testbed"
 """Causes of void episodes that have nothing to do with their plans."""
+STARVED = "starved machine"
+"""The cause of an episode that hung while the machine had no CPU time left."""
+NOT_ARMED, NO_LEADER, INCOMPLETE = "host not armed", "no leader to hit", "incomplete records"
 
 
 class Outcome(BaseModel):
@@ -38,6 +41,19 @@ class Outcome(BaseModel):
     caught: list[Detection] = []
     busy: float = 0.0
     """The share of the machine's CPU time that was in use."""
+    unanswered: bool = False
+    """Whether the system gave no answer at the end, even if a fault that did not end explains that."""
+
+    @property
+    def hung(self) -> bool:
+        """Whether the system had answered, but did not after all faults had ended."""
+        return NO_ANSWER in self.failures or self.void == STARVED
+
+    @property
+    def was_answered(self) -> bool:
+        """Whether the plan was carried out, and the system answered at the end."""
+        unseen = (UNHEALTHY, REFUSED, CRASHED, NOT_ARMED, NO_LEADER, INCOMPLETE)
+        return not (self.hung or self.unanswered or self.void in unseen)
 
     def shows(self, kind: str) -> bool | None:
         """Return whether it failed in this way; None if it did not, but was void."""
@@ -55,7 +71,7 @@ def unstarted(state: RunState) -> Outcome | None:
     if state.refused:
         unhealthy = state.refused.status == ExitStatus.CLUSTER_NOT_HEALTHY
         return Outcome(void=UNHEALTHY if unhealthy else REFUSED, reason=state.refused.reasons[0])
-    return Outcome(void="host not armed", reason=state.aborted[0]) if state.aborted else None
+    return Outcome(void=NOT_ARMED, reason=state.aborted[0]) if state.aborted else None
 
 
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
@@ -75,6 +91,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
     return Outcome(
         failures=failures, also=also, void=void, reason=printable(reason, 300),
         caught=results.would_have_caught, busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
+        unanswered=any(_silences(results)),
     )  # fmt: skip
 
 
@@ -93,18 +110,23 @@ def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]
                 yield kind, as_sentence(f"the log of {line['node']} has: {line['text']}")
 
 
+def _silences(results: Results) -> Iterator[str]:
+    """Yield each sign that an episode hung. Whatever is yielded here is repeated, and prevents a pass."""
+    yield from (each for each in results.reasons if each.startswith("The final read is"))
+    yield from (each.reason for each in results.down if each.verdict == "unknown")
+
+
 def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
     """Yield why an episode says nothing about its plan, the root causes first."""
     if results.verdict == "unknown" and results.load.ok and not any(map(may_not_have_ended, results.faults)):
-        cause = "starved machine" if results.machine and results.machine.idle < STARVED_SHARE else NO_ANSWER
-        yield from ((cause, each) for each in results.reasons if each.startswith("The final read is"))
-        yield from ((cause, each.reason) for each in results.down if each.verdict == "unknown")
+        cause = STARVED if results.machine and results.machine.idle < STARVED_SHARE else NO_ANSWER
+        yield from ((cause, each) for each in _silences(results))
     for fault in results.faults:
         if not fault.proved:
             idle = fault.evidence.idle and not fault.evidence.nodes
-            yield "no leader to hit" if idle else "unproved fault", fault.reason
+            yield NO_LEADER if idle else "unproved fault", fault.reason
     if results.verdict == "unknown":
-        yield from (("incomplete records", each) for each in records.problems)
+        yield from ((INCOMPLETE, each) for each in records.problems)
         if records.plan:
             yield from (("overloaded generator", each) for each in overloaded(records.plan, records))
         little = re.compile("Too little load|No operation was|Nothing was written|none succeeded")

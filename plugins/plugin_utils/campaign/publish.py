@@ -95,6 +95,9 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     yield f"**{plain(words.sentence(summary))}**"
     void = [f"void: {words.void_words(summary)}"] * bool(summary.totals.void)
     yield bullets([words.headline(summary), *void, *words.remarks(summary), *summary.notes])
+    if summary.hangs:
+        yield "### Hangs"
+        yield bullets([f"{each.plan}: {each.words} {words.hang_advice(each)}" for each in summary.hangs])
     for finding in summary.findings:
         yield f"### {finding.name}\n\n{plain(finding.sentence)}"
         yield bullets([f"{label}: {text}" for label, text in words.rows(finding, summary, folder)])

@@ -7,11 +7,8 @@ from __future__ import annotations
 import os
 import shutil
 import time
-from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.values import not_allowed, quoted
@@ -19,77 +16,22 @@ from ..inputs.fields import share
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError
 from ..plan.compiler import compile_plan
-from ..records.results import Verdict
 from ..records.run_records import write_text
 from ..report import junit
 from ..report.markdown import MARKS, table, write_summary
-from ..scenario.scenario import Scenario, load_scenario
+from ..scenario.scenario import load_scenario
 from .beginning import require_reset
-from .finding import ENOUGH_FAILURES
 from .labs import Job
 from .live import Live
-from .outcome import NO_ANSWER, Outcome, title_of
+from .nearby_plans import nearby_plans
+from .outcome import Outcome
 from .publish import report_episode
+from .regression import Regression
 from .statistics import Tally, runs_to_see
 from .summary import slug
-from .words import RECORDS, counted
+from .words import RECORDS
 
 MISS = "1%"
-
-
-@dataclass
-class Regression:
-    """A finding, and its runs so far; `least_rate` is the lower bound of its certificate."""
-
-    name: str
-    data: dict[str, Any]
-    parsed: Scenario
-    kind: str
-    least_rate: float
-    runs: int
-    tally: Tally = field(default_factory=Tally)
-    started: int = 0
-    unanswered: int = 0
-    reason: str = ""
-    void_causes: Counter[str] = field(default_factory=Counter)
-
-    @property
-    def is_open(self) -> bool:
-        """Whether it needs more runs."""
-        return self.verdict == "unknown" and not self.tally.is_mostly_void
-
-    @property
-    def verdict(self) -> Verdict:
-        """Any failure fails it; only enough runs that were not void pass it."""
-        return "fail" if self.tally.failed else "pass" if self.tally.runs >= self.runs else "unknown"
-
-    def record(self, outcome: Outcome) -> None:
-        """Count a run. As in a search, a system that stops answering fails only if it does so again."""
-        self.unanswered += NO_ANSWER in outcome.failures
-        is_stuck = self.kind == NO_ANSWER or self.unanswered >= ENOUGH_FAILURES
-        kinds = [kind for kind in outcome.failures if kind != NO_ANSWER or is_stuck]
-        self.tally.add(True if kinds else None if outcome.void else False)
-        if kinds:
-            what = "seen again" if self.kind in (*kinds, *outcome.also) else f"{title_of(kinds[0])} instead"
-            self.reason = f"{what} in run {self.tally.runs}: {outcome.failures[kinds[0]]}"
-        elif outcome.void:
-            self.reason = outcome.reason
-            self.void_causes[outcome.void] += 1
-
-    @property
-    def words(self) -> str:
-        """Its result in a sentence."""
-        tally = self.tally
-        if tally.failed:
-            return self.reason
-        causes = ", ".join(f"{count} {cause}" for cause, count in self.void_causes.most_common())
-        void = f"; {tally.void} more were void ({causes})" * bool(tally.void)
-        if self.verdict == "unknown":
-            return f"only {tally.runs} of {counted(self.runs, 'run')}{void}. {self.reason}".strip()
-        chance = 100 * (1 - self.least_rate) ** tally.runs
-        return (
-            f"not seen in {counted(tally.runs, 'run')}, with a chance of {chance:.2g} % of missing it{void}"
-        )
 
 
 def _parse_miss(given: str) -> float:
@@ -121,6 +63,7 @@ def choose(
     for each in chosen:
         compile_plan(each.name, each.parsed, cluster)
         require_reset(each.parsed.system)
+        each.add_versions(nearby_plans(each.data, cluster))
     return chosen, [each.name for each in every if each not in chosen]
 
 
@@ -144,28 +87,45 @@ class Regressions:
 
     def left_s(self) -> float:
         """Return the duration of the load that is still to come."""
-        return sum((each.runs - each.tally.runs) * each.parsed.duration for each in self._all if each.is_open)
+        return sum(
+            max(version.runs - version.tally.runs, 1) * each.parsed.duration
+            for each in self._all
+            for version in each.versions
+            if each.is_open and version.is_open
+        )
 
     def next_job(self, running: Sequence[Job]) -> Job | None:
         """Return a run, with the next seed, of the first finding that needs one."""
         for each in self._all:
-            if each.is_open and each.tally.runs + sum(job.about is each for job in running) < each.runs:
-                scenario = each.data | {"seed": each.parsed.seed + each.started}
+            if each.is_open and (version := each.next_version([job.about[1] for job in running])):
+                scenario = version.scenario | {"seed": each.parsed.seed + each.started}
                 each.started += 1
-                return Job(f"{slug(each.name)}-{each.started}", scenario, each)
+                name = f"{slug(each.name)}-{each.started}"
+                return Job(name, scenario, (each, version), alone=version.needs_repeat)
         return None
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
-        """Count a run, and keep the records of the first that fails."""
-        if not job.about.tally.failed:
-            job.about.record(outcome)
-            if job.about.tally.failed and records:
-                shutil.copytree(records, self._folder / RECORDS / job.about.name, dirs_exist_ok=True)
+        """Count a run, and keep the records of the first that fails, or else of an open hang."""
+        regression, version = job.about
+        if regression.has_failed:
+            return
+        had_hung, kept = version.hang, self._folder / RECORDS / regression.name
+        regression.record(outcome, version, job.alone)
+        if records and (regression.has_failed or (version.hang and not had_hung)):
+            shutil.rmtree(kept, ignore_errors=True)
+            shutil.copytree(records, kept)
+        elif not any(each.hang for each in regression.versions):
+            shutil.rmtree(kept, ignore_errors=True)
 
     def show(self, labs: int) -> None:
         """Show the runs of the findings that are not decided."""
         self._live.show(
-            [f"{each.name}: {each.tally.runs} of {each.runs} runs" for each in self._all if each.is_open]
+            [
+                f"{each.name}: {sum(one.tally.runs for one in each.versions)} of "
+                f"{sum(one.runs for one in each.versions)} runs"
+                for each in self._all
+                if each.is_open
+            ]
         )
 
     def publish(self, left_out: Sequence[str], inventory: str) -> None:

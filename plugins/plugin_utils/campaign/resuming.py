@@ -3,7 +3,7 @@
 """Continue a stored campaign.
 
 The release that wrote the episodes replays them. Any other release may draw, shrink and judge differently, so
-it keeps only the findings, and counts episodes from zero.
+it keeps only the findings and the open hangs, and counts episodes from zero.
 """
 
 from __future__ import annotations
@@ -35,25 +35,34 @@ def find_earlier(runs_dir: Path, scenario: str, shard: tuple[int, int]) -> tuple
     )
 
 
-def resumed(fresh: Summary, earlier: Summary, budget_s: float | None, episodes: int) -> Summary:
+def resumed(
+    fresh: Summary, earlier: Summary, budget_s: float | None, episodes: int, min_episodes: int | None = None
+) -> Summary:
     """Return the summary with which a campaign of so many episodes goes on. Pure; raises InputError."""
-    is_own = earlier.version == fresh.version
+    is_own = earlier.version == fresh.version and bool(earlier.min_episodes)
     # The checksum of a system covers parts of the testbed, so it differs between releases.
     inputs = {name: value for name, value in fresh.inputs.items() if is_own or name != "system"}
     if changed := differences(inputs, earlier.inputs):
         raise InputError(
             [f"resume: the {changed} changed since {earlier.run}; allowed: no change, or a new search"]
         )
-    if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not earlier.ended_early:
+    min_episodes = min_episodes or earlier.min_episodes or fresh.min_episodes
+    has_work = earlier.ended_early or (is_own and min_episodes != earlier.min_episodes)
+    if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not has_work:
         allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"
         raise InputError([f"budget: given {duration(budget_s)}; allowed: {allowed}"])
+    limits = {"budget_s": budget_s, "min_episodes": min_episodes}
     if is_own:
         kept = {"variants": earlier.variants, "inherited": earlier.inherited}
-        return fresh.model_copy(update={"budget_s": budget_s, **kept})
+        return fresh.model_copy(update=limits | kept)
     inherited = Inherited(
-        version=earlier.version, episodes=episodes, spent_s=earlier.spent_s, findings=earlier.findings
+        version=earlier.version,
+        episodes=episodes,
+        spent_s=earlier.spent_s,
+        findings=earlier.findings,
+        hangs=earlier.hangs,
     )
-    return fresh.model_copy(update={"budget_s": budget_s, "inherited": inherited})
+    return fresh.model_copy(update=limits | {"inherited": inherited})
 
 
 def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[StoredEpisode]:

@@ -13,12 +13,13 @@ from pathlib import Path
 from ..report.words import took
 from . import journal, resuming, words
 from .campaign import Campaign
+from .coverage import not_drawn, variants_needed
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
 from .outcome import Outcome, title_of
 from .space import Space
-from .summary import Summary, certificates, slug
+from .summary import Summary, certificates, open_hangs, slug
 
 # Violations are planted in the first passing episodes, and then in every so many.
 PLANT_FIRST, PLANT_EVERY = 2, 25
@@ -55,6 +56,8 @@ class Search:
         """Write the summary, so that even a search that is killed can be merged."""
         self._summary.spent_s = self._spent_s()
         self._summary.findings = certificates(self._campaign, self._summary.inherited.findings)
+        self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
+        self._summary.explained_hangs = self._campaign.explained_hangs
         self._summary.write(self._folder)
 
     def _begin(self) -> None:
@@ -69,12 +72,12 @@ class Search:
         # The budget starts now: checking slow hosts can take minutes.
         self._began_s = time.monotonic() - max([summary.inherited.spent_s, *self._ends_s])
         summary.variants, summary.notes = list(space.choices), [*notes_of(space), *words.inherited(summary)]
-        summary.totals = self._campaign.totals
+        summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
         self._save()
         start = (
             f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. Every episode erases the data."
         )
-        self._live.say("\n".join([start, *summary.notes]))
+        self._live.say("\n".join([start, *summary.notes, minimum_words(space, summary)]))
 
     def _spent_s(self) -> float:
         return round(time.monotonic() - self._began_s, 2)
@@ -94,14 +97,16 @@ class Search:
         plant = not campaign.findings and (
             campaign.totals.passed < PLANT_FIRST or episode.number % PLANT_EVERY == 0
         )
-        return Job(f"{self._summary.scenario}-{episode.number}", campaign.scenario(episode), episode, plant)
+        name, alone = f"{self._summary.scenario}-{episode.number}", episode.trial.purpose == "repeat"
+        return Job(name, campaign.scenario(episode), episode, plant and not alone, alone)
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count and store an episode."""
         episode = job.about.model_copy(update={"outcome": outcome, "at_s": self._spent_s()})
         self._ends_s.append(episode.at_s)
         self._campaign.record(episode)
-        kept = [each.records for each in self._summary.inherited.findings]
+        inherited = self._summary.inherited
+        kept = [each.records for each in inherited.findings] + [each.records for each in inherited.hangs]
         journal.store(self._folder, self._campaign, episode, records, kept)
         self._save()
         self._void_in_a_row = self._void_in_a_row + 1 if outcome.void and not outcome.failures else 0
@@ -119,7 +124,15 @@ class Search:
             f"{slug(title_of(each.kind))}: {each.stage}, {words.counted(len(each.plan.faults), 'fault')}"
             for each in self._campaign.findings.values()
         ]
+        lines += [f"{words.counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
         self._live.show(lines)
+
+
+def minimum_words(space: Space, summary: Summary) -> str:
+    """Return what a pass needs."""
+    count = len(space.choices)
+    variants = f"{variants_needed(summary.min_episodes, count)} of {words.counted(count, 'variant')}"
+    return f"A pass needs {words.counted(summary.min_episodes, 'judged episode')}, with {variants}."
 
 
 def notes_of(space: Space) -> list[str]:

@@ -65,6 +65,7 @@ def read_shard(folder: Path) -> Shard:
     if len(summary.shards) > 1:
         raise InputError([f"{folder / NAME}: shards: given {quoted(summary.shards)}; allowed: one"])
     names = [*(each.records for each in summary.findings), *map(void_records_name, summary.totals.void)]
+    names += [each.records for each in summary.hangs]
     shard = Shard(folder, summary, {name: [] for name in names}, [])
     for path in _walk_within_limits(folder / RECORDS):
         name, _slash, inside = path.relative_to(folder / RECORDS).as_posix().partition("/")

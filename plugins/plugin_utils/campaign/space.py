@@ -215,6 +215,13 @@ class Space:
         variant = self.choices[fault.variant].variant
         return variant.words.format(nodes=listed(fault.nodes) or "the leader", **variant.levels[fault.level])
 
+    def plan_words(self, plan: FaultPlan) -> str:
+        """Describe all faults of a plan, with their times."""
+        return "; ".join(
+            f"{self.words(each)} for {each.for_ms / 1000:.2f} s, at {each.at_ms / 1000:.2f} s"
+            for each in plan.faults
+        )
+
 
 def _all_choices() -> Iterator[Choice]:
     return (Choice(kind, variant) for kind in fault_kinds() for variant in fault_class(kind).variants)

@@ -23,10 +23,13 @@ from ..records.results import Verdict
 from ..records.run_records import write_json
 from ..version import VERSION
 from . import format_2
-from .campaign import MOST, Amount, Campaign, Count, Totals
+from .campaign import Campaign, Totals
+from .coverage import MOST_MIN_EPISODES, variants_needed
 from .fault_plan import FaultPlan
 from .finding import Finding
-from .outcome import NO_ANSWER, title_of
+from .hangs import Hang
+from .limits import MOST, Amount, Count
+from .outcome import title_of
 from .space import Space
 from .statistics import Tally
 
@@ -66,6 +69,18 @@ def checksum(value: object) -> str:
 def records_name(kind: str, plan: FaultPlan) -> str:
     """Return the name of the folder with one run in which a plan showed a failure."""
     return f"{slug(title_of(kind))}-{checksum([VERSION, kind, plan])}"
+
+
+def hang_records_name(plan: FaultPlan) -> str:
+    """Return the name of the folder with the first run in which a plan hung."""
+    return f"hang-{checksum([VERSION, plan])}"
+
+
+class OpenHang(Hang):
+    """A hang that is neither confirmed nor explained; `plan` is in words."""
+
+    plan: str
+    records: Slug
 
 
 class CertifiedFault(BaseModel):
@@ -121,6 +136,7 @@ class Inherited(BaseModel):
     episodes: Count = 0
     spent_s: Amount = 0.0
     findings: list[Certificate] = []
+    hangs: list[OpenHang] = []
 
 
 class Summary(BaseModel):
@@ -141,9 +157,14 @@ class Summary(BaseModel):
     spent_s: Amount = 0.0
     variants: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     max_faults: int = 1
+    min_episodes: Annotated[int, Field(ge=0, le=MOST_MIN_EPISODES)] = 0
+    """The judged episodes that a pass needs; releases up to 0.9.0 had no minimum."""
+    not_drawn: str = ""
     notes: list[str] = []
     totals: Totals = Totals()
     findings: Annotated[list[Certificate], Field(max_length=MOST_ITEMS)] = []
+    hangs: Annotated[list[OpenHang], Field(max_length=MOST_ITEMS)] = []
+    explained_hangs: Count = 0
     inherited: Inherited = Inherited()
     ended_early: str = "The campaign was killed, or is still running."
     early_status: ExitStatus = ExitStatus.VERDICT_UNKNOWN
@@ -159,11 +180,32 @@ class Summary(BaseModel):
         return self
 
     @property
+    def untried(self) -> list[str]:
+        """The variants that were in no judged episode."""
+        return [name for name in self.variants if not self.totals.proved[name]]
+
+    @property
+    def missing_variants(self) -> int:
+        """How many more variants a pass needs."""
+        count = len(self.variants)
+        return max(0, variants_needed(self.min_episodes, count) - (count - len(self.untried)))
+
+    @property
+    def is_short(self) -> bool:
+        """Whether it has tried too little for a pass."""
+        return self.totals.passed < max(self.min_episodes, 1) or bool(self.missing_variants)
+
+    @property
+    def is_mostly_void(self) -> bool:
+        """Whether at least half of its episodes did not pass."""
+        return 2 * self.totals.passed <= self.totals.searched > 0
+
+    @property
     def verdict(self) -> Verdict:
-        """Any finding fails it; it passes if it ran to its end and most of its episodes passed."""
+        """Any finding fails it; it passes if it ran to its end, tried enough, and left no doubt."""
         if self.findings:
             return "fail"
-        return "pass" if not self.ended_early and 2 * self.totals.passed > self.totals.searched else "unknown"
+        return "unknown" if self.ended_early or self.hangs or self.is_mostly_void or self.is_short else "pass"
 
     @property
     def status(self) -> ExitStatus:
@@ -212,14 +254,22 @@ def _simplest(alike: list[Certificate]) -> Certificate:
 
 
 def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> list[Certificate]:
-    """Return the findings so far; a system that stops answering is one only if it does so again and again."""
-    findings = (_certificate(finding, campaign.space) for finding in campaign.findings.values())
-    own = (each for each in findings if each.kind != NO_ANSWER or each.retried.failed + each.rate.failed >= 2)
+    """Return the findings so far."""
+    own = (_certificate(finding, campaign.space) for finding in campaign.findings.values())
     kept = (
         each.model_copy(update={"seen": each.seen + campaign.seen_again.get(each.kind, 0)})
         for each in inherited
     )
     return simplest_of_each_kind([*own, *kept])
+
+
+def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[OpenHang]:
+    """Return the hangs that prevent a pass."""
+    own = (
+        OpenHang(**dict(each.hang), plan=campaign.space.plan_words(plan), records=hang_records_name(plan))
+        for plan, each in campaign.hangs.items()
+    )
+    return [*inherited, *own][:MOST_ITEMS]
 
 
 def _certificate(finding: Finding, space: Space) -> Certificate:

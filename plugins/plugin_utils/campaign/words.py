@@ -10,10 +10,12 @@ from collections.abc import Iterator
 
 from ..records.results import Detection
 from ..report.words import caught, took
+from .coverage import FREE_EPISODES, minutes_needed, variants_needed
 from .statistics import Tally, rate_ruled_out
-from .summary import Certificate, CertifiedFault, Summary
+from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
 RECORDS = "records"
+SHOWN_HANGS = 5
 Row = tuple[str, str]
 
 
@@ -27,11 +29,17 @@ def headline(summary: Summary) -> str:
     totals, variants = summary.totals, len(summary.variants)
     further = totals.episodes - totals.searched
     line = f"{counted(totals.searched, 'episode')} searched, {totals.void.total():,} void"
-    line += f", {further:,} more for findings" if further else ""
+    line += f", {further:,} {further_words(summary)}" if further else ""
     spent_s = summary.spent_s - summary.inherited.spent_s
     line += f"; {round(totals.episodes * 3600 / max(spent_s, 1), -1):,.0f} an hour"
     pairs = f"; {len(totals.pairs)} of {counted(variants * (variants + 1) // 2, 'pair')} of faults tried"
     return line + (pairs if summary.max_faults > 1 else "")
+
+
+def further_words(summary: Summary) -> str:
+    """Return what the episodes were for that did not search."""
+    has_hung = summary.hangs or summary.explained_hangs
+    return "more for hangs" if has_hung and not summary.findings else "more for findings"
 
 
 def inherited(summary: Summary) -> Iterator[str]:
@@ -58,10 +66,55 @@ def sentence(summary: Summary) -> str:
         return f"Nothing was found in {counted(totals.passed, 'episode')}."
     if summary.ended_early:
         return summary.ended_early
+    if summary.hangs:
+        return f"The system hung in {counted(len(summary.hangs), 'plan')}, neither confirmed nor explained."
     if not totals.searched:
         return "The budget ended before the first episode did."
+    return void_sentence(summary) if summary.is_mostly_void else _short_sentence(summary)
+
+
+def void_sentence(summary: Summary) -> str:
+    """Return how many episodes were void, with the reason of the most common cause."""
+    totals = summary.totals
     ((cause, _count),) = totals.void.most_common(1)
     return f"{totals.void.total()} of {totals.searched} episodes were void. {totals.void_reasons[cause]}"
+
+
+def _short_sentence(summary: Summary) -> str:
+    count = len(summary.variants)
+    has = f"{counted(summary.totals.passed, 'judged episode')} with {count - len(summary.untried)} of"
+    needs = f"{summary.min_episodes:,} with {variants_needed(summary.min_episodes, count)}"
+    return f"Too little was tried: {has} {counted(count, 'variant')}; a pass needs {needs}."
+
+
+def _budget_advice(summary: Summary) -> str:
+    """Return the budget with which a search that is short would reach its minimum, at its pace so far."""
+    totals, shards = summary.totals, len(summary.shards)
+    episodes = (summary.min_episodes - totals.passed) / shards
+    if summary.missing_variants:
+        episodes = max(episodes, max(FREE_EPISODES - totals.searched / shards, 0) + summary.missing_variants)
+    episode_s = shards * (summary.spent_s - summary.inherited.spent_s) / max(totals.passed, 1)
+    minutes = minutes_needed(max(summary.spent_s, summary.budget_s), episode_s, max(episodes, 1))
+    return (
+        f"It needs a budget of {'about' if totals.passed else 'at least'} {minutes:,} min"
+        f"{' for each shard' * (shards > 1)}: go on with --resume --budget {minutes}m, or lower --min-episodes."
+    )
+
+
+def hang_advice(hang: OpenHang) -> str:
+    """Return what decides a hang."""
+    if hang.needs_repeat:
+        return "Go on with --resume and a larger --budget."
+    if hang.starved:
+        return "Search again on a machine with CPU time to spare."
+    return "Read its logs; if the system is only slow, raise final_read_timeout or recovery_wait."
+
+
+def hang_text(hang: OpenHang, folder: str) -> str:
+    """Return an open hang as lines of text."""
+    lines = [f"hang: {hang.words}", f"  plan      {hang.plan or 'no fault'}"]
+    lines += [f"  records   {folder}/{RECORDS}/{hang.records}", f"  to do     {hang_advice(hang)}"]
+    return "\n".join(lines)
 
 
 def remarks(summary: Summary) -> Iterator[str]:
@@ -69,14 +122,23 @@ def remarks(summary: Summary) -> Iterator[str]:
     totals = summary.totals
     if summary.findings:
         yield from filter(None, [summary.ended_early])
-    elif totals.passed:
+        return
+    if summary.is_short and summary.min_episodes and not (summary.is_mostly_void or summary.hangs):
+        yield _budget_advice(summary)
+    if summary.explained_hangs:
+        yield (
+            f"{counted(summary.explained_hangs, 'episode')} hung on a busy machine, but not when "
+            "repeated alone."
+        )
+    if totals.passed and not summary.hangs:
         percent = math.ceil(1000 * rate_ruled_out(totals.passed)) / 10
         yield (
             f"With 95 % confidence, fewer than {percent:g} % of such plans fail. That says nothing about "
             "void plans, other faults, longer ones, or another load."
         )
-        if unproved := [name for name in summary.variants if not totals.proved[name]]:
-            yield f"Not in any judged episode: {', '.join(unproved)}."
+        if summary.untried:
+            yield f"Not in any judged episode: {', '.join(summary.untried)}."
+        yield from filter(None, [summary.not_drawn])
         shares = [
             f"{name} {caught(Detection(violation=name, planted=planted, caught=totals.caught[name]))}"
             for name, planted in totals.planted.items()
@@ -152,6 +214,7 @@ def terminal_text(summary: Summary, folder: str) -> str:
     parts = [
         headline(summary) + (f"\nvoid: {void_words(summary)}" if summary.totals.void else ""),
         *(finding_text(each, summary, folder) for each in summary.findings),
+        *(hang_text(each, folder) for each in summary.hangs[:SHOWN_HANGS]),
         "\n".join(
             [*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary), *inherited(summary)]
         ),

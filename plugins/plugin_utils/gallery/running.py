@@ -19,7 +19,7 @@ from ..checkers.totals import total_of
 from ..cluster.systems import GALLERY_DIR
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..project import command
+from ..project import command, node_access
 from ..records.results import Results
 from ..records.run_records import write_text
 from ..records.run_state import RunState
@@ -148,7 +148,7 @@ def publish(finding: Finding) -> None:
 @click.argument("systems", nargs=-1, type=click.Choice(sorted({each.system for each in all_findings()})))
 def main(runs: int, publishing: bool, systems: Sequence[str]) -> None:
     """Run the scenarios of these systems, or of all. Earlier runs count, until runs/gallery is removed."""
-    command.require_root(GALLERY_DIR / all_findings()[0].system)
+    node_access.require_root(GALLERY_DIR / all_findings()[0].system)
     chosen = [each for each in all_findings() if each.system in systems or not systems]
     possible = [each for each in chosen if not is_skipped(each)]
     try:

@@ -15,6 +15,7 @@ from typing import Annotated, Any, Literal, get_args
 from pydantic import AfterValidator, Field, PlainValidator, WithJsonSchema, model_validator
 
 from ...module_utils.values import quoted
+from ..campaign.coverage import MIN_EPISODES, MOST_MIN_EPISODES
 from ..inputs.fields import Duration, Scalar, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, no_effect, parse_model
@@ -58,6 +59,9 @@ class StageSearch(Strict):
 
     scenario: Annotated[Text, Field(description="A scenario, or the name of a system.")]
     budget: Annotated[Duration, Field(description="For searching, shrinking and certifying.")]
+    min_episodes: Annotated[int, Field(ge=1, le=MOST_MIN_EPISODES)] | None = Field(
+        default=None, description=f"Judged episodes that a pass needs; by default {MIN_EPISODES}."
+    )
 
 
 class Stage(Strict):

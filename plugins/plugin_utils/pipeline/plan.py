@@ -71,6 +71,7 @@ def campaign_steps(stage: Stage, home: Path) -> Iterator[Step]:
         yield Step(kind="regress", name=", ".join(stage.regress), playbook="regress", variables=variables)
     for search in stage.searches:
         variables = {"scenario": _near(home, search.scenario), "budget": as_duration(search.budget)}
+        variables |= {"min_episodes": str(search.min_episodes)} if search.min_episodes else {}
         yield Step(kind="search", name=search.scenario, playbook="search", variables=variables)
 
 

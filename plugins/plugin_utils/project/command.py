@@ -6,9 +6,7 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import shlex
-import subprocess
 import sys
 import webbrowser
 from collections.abc import Callable, Sequence
@@ -17,16 +15,14 @@ from typing import Any, NoReturn
 
 import click
 
-from ...module_utils.remote_shell import framed, unframed
 from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from ..version import VERSION
-from .settings import HOSTS_ONLY, default_environment, inventory_plugins
+from .node_access import environment, login, node_names, require_root, show_logs
 
 ROOT = Path(__file__).parents[3]
 RUNS = Path("runs")
-LOGS_S = 60
 EPILOG = """Exit status: 0 pass, 10 fail, 11 unknown, 12 bad input, 13 cluster not healthy,
 4 host unreachable, 2 other error.
 
@@ -44,27 +40,6 @@ def find_inventory(_context: click.Context, _option: click.Parameter, given: str
     if given or (len(own) > 1 and "local" not in own):
         raise click.ClickException(f"-i: {not_allowed(given or '', own)}; or the path of an inventory")
     return own.get("local") or next(iter(own.values()), ROOT / "inventories/local")
-
-
-def require_root(inventory: Path) -> None:
-    """Say what to type if a lab's keys and containers are out of this user's reach."""
-    file = inventory / "cluster.yml" if inventory.is_dir() else inventory
-    text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
-    if (
-        os.geteuid() != 0
-        and file.name == "cluster.yml"
-        and not re.search(r"^[^#\n]*(baremetal|hypervisor)", text, re.M)
-    ):
-        again = os.environ.get("TESTBED_COMMAND") or shlex.join(sys.argv)
-        raise click.ClickException(f"A lab on this machine needs root; run: sudo {again}")
-
-
-def environment() -> dict[str, str]:
-    """Return the environment for the Ansible that is installed with this command."""
-    path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
-    quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
-    own = {**inventory_plugins(), "PATH": path, "PWD": str(Path.cwd())}
-    return {**default_environment(), **quiet, **os.environ, **own}
 
 
 def play(
@@ -111,39 +86,6 @@ def finish(task: Callable[[], dict[str, Any]]) -> NoReturn:
     if status := result.get("testbed_exit", 0):
         print(result["msg"], file=sys.stderr)
     sys.exit(int(status))
-
-
-def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
-    """Return the variables of each host."""
-    listing = ["ansible-inventory", "-i", str(inventory), "--list"]
-    done = subprocess.run(listing, env=environment() | {HOSTS_ONLY: "1"}, stdout=subprocess.PIPE, check=False)
-    if done.returncode != 0:
-        sys.exit(done.returncode)
-    return dict(json.loads(done.stdout)["_meta"]["hostvars"])
-
-
-def node_names(context: click.Context, _parameter: click.Parameter, start: str) -> list[str]:
-    """Complete the name of a host."""
-    inventory = context.params.get("inventory")
-    return [name for name in hosts_of(inventory) if name.startswith(start)] if inventory else []
-
-
-def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
-    """Return the ssh command for a host, and its variables."""
-    require_root(inventory)
-    hosts = hosts_of(inventory)
-    if node not in hosts:
-        raise click.ClickException(f"NODE: {not_allowed(node, hosts)}")
-    own, command = hosts[node], ["ssh"]
-    for flag, name in (
-        ("-l", "ansible_user"),
-        ("-p", "ansible_port"),
-        ("-i", "ansible_ssh_private_key_file"),
-    ):
-        command += [flag, str(own[name])] if name in own else []
-    for name in ("ansible_ssh_common_args", "ansible_ssh_extra_args"):
-        command += shlex.split(own.get(name, ""))
-    return [*command, own.get("ansible_host", node)], own
 
 
 def names_in(folder: str) -> Callable[[click.Context, click.Parameter, str], list[str]]:
@@ -239,6 +181,7 @@ with_yes = click.option(
 @testbed.command()
 @click.argument("scenario", shell_complete=names_in("scenarios"))
 @click.option("--budget", metavar="TIME", help="Time to search, shrink and certify. Default: 10m.")
+@click.option("--min-episodes", metavar="N", help="Judged episodes that a pass needs. Default: 20.")
 @click.option("--seed", type=click.IntRange(0), help="Replace the scenario's seed.")
 @click.option("--resume", is_flag=True, help="Continue the newest search of this scenario.")
 @click.option("--shard", metavar="K/N", help="Run one part of a search that several hosts share.")
@@ -259,7 +202,7 @@ def search(**given: Any) -> None:
 @click.argument("findings", metavar="[FINDING]...", nargs=-1, shell_complete=names_in("findings"))
 @click.option("--miss", metavar="CHANCE", help="Accepted chance of missing a bug. Default: 1%.")
 @with_labs
-@click.option("--check", is_flag=True, help="Only show the number of runs.")
+@click.option("--check", is_flag=True, help="Only show the runs.")
 @with_yes
 @with_inventory
 @as_playbook
@@ -316,22 +259,7 @@ def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
 @with_inventory
 def logs(inventory: Path, node: str | None) -> None:
     """Show the end of a node's system log, or else of Ansible's log."""
-    command = ["tail", "-n200", os.environ.get("TESTBED_LOG", str(RUNS / "ansible.log"))]
-    if node:
-        command, variables = login(inventory, node)
-        units = (f"--unit={unit}" for unit in variables.get("testbed_units", ()))
-        script = shlex.join(["journalctl", "--no-pager", "--lines=200", *units])
-        for path in map(shlex.quote, variables.get("testbed_log_paths", ())):
-            script += f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +"
-        command.append(shlex.join(["/bin/sh", "-c", framed(f"exec 2>&1; {script}")]))
-    try:
-        done = subprocess.run(command, capture_output=True, errors="replace", check=False, timeout=LOGS_S)
-    except subprocess.TimeoutExpired:
-        click.echo(f"{node or command[-1]} gave no answer within {LOGS_S} s", err=True)
-        sys.exit(ExitStatus.UNREACHABLE)
-    output = unframed(done.stdout) if node else done.stdout
-    Terminal(sys.stdout).write(output + done.stderr if done.returncode else output)
-    sys.exit(ExitStatus.TESTBED_FAILED if done.returncode else 0)
+    show_logs(inventory, node, RUNS / "ansible.log")
 
 
 @testbed.command("open")

@@ -90,7 +90,8 @@ def test_shards_draw_different_plans_and_pass_only_together(whole, tmp_path):
     seeds = []
     for number in (1, 2):
         (folder := tmp_path / f"shards/{number}").mkdir(parents=True)
-        with Searching(whole, folder, f"shard={number}/2", "budget=1m", search=STALE["search"]) as search:
+        given = (f"shard={number}/2", "budget=1m", "min_episodes=2")
+        with Searching(whole, folder, *given, search=STALE["search"]) as search:
             assert search.process.wait(PLAYBOOK_TIMEOUT_S) == 0, search.output
         seeds += [each["seed"] for each in search.episodes()]
         output = call(tmp_path, "merge", "shards", status=11 if number == 1 else 0)

@@ -128,7 +128,9 @@ def test_shards_share_out_the_episodes_of_one_campaign():
 
 
 def test_merged_shards_pass_only_if_each_is_there_once():
-    one, two = (summary_of(campaign_after(4, system_with(), (k, 2))[0], (k, 2)) for k in (1, 2))
+    one, two = (
+        summary_of(campaign_after(4, system_with(), (k, 2))[0], (k, 2), min_episodes=4) for k in (1, 2)
+    )
     assert (merged({"a": one, "b": two}).totals.passed, merged({"a": one, "b": two}).status) == (8, 0)
     assert (merged({"a": one}).status, words.sentence(merged({"a": one}))) == (11, "Shard 2 is missing.")
     with pytest.raises(InputError, match="each shard once"):

@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import signal
+import time
 from types import SimpleNamespace
 from unittest import mock
 
@@ -75,6 +77,23 @@ class Script:
 def test_all_labs_get_episodes_and_are_closed(tmp_path):
     Script(tmp_path, is_done=lambda script: script.labs == {1, 2, 3}).run(3)
     assert sorted(path.name for path in tmp_path.iterdir()) == ["1", "2", "3"]
+
+
+def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
+    def timed():
+        began_s = time.monotonic()
+        time.sleep(0.03)
+        return Outcome(reason=f"{began_s} {time.monotonic()}")
+
+    monkeypatch.setitem(EPISODES, "is timed", timed)
+    script, spans, alone = Script(tmp_path), [], iter([False, False, True] * 100)
+    script.is_done = lambda _script: len(spans) >= 12
+    script.next_job = lambda _running: Job("is timed", {}, None, alone=next(alone))
+    script.record = lambda job, outcome, _lab: spans.append((*map(float, outcome.reason.split()), job.alone))
+    script.run(3)
+    assert sum(span[2] for span in spans) >= 3
+    for one, other in itertools.pairwise(sorted(spans)):
+        assert one[1] <= other[0] or not (one[2] or other[2])
 
 
 @pytest.mark.parametrize("crash", ["raises", "is killed"])

@@ -11,6 +11,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcom
     outcome_of,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import MachineLoad
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.tests.support import small_run
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
@@ -31,6 +32,15 @@ def test_keys_that_cannot_be_read_at_the_end_mean_that_the_system_stopped_answer
     path.write_text(json.dumps([load | {"final_read": {"keys": 2, "read": 1, "unread": ["k"]}}]))
     results, records = judge(tmp_path, plant=False)
     assert outcome_of(results.model_copy(update={"verdict": "unknown"}), records).shows(NO_ANSWER)
+
+
+def test_an_unanswered_final_read_on_a_full_machine_is_a_hang_but_no_failure(tmp_path):
+    results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
+    full = {"machine": MachineLoad(lab=0.2, outside=0.8, steal=0), "verdict": "unknown"}
+    outcome = outcome_of(
+        results.model_copy(update=full | {"reasons": ["The final read is incomplete."]}), records
+    )
+    assert outcome.hung and not outcome.failures and not outcome.was_answered
 
 
 @given(st.sampled_from(["fail", "unknown"]), st.text(min_size=1))

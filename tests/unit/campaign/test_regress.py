@@ -4,11 +4,15 @@
 
 from __future__ import annotations
 
+from unittest.mock import MagicMock
+
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     regress,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.nearby_plans import nearby_plans
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
     Outcome,
 )
@@ -18,13 +22,42 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SCENARIO,
     cluster_of,
+    space_of,
 )
+
+PASS, VOID = Outcome(), Outcome(void="unproved fault", reason="Why.")
+STARVED = Outcome(void="starved machine", reason="Unread.", unanswered=True)
+HANG = {"kind": "no answer", "failed": 17, "runs": 20}
+
+
+def pause(node, at_ms, for_ms):
+    return {"type": "process", "action": "pause", "nodes": [node], "at": f"{at_ms}ms", "for": f"{for_ms}ms"}
+
+
+def times(scenario):
+    return [(int(each["at"][:-2]), int(each["for"][:-2])) for each in scenario["conditions"]]
+
+
+def carry_out(regression, system, folder):
+    """Run a finding against a function of its jobs, and return these."""
+    work, jobs = regress.Regressions([regression], folder, MagicMock()), []
+    (folder / "episode").mkdir(exist_ok=True)
+    while work.left_s() > 0:
+        jobs.append(work.next_job([]))
+        work.record(jobs[-1], system(jobs[-1]), folder / "episode")
+    return jobs
+
+
+def first(*outcomes):
+    left = iter(outcomes)
+    return lambda _job: next(left, PASS)
 
 
 @pytest.fixture
 def choose(tmp_path):
     def chosen(miss="1%", **keys):
         finding = {"duration": "3s", "finding": {"kind": "lost", "failed": 17, "runs": 20}}
+        finding["conditions"] = [pause("n1", 300, 600)]
         (tmp_path / "f.yml").write_text(yaml.safe_dump(SCENARIO | finding | keys))
         return regress.choose([], tmp_path, cluster_of(3), miss)[0][0]
 
@@ -35,15 +68,78 @@ def test_the_runs_follow_from_the_lower_bound_and_the_chance_of_a_miss(choose):
     assert [choose(miss).runs for miss in ("1%", "0.01", "0.01 %")] == [5, 5, 10]
 
 
-def test_void_runs_do_not_count_and_their_causes_are_named(choose):
+def test_the_chance_counts_only_judged_runs_of_the_exact_plan_and_states_its_assumption(choose, tmp_path):
     regression = choose()
-    for outcome in [Outcome()] * 4 + [Outcome(void="unproved fault")]:
-        regression.record(outcome)
-    assert regression.is_open and regression.verdict == "unknown"
-    regression.record(Outcome())
+    assert len(carry_out(regression, first(VOID), tmp_path)) == 12 and regression.verdict == "pass"
     assert regression.words == (
-        "not seen in 5 runs, with a chance of 0.78 % of missing it; 1 more were void (1 unproved fault)"
+        "not seen in 5 runs of the exact plan: a chance of 0.78 % of missing it, if that plan still fails "
+        "in 62 % of its runs or more. Nor in 6 runs with faults 2 times as long, faults and gaps 4 times as "
+        "long and faults 0.7 s later. 1 more were void (1 unproved fault)."
     )
+
+
+@pytest.mark.parametrize(
+    ("has_moved", "version"),
+    [
+        (lambda _at_ms, for_ms: for_ms > 840, "2 times as long"),
+        (lambda _at_ms, for_ms: for_ms > 2000, "4 times as long"),
+        (lambda at_ms, _for_ms: at_ms > 900, "later"),
+    ],
+)
+def test_a_bug_that_has_moved_fails_it(choose, tmp_path, has_moved, version):
+    regression, lost = choose(), Outcome(failures={"lost": "Bad."})
+    carry_out(regression, lambda job: lost if has_moved(*times(job.scenario)[0]) else PASS, tmp_path)
+    assert regression.verdict == "fail" and regression.words.endswith(f"{version}: Bad.")
+
+
+def test_it_is_unknown_if_no_longer_version_could_be_judged(choose, tmp_path):
+    regression = choose()
+    carry_out(regression, lambda job: VOID if times(job.scenario)[0][1] > 600 else PASS, tmp_path)
+    assert regression.verdict == "unknown" and "Only 0 of 2 runs with faults 2 times" in regression.words
+
+
+def test_a_version_that_takes_too_many_nodes_down_is_named_and_not_run(choose, tmp_path):
+    regression = choose(conditions=[pause("n1", 300, 600), pause("n2", 1000, 400)])
+    assert [times(each.scenario) for each in regression.versions[1:]] == [
+        [(300, 1200), (1600, 800)], [(300, 2400), (3100, 1600)],
+        [(1000, 600), (1700, 400)], [(300, 600), (1250, 400)],
+    ]  # fmt: skip
+    carry_out(regression, first(), tmp_path)
+    assert regression.verdict == "pass" and "Not run with faults 0.25 s closer" in regression.words
+    assert "max_down" in regression.planned_words
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_the_longer_and_later_versions_of_a_drawn_plan_are_valid(seed):
+    space = space_of()
+    scenario = space.scenario(draw_plan(space, seed), 1)
+    longer, slower, later, *_others = nearby_plans(scenario, space.cluster)
+    for version, factor in ((longer, 2), (slower, 4), (later, 1)):
+        assert not version.refusal
+        assert [each[1] for each in times(version.scenario)] == [factor * each[1] for each in times(scenario)]
+
+
+def test_a_hang_on_a_starved_machine_is_repeated_alone_until_it_is_explained(choose, tmp_path):
+    regression = choose()
+    jobs = carry_out(regression, first(STARVED), tmp_path)
+    assert [job.alone for job in jobs[:5]] == [False, True, True, True, False]
+    assert regression.verdict == "pass" and not list(tmp_path.glob("records/*"))
+
+
+@pytest.mark.parametrize("hang", [STARVED, VOID.model_copy(update={"unanswered": True})])
+def test_a_finding_of_no_answer_never_passes_after_a_run_that_hung(choose, tmp_path, hang):
+    regression = choose(finding=HANG)
+    carry_out(regression, first(hang), tmp_path)
+    assert regression.verdict == "unknown" and "a run hung" in regression.words
+    assert (tmp_path / "records/f").exists()
+
+
+def test_a_finding_of_no_answer_fails_if_it_hangs_alone(choose, tmp_path):
+    regression = choose(finding=HANG)
+    carry_out(
+        regression, first(STARVED, Outcome(failures={"no answer": "Hung."}, void="no answer")), tmp_path
+    )
+    assert regression.words == "seen again in run 1: Hung."
 
 
 @pytest.mark.parametrize(("kind", "start"), [("lost", "seen again"), ("stale", "stale reads instead")])

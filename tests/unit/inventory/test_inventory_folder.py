@@ -18,7 +18,7 @@ from ansible.inventory.data import InventoryData
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.folder import holds_keys
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command, settings
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import node_access, settings
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -82,14 +82,14 @@ def test_ansible_takes_hosts_from_inventories_but_not_from_keys(project, config,
 def test_the_command_reads_such_a_folder_whatever_the_projects_configuration(project):
     write(project, {"ansible.cfg": CONFIG_OF_0_8})
     write(project / "lab", {"cluster.yml": CLUSTER + METAL, **KEYS, **SORTS_FIRST})
-    assert set(command.hosts_of(project / "lab")) == {"n1", "n2", "observer1"}
+    assert set(node_access.hosts_of(project / "lab")) == {"n1", "n2", "observer1"}
 
 
 def test_the_command_keeps_the_inventory_plugins_that_the_user_has_chosen(project, monkeypatch):
     write(project, {"ansible.cfg": "[inventory]\nenable_plugins = yaml, acme.cmdb ; no scripts\n"})
-    assert command.environment()[settings.ENABLED] == f"{settings.PLUGIN},yaml,acme.cmdb"
+    assert node_access.environment()[settings.ENABLED] == f"{settings.PLUGIN},yaml,acme.cmdb"
     monkeypatch.setenv(settings.ENABLED, f"ini, {settings.PLUGIN}")
-    assert command.environment()[settings.ENABLED] == f"{settings.PLUGIN},ini"
+    assert node_access.environment()[settings.ENABLED] == f"{settings.PLUGIN},ini"
 
 
 @pytest.mark.parametrize(

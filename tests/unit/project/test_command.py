@@ -14,7 +14,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command, node_access
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import PLUGIN, SETTINGS
 from click.testing import CliRunner
 from hatchling.builders.wheel import WheelBuilder
@@ -116,7 +116,7 @@ def test_the_shell_completes_the_names_of_nodes(project):
 def test_a_broken_system_keeps_nobody_from_logging_in(project):
     shutil.copytree(ROOT / "examples", project, dirs_exist_ok=True)
     (project / "roles/kv/system.yml").write_text("titel: KV")
-    assert "n1" in command.hosts_of(project / "inventories/kv")
+    assert "n1" in node_access.hosts_of(project / "inventories/kv")
 
 
 def test_other_projects_get_the_settings_that_this_one_is_tested_with():

@@ -1,0 +1,53 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a search must have tried before it can pass, and what it never draws. Pure."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+
+from ...module_utils.fault import fault_class, fault_kinds
+from .space import Space
+
+MIN_EPISODES, MOST_MIN_EPISODES = 20, 10**6
+"""The judged episodes that a pass needs by default, and the most that can be asked for."""
+# After so many episodes, a search draws the variants that it has not tried, unless one was void so often.
+FREE_EPISODES, MOST_ATTEMPTS = 10, 8
+# The factor on the estimated time until a search has its minimum.
+MARGIN = 1.25
+
+
+def variants_needed(min_episodes: int, variants: int) -> int:
+    """Return how many variants a pass needs: all, or one for each episode of a lowered minimum."""
+    return variants if min_episodes >= MIN_EPISODES else min(variants, min_episodes)
+
+
+def minutes_needed(spent_s: float, episode_s: float, episodes: float) -> int:
+    """Return the budget that lasts for so many further episodes."""
+    return math.ceil((spent_s + MARGIN * episode_s * episodes) / 60)
+
+
+def not_drawn(space: Space) -> str:
+    """Return a sentence with every variant and fault type that a search does not draw, and why."""
+    by_reason: dict[str, list[str]] = {}
+    for name, reason in (*space.left_out.items(), *_not_chosen(space)):
+        by_reason.setdefault(reason, []).append(name)
+    parts = [f"{', '.join(names)} ({reason})" for reason, names in by_reason.items()]
+    return f"Not drawn: {'; '.join(parts)}." if parts else ""
+
+
+def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
+    for kind in fault_kinds():
+        variants = fault_class(kind).variants
+        if not variants and all(each.type != kind for each in space.choices.values()):
+            yield kind, "drawn only with your own parameters in search.faults"
+        for variant in variants:
+            if variant.name in space.choices or variant.name in space.left_out:
+                continue
+            if space.subject.search.faults:
+                yield variant.name, "not in search.faults"
+            elif variant.chance:
+                yield variant.name, f"a default only for the provider {' or '.join(variant.providers)}"
+            else:
+                yield variant.name, "no default, as a correct system may not survive it; see search.faults"

@@ -1,0 +1,98 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reach a host from the command line, without a playbook: `testbed ssh` and `testbed logs`."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any, NoReturn
+
+import click
+
+from ...module_utils.remote_shell import framed, unframed
+from ...module_utils.values import not_allowed
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import Terminal
+from .settings import HOSTS_ONLY, default_environment, inventory_plugins
+
+LOGS_S = 60
+
+
+def require_root(inventory: Path) -> None:
+    """Say what to type if a lab's keys and containers are out of this user's reach."""
+    file = inventory / "cluster.yml" if inventory.is_dir() else inventory
+    text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
+    if (
+        os.geteuid() != 0
+        and file.name == "cluster.yml"
+        and not re.search(r"^[^#\n]*(baremetal|hypervisor)", text, re.M)
+    ):
+        again = os.environ.get("TESTBED_COMMAND") or shlex.join(sys.argv)
+        raise click.ClickException(f"A lab on this machine needs root; run: sudo {again}")
+
+
+def environment() -> dict[str, str]:
+    """Return the environment for the Ansible that is installed with this command."""
+    path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
+    quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
+    own = {**inventory_plugins(), "PATH": path, "PWD": str(Path.cwd())}
+    return {**default_environment(), **quiet, **os.environ, **own}
+
+
+def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
+    """Return the variables of each host."""
+    listing = ["ansible-inventory", "-i", str(inventory), "--list"]
+    done = subprocess.run(listing, env=environment() | {HOSTS_ONLY: "1"}, stdout=subprocess.PIPE, check=False)
+    if done.returncode != 0:
+        sys.exit(done.returncode)
+    return dict(json.loads(done.stdout)["_meta"]["hostvars"])
+
+
+def node_names(context: click.Context, _parameter: click.Parameter, start: str) -> list[str]:
+    """Complete the name of a host."""
+    inventory = context.params.get("inventory")
+    return [name for name in hosts_of(inventory) if name.startswith(start)] if inventory else []
+
+
+def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
+    """Return the ssh command for a host, and its variables."""
+    require_root(inventory)
+    hosts = hosts_of(inventory)
+    if node not in hosts:
+        raise click.ClickException(f"NODE: {not_allowed(node, hosts)}")
+    own, command = hosts[node], ["ssh"]
+    for flag, name in (
+        ("-l", "ansible_user"),
+        ("-p", "ansible_port"),
+        ("-i", "ansible_ssh_private_key_file"),
+    ):
+        command += [flag, str(own[name])] if name in own else []
+    for name in ("ansible_ssh_common_args", "ansible_ssh_extra_args"):
+        command += shlex.split(own.get(name, ""))
+    return [*command, own.get("ansible_host", node)], own
+
+
+def show_logs(inventory: Path, node: str | None, ansible_log: Path) -> NoReturn:
+    """Print the end of a node's system log, or else of Ansible's log, and exit."""
+    command = ["tail", "-n200", os.environ.get("TESTBED_LOG", str(ansible_log))]
+    if node:
+        command, variables = login(inventory, node)
+        units = (f"--unit={unit}" for unit in variables.get("testbed_units", ()))
+        script = shlex.join(["journalctl", "--no-pager", "--lines=200", *units])
+        for path in map(shlex.quote, variables.get("testbed_log_paths", ())):
+            script += f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +"
+        command.append(shlex.join(["/bin/sh", "-c", framed(f"exec 2>&1; {script}")]))
+    try:
+        done = subprocess.run(command, capture_output=True, errors="replace", check=False, timeout=LOGS_S)
+    except subprocess.TimeoutExpired:
+        click.echo(f"{node or command[-1]} gave no answer within {LOGS_S} s", err=True)
+        sys.exit(ExitStatus.UNREACHABLE)
+    output = unframed(done.stdout) if node else done.stdout
+    Terminal(sys.stdout).write(output + done.stderr if done.returncode else output)
+    sys.exit(ExitStatus.TESTBED_FAILED if done.returncode else 0)
