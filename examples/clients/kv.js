@@ -6,7 +6,7 @@ async function perform({ f, key, value, timeout_ms }) {
   const body = { write: { value }, cas: { expected: value?.[0], value: value?.[1] } }[f];
   try {
     const answer = await fetch(`${server}/keys/${encodeURIComponent(key)}`, {
-      method: body ? "PUT" : "GET",
+      method: body ? "POST" : "GET",
       body: JSON.stringify(body),
       signal: AbortSignal.timeout(timeout_ms),
     });

@@ -16,7 +16,9 @@ workloads: [register] # FILL IN: what your system promises; docs/workloads.md li
 client:
   type: http # or sql, redis, amqp
   failures: [] # FILL IN: statuses after which a request certainly had no effect
+  # errors_at: [.error] # where an answer with status 200 reports an error
   operations: # FILL IN: one request for each operation; $1 and $2 are the parts of $value
     read: {method: GET, path: /keys/$key, value: .value, missing: [404]}
-    write: {method: PUT, path: /keys/$key, body: {value: $value}}
-    cas: {method: PUT, path: /keys/$key, body: {expected: $1, value: $2}, refusals: {409: mismatch}}
+    # Not PUT: a proxy such as nginx sends that again when it loses an answer.
+    write: {method: POST, path: /keys/$key, body: {value: $value}}
+    cas: {method: POST, path: /keys/$key, body: {expected: $1, value: $2}, refusals: {409: mismatch}}

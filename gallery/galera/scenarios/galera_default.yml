@@ -1,4 +1,5 @@
 ---
+# This asks for more than Galera promises, to show the difference: by default, reads do not wait for replication.
 name: MariaDB Galera with its default settings
 system: galera
 duration: 15s

@@ -1,4 +1,5 @@
 ---
+# This asks for more than Galera promises, to show the difference: serializable holds only within one node.
 name: MariaDB Galera with its strictest settings, serializable transactions
 system: galera
 options: {settings: strictest}

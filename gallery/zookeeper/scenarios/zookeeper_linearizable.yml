@@ -1,4 +1,5 @@
 ---
+# This asks for more than ZooKeeper promises, to show the difference.
 name: ZooKeeper held to linearizable reads, a node cut off
 system: zookeeper
 duration: 15s

@@ -1,10 +1,11 @@
 ---
+# `sync` is no quorum operation, so ZooKeeper does not promise that the read after it is current.
 name: ZooKeeper with sync before each read, a node cut off
 system: zookeeper
 duration: 15s
 workload:
   type: register
-  promise: linearizable
+  promise: linearizable writes
   rate: 100
   users: 18
   keys: 3

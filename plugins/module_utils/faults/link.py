@@ -146,6 +146,8 @@ class Link(Fault):
         self.probe: Optional[Probe] = None
         self.served_by = ""
         self.reason = ""
+        self.prepared_s = 0.0
+        """Seconds that `apply` took before the step that impairs the first packet."""
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
@@ -259,13 +261,14 @@ class Link(Fault):
 
     def apply(self) -> None:
         """Impair the links; raises if the kernel refuses."""
+        began_s = time.monotonic()
         asked = Impairment.of(self.program)
         span_s = (self.context.end_wall_ns - self.context.start_wall_ns) / 1e9
         self.measurement = Measurement(asked, self.program, span_s, self.context.observe_every_s)
         self.measurement.baseline()
         ports = self.program.get("ports") or [DISCARD]
         self.probe = Probe(self.program.get("protocol") or "udp", ports[0])
-        if self.backend == NETEM and self._applied_by_netem():
+        if self.backend == NETEM and self._applied_by_netem(began_s):
             return
         self.served_by = NFQUEUE
         left_s = self.end_s - time.time()
@@ -273,9 +276,10 @@ class Link(Fault):
         window_s = None
         if self._ahead:
             window_s = (self.context.start_wall_ns // 10**9, self.context.end_wall_ns // 10**9)
+        self.prepared_s = time.monotonic() - began_s
         _queue_rules.load(self.table, self.peers, self.match, self._timeout_ms(), self.queue, window_s)
 
-    def _applied_by_netem(self) -> bool:
+    def _applied_by_netem(self, began_s: float) -> bool:
         """Install netem; returns False if the device has another root qdisc by now."""
         device = self._device()
         taken = _netem.occupied(device)
@@ -283,6 +287,7 @@ class Link(Fault):
             self.reason = taken
             return False
         _queue_rules.load(self.table, self.peers, self.match, self._timeout_ms())
+        self.prepared_s = time.monotonic() - began_s
         try:
             _netem.install(device, self.handle, self.program)
         except RuntimeError as error:
@@ -328,6 +333,7 @@ class Link(Fault):
             "effective": measured["effective"],
             "backend": self.served_by,
             **({"backend_reason": self.reason} if self.reason else {}),
+            "prepared_ms": round(self.prepared_s * 1000, 3),
             "packets": {"out": counted.get("dropped", 0)},
             "counted": {"matched": rules["packets"], **counted},
             "measured": measured,

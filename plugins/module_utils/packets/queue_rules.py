@@ -8,6 +8,7 @@ passes all link faults of the node in turn, whichever run they belong to, and th
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Sequence
 from typing import Any, Optional
 
@@ -56,6 +57,7 @@ def queue_statement(queue: int) -> str:
     return f"queue flags bypass to {queue}"
 
 
+@functools.cache  # asking again would delay the start of a fault
 def knows_queue_statement() -> bool:
     """Whether this kernel's nftables has the queue statement; changes nothing."""
     statement = queue_statement(FIRST_QUEUE)

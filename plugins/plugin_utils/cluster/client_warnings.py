@@ -26,7 +26,7 @@ def client_warnings(
             yield no_effect(key, "no workload uses this operation")
             continue
         yield from (f"{key}.{line}" for line in _of_operation(operation))
-        for name in ("default", "pattern"):
+        for name in ("default",) if isinstance(operation, Request) else ("default", "pattern"):
             if getattr(operation, name) is not None and f not in with_value:
                 yield no_effect(f"{key}.{name}", "the operation returns no value")
     if isinstance(password := client.settings.get("password"), str) and password.startswith("{'"):

@@ -68,6 +68,12 @@ class Request(Operation):
     value: JsonPath | None = None
     missing: list[Status] = Field(default=[])
     refusals: dict[StatusKey, str] = Field(default={})
+    refusal_patterns: dict[RegularExpression, str] = Field(default={}, exclude_if=lambda given: not given)
+
+    @property
+    def errors(self) -> set[str]:
+        """The errors with which a healthy server refuses it, by status or in the answer."""
+        return {*self.refusals.values(), *self.refusal_patterns.values()} - {""}
 
     @property
     def missing_for_a_value(self) -> str:
@@ -180,6 +186,8 @@ class Http(Driver):
     login: Login | None = None
     successes: list[Status] = Field(default=[])
     failures: list[Status] = Field(default=[])
+    errors_at: list[JsonPath] | None = None
+    proxy_repeats: bool | None = None
     operations: dict[str, Request]
     packages: ClassVar = ["python3-httptools", "python3-uvloop"]
 

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from ..records.ledger_entry import Entry, joined, number, total
+from .fault_timing import start_of
 from .node_acts import ACT_S, EDGE_S, NodeActs
 
 GAP_S = 4.0
@@ -34,11 +35,13 @@ def lacks_of(node: NodeActs) -> list[str]:
 
 
 def _lacks_begin(node: NodeActs) -> list[str]:
-    felt_s = node.felt_s("apply")
-    if not node.feels:
-        return []
-    if felt_s is None:
+    felt_s, start = node.felt_s("apply"), start_of(node)
+    if node.feels and felt_s is None:
         return ["the start was not observed"]
+    if start and start.earliest_s - node.start_s > ACT_S:  # also if the kernel got its rules too late
+        return [f"it started {start.earliest_s - node.start_s:.2f} s late"]
+    if not node.feels or felt_s is None:
+        return []
     apply = node.first("apply") or {}
     if apply.get("resolution_ms", 0.0) is None:  # active at the first check: it may have started before
         return []

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Judge each fault from the ledger: its start and end, its skew between nodes, and its proof.
+"""Judge each fault from the ledger: its start and end, its lateness and skew, and its proof.
 
 A fault is proved only if every node that took part observed its start, effect and end, has evidence without
 gaps, and was left clean. Otherwise the result names the node and what is missing. A node may take no part
@@ -18,22 +18,25 @@ from ..records.ledger_entry import Entry, number, since
 from ..records.plan import Plan, PlannedFault
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
 from .fault_proof import lacks_of
+from .fault_timing import late_ms, swaps
 from .node_acts import ACT_S, EDGE_S, NodeActs
 
 
 def fault_results(plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None) -> list[JudgedFault]:
     """Judge every fault of the plan, in the plan's order."""
     acts_of = {fault.id: list(_acts(fault, ledger, start_wall_ns)) for fault in plan.faults}
+    swapped = swaps(plan.faults, {name: _targets(acts) for name, acts in acts_of.items()})
     return [
-        fault_result(fault, _beside_others(fault, plan.faults, acts_of), start_wall_ns)
+        fault_result(fault, _beside_others(fault, plan.faults, acts_of), start_wall_ns).model_copy(
+            update={"out_of_order": swapped.get(fault.id, "")}
+        )
         for fault in plan.faults
     ]
 
 
 def fault_result(fault: PlannedFault, own: Sequence[NodeActs], start_wall_ns: int | None) -> JudgedFault:
     """Judge one fault, from the first node's start to the last node's end; ``own`` are its acts by node."""
-    blocks = any(program.get("blocked") for program in fault.nodes.values())
-    targets = [node for node in own if node.blocked or not blocks]
+    targets = _targets(own)
     acts = [node for node in targets if node.idle is None]
     applied_ns, reverted_ns = _felt(acts, "apply"), _felt(acts, "revert")
     nodes = {node.node: _node_evidence(node) for node in acts}
@@ -49,7 +52,7 @@ def fault_result(fault: PlannedFault, own: Sequence[NodeActs], start_wall_ns: in
         id=fault.id, type=fault.type, targets=fault.targets,
         applied_at=iso(begin_ns), applied_s=since(begin_ns, start_wall_ns),
         reverted_at=iso(end_ns), reverted_s=since(end_ns, start_wall_ns),
-        skew_ms=_skew_ms(acts, "apply"), heal_skew_ms=_skew_ms(acts, "revert"),
+        skew_ms=_skew_ms(acts, "apply"), heal_skew_ms=_skew_ms(acts, "revert"), late_ms=late_ms(acts),
         evidence=FaultEvidence(
             packets_dropped=sum(node.packets for node in nodes.values()),
             probes_blocked=sum(node.probes_blocked for node in nodes.values()), nodes=nodes, idle=idle,
@@ -57,6 +60,11 @@ def fault_result(fault: PlannedFault, own: Sequence[NodeActs], start_wall_ns: in
         proved=not lacks,
         reason=f"Fault {fault.id} is not proved: {'; '.join(lacks)}." if lacks else "",
     )  # fmt: skip
+
+
+def _targets(own: Sequence[NodeActs]) -> list[NodeActs]:
+    """Return the acts without those of nodes that block no peer, if any node does."""
+    return [node for node in own if node.blocked] or list(own)
 
 
 def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | None) -> Iterator[NodeActs]:

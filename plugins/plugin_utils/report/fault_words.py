@@ -12,6 +12,20 @@ from ..records.plan import Plan, PlannedFault, PlannedState
 from ..records.results import JudgedFault
 
 PLAIN = Parameter(plain, "a parameter that its type no longer has")
+LATE_MS = 50.0
+"""The lateness from which a fault's row states it."""
+
+
+def lateness(fault: JudgedFault) -> str:
+    """Return how late a fault was, such as `2.70 s late`; empty if it was on time."""
+    if fault.late_ms is None or fault.late_ms < LATE_MS:
+        return ""
+    return f"{fault.late_ms / 1000:.2f} s late"
+
+
+def swapped(faults: Sequence[JudgedFault]) -> list[str]:
+    """Return a sentence for each fault that did not keep its place in the plan's order."""
+    return [fault.out_of_order for fault in faults if fault.out_of_order]
 
 
 def as_applied(plan: Plan, faults: Sequence[JudgedFault]) -> Plan:

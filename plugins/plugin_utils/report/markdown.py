@@ -13,7 +13,7 @@ from typing import Any
 from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
 from ..records.run_records import write_text
-from .fault_words import as_applied, detail
+from .fault_words import as_applied, detail, lateness, swapped
 from .sentence import further_reasons, sentence
 from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
 
@@ -31,7 +31,7 @@ def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
     parts = [
         f"## {MARKS[results.verdict].split()[0]} {VERDICT_WORDS[results.verdict]}: {plain(title)}",
         f"**{plain(sentence(results, plan))}**",
-        bullets([*further_reasons(results), *results.notes]),
+        bullets([*further_reasons(results), *results.notes, *swapped(results.faults)]),
         f"**Aborted.** {plain(results.aborted)}" if results.aborted else "",
         table(("criterion", "required", "measured", "verdict"), _criteria(results)),
         table(("fault", "from, s", "to, s", "recovery", "proof"), _faults(results, plan)),
@@ -63,7 +63,7 @@ def _faults(results: Results, plan: Plan | None) -> Iterator[Sequence[str]]:
         yield (
             f"{fault.id}{planned.get(fault.id, '')}", seconds(fault.applied_s, 1),
             seconds(fault.reverted_s, 1), amount(fault.recovery_s, "s"),
-            "✅ proved" if fault.proved else "⚠️ not proved",
+            ", ".join(filter(None, ["✅ proved" if fault.proved else "⚠️ not proved", lateness(fault)])),
         )  # fmt: skip
 
 

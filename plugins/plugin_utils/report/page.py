@@ -24,6 +24,7 @@ from ..records.results import NodeEvidence, Results
 from ..records.run_records import RunRecords, read_run, write_json, write_text
 from . import charts, lanes, metric_charts, words
 from .configuration import configuration, fault_text, machine_pairs, versions
+from .fault_words import lateness, swapped
 from .lane_story import lane_sentences
 from .ledger import ledger_rows
 from .probes import availability
@@ -75,7 +76,7 @@ def render(
         "results": results, "run": records.run, "plan": records.plan, "scenario_text": scenario,
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
         "reasons": [reason for reason in further_reasons(results) if reason not in described],
-        "notes": [*results.notes, *notes, *(records.run.get("warnings") or ())],
+        "notes": [*results.notes, *swapped(results.faults), *notes, *(records.run.get("warnings") or ())],
         "stories": stories(results, records, lines),
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
         "generators": records.load, "versions": [*versions(records.run), *machine_pairs(results.machine)],
@@ -105,6 +106,7 @@ def environment() -> Environment:
         promised=words.promised,
         steady_rows=words.steady_rows,
         evidence=_evidence,
+        lateness=lateness,
         least_answered=_least_answered,
         caught=words.caught,
     )

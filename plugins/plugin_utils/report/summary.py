@@ -11,6 +11,7 @@ from typing import Any
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
+from .fault_words import lateness, swapped
 from .words import amount, caught, promised
 
 MAX_LINES = 30
@@ -26,7 +27,7 @@ def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results)]
+    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results), *_order(results)]
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
     room = MAX_LINES - len(reasons) - 2
@@ -62,7 +63,8 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
     for fault in results.faults:
         proved, verdict = ("yes", "pass") if fault.proved else ("no", "unknown")
         verdict = "-" if fault.proved and not results.load.answered else verdict  # it tested nothing
-        yield f"fault {fault.id}", "proved", proved, f"skew {amount(fault.skew_ms, 'ms')}", verdict
+        timing = lateness(fault) or f"skew {amount(fault.skew_ms, 'ms')}"
+        yield f"fault {fault.id}", "proved", proved, timing, verdict
 
 
 def _reasons(reasons: Sequence[str]) -> list[str]:
@@ -90,6 +92,10 @@ def _errors(results: Results) -> list[str]:
 
 def _notes(results: Results) -> list[str]:
     return [f"note    {printable(note, 200)}" for note in results.notes[:NOTES]]
+
+
+def _order(results: Results) -> list[str]:
+    return [f"order   {printable(line, 200)}" for line in swapped(results.faults)[:NOTES]]
 
 
 def _promises(results: Results) -> list[str]:

@@ -82,6 +82,11 @@ def matched(pattern: str, answer: Any) -> Any:
     return match and decoded(match[1]) if re.compile(pattern).groups else bool(match)
 
 
+def excerpt(text: str) -> str:
+    """Return the start of an answer for an error message, without secrets."""
+    return repr(without_values(text)[:60])
+
+
 def reason_of(error: BaseException) -> str:
     """Return an error in a few words."""
     if isinstance(error, (asyncio.TimeoutError, TimeoutError)):

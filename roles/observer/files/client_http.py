@@ -5,19 +5,36 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import re
 import urllib.parse
-from typing import Any
+from typing import Any, Callable
 
 from ....plugins.module_utils.load.client_settings import FRAMING_HEADERS
-from ....plugins.module_utils.load.client_variables import TOKENS, without_values
+from ....plugins.module_utils.load.client_variables import TOKENS
 from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of
-from .client_described import Data, Described, Failed, Refused, arguments_of, filled, reason_of
+from .client_described import (
+    Data,
+    Described,
+    Failed,
+    Refused,
+    arguments_of,
+    as_text,
+    excerpt,
+    filled,
+    reason_of,
+)
 from .client_tls import tls_of
 
 ACCEPTED = 202
 """The status of a request that the server may carry out later, or never."""
+ERRORS_AT = [".error", ".errors", ".results.0.error"]
+"""Where an answer reports an error, unless `errors_at` is set; the last place is rqlite's."""
+NEVER_REPEATED = ("POST", "PATCH")
+"""The methods that a proxy does not send again after it has lost the connection to a server."""
+PROXY = re.compile(rb"via:|server:(nginx|openresty|tengine|angie)", re.IGNORECASE)
+"""The start of a header that shows that a proxy has passed the answer on."""
 
 Request = tuple[str, str, Any]
 """Method, target and body."""
@@ -30,12 +47,15 @@ class _Connection(Connection):
     """Also accepts an answer that ends with its connection, as simple servers send."""
 
     _has_length = _in_body = False
+    on_proxy: Callable[[], None]
 
     def on_message_begin(self) -> None:
         super().on_message_begin()
         self._has_length = self._in_body = False
 
-    def on_header(self, name: bytes, _value: bytes) -> None:
+    def on_header(self, name: bytes, value: bytes) -> None:
+        if PROXY.match(b"%s:%s" % (name, value)):
+            self.on_proxy()
         self._has_length |= name.lower() in (b"content-length", b"transfer-encoding")
 
     def on_headers_complete(self) -> None:
@@ -56,14 +76,21 @@ class _Pool(StickyClient):
     def __init__(self, endpoints: dict[str, str], description: Data, timeout_s: float) -> None:
         super().__init__(endpoints, description["port"], timeout_s)
         self._description = description
+        self._proxies: set[tuple[str, int]] = set()
         if name := (description["tls"] or {}).get("server_name"):
             self.hosts = {node: f"{name}:{port}" for node, (_host, port) in self._places.items()}
+
+    def has_proxy(self, node: str) -> bool:
+        """Whether an answer from this node has come through a proxy."""
+        return self._places[node] in self._proxies
 
     async def _connect(self, host: str, port: int, **options: Any) -> tuple[Any, Connection]:
         try:
             if tls := tls_of(self._description):
                 options = {"ssl": tls.context, "server_hostname": tls.server_name or host}
-            return await super()._connect(host, port, **options)
+            connected: tuple[Any, Any] = await super()._connect(host, port, **options)
+            connected[1].on_proxy = lambda: self._proxies.add((host, port))
+            return connected
         except OSError as error:
             if self._description["tls"] and not isinstance(error, ConnectionRefusedError):
                 raise Failed(f"not connected: {reason_of(error)}") from None
@@ -78,7 +105,18 @@ def value_at(path: str, text: str) -> Any:
             part = part[int(name) if isinstance(part, list) else name]
         return part
     except (ValueError, LookupError, TypeError):
-        raise ValueError(f"no JSON value at {path} in the answer {without_values(text)[:60]!r}") from None
+        raise ValueError(f"no JSON value at {path} in the answer {excerpt(text)}") from None
+
+
+def error_in(text: str, paths: list[str]) -> str:
+    """Return the first error at one of these places of an answer; empty if there is none."""
+    for path in paths:
+        name = path.rpartition(".")[2]
+        if name.isdecimal() or name in text:  # most answers need not be parsed
+            with contextlib.suppress(ValueError):
+                if error := value_at(path, text):
+                    return f"{path} in the answer: {excerpt(as_text(error))}"
+    return ""
 
 
 def _is_usable(login: asyncio.Task[str | Failed]) -> bool:
@@ -93,6 +131,8 @@ class Client(Described):
 
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
         super().__init__(endpoints, timeout_s, options)
+        operations = self.description["operations"]
+        self.description["operations"] = {f: self._prepared(f, each) for f, each in operations.items()}
         self._pool = _Pool(endpoints, self.description, timeout_s)
         self._headers = {
             name.lower(): f"{name}: {text.strip()}\r\n"
@@ -100,15 +140,41 @@ class Client(Described):
             if name.lower() not in FRAMING_HEADERS
         }
 
+    def _prepared(self, f: str, operation: Data) -> Data:
+        """Return an operation with what follows from its name. Without a result, its pattern confirms it."""
+        about_node = f in ("health", "version", "leader", *self.description["states"])
+        writes = not about_node and f not in self.description["read_only"]
+        confirms = writes and f not in self.description["returns_value"]
+        errors_at = self.description["errors_at"]
+        return {
+            **operation,
+            "pattern": None if confirms else operation.get("pattern"),
+            "confirmation": operation.get("pattern") if confirms else None,
+            "errors_at": [] if about_node else ERRORS_AT if errors_at is None else errors_at,
+            "repeatable": writes and operation["method"] not in NEVER_REPEATED,
+        }
+
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send the request, and interpret its answer."""
         arguments = arguments_of(key, value)
         target = filled(operation["path"], arguments, lambda text: urllib.parse.quote(text, safe=""))
         request = operation["method"], target, filled(operation["body"], arguments)
+        node = self.node
         try:
             status, text = await (self._send_logged_in if self.description["login"] else self._send)(request)
         except NoAnswer as error:
             raise Failed(error.word) if error.word in NEVER_SENT else error from None
+        try:
+            return self._result(operation, status, text)
+        except Failed as error:
+            repeats = self.description["proxy_repeats"]
+            if operation["repeatable"] and (self._pool.has_proxy(node) if repeats is None else repeats):
+                doubt = f"a proxy may have repeated the {operation['method']}"
+                raise OSError(f"{error}, but {doubt}; use POST, or set proxy_repeats: false") from None
+            raise
+
+    def _result(self, operation: Data, status: int, text: str) -> Any:
+        """Return the value of an answer; raises Failed if the server that gave it has changed nothing."""
         if str(status) in operation["refusals"]:
             raise Refused(operation["refusals"][str(status)])
         if status in operation["missing"]:
@@ -117,7 +183,15 @@ class Client(Described):
             raise Failed(f"status {status}")
         if (status >= 300 or status == ACCEPTED) and status not in self.description["successes"]:
             raise OSError(f"status {status}")
-        return operation["value"] and value_at(operation["value"], text)
+        for pattern, refusal in operation.get("refusal_patterns", {}).items():
+            if re.search(pattern, text):
+                raise Refused(refusal)
+        if error := error_in(text, operation["errors_at"]):
+            raise OSError(error)
+        answer = value_at(operation["value"], text) if operation["value"] else text
+        if operation["confirmation"] and not re.search(operation["confirmation"], as_text(answer)):
+            raise OSError("the answer does not match the pattern")
+        return answer if operation["value"] or operation["pattern"] else None
 
     async def _send(
         self, request: Request, header: str = "", until_s: float | None = None

@@ -25,7 +25,7 @@ class Handler(BaseHTTPRequestHandler):
             value = self._value()
         self._answer(404 if value is None else 200, value)
 
-    def do_PUT(self):
+    def do_POST(self):
         """Write a value, unless another one was expected."""
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         with lock:
@@ -33,6 +33,8 @@ class Handler(BaseHTTPRequestHandler):
             if matches:
                 store.execute("REPLACE INTO data VALUES (?, ?)", (self.path, body["value"]))
         self._answer(200 if matches else 409)
+
+    do_PUT = do_POST  # noqa: N815
 
     def _value(self):
         rows = store.execute("SELECT value FROM data WHERE key = ?", (self.path,)).fetchall()
