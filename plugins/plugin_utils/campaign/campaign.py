@@ -68,6 +68,8 @@ class Totals(BaseModel):
     """The episodes in which faults of two variants were proved, by `a b`."""
     planted: Counter[str] = Counter()
     caught: Counter[str] = Counter()
+    unchecked: Count = 0
+    exits: Count = 0
 
     def count(self, episode: Episode) -> None:
         """Add an episode."""
@@ -77,11 +79,13 @@ class Totals(BaseModel):
         if episode.trial.purpose != "search":
             return
         self.searched += 1
+        self.exits += outcome.exits
         if outcome.void:
             self.void[outcome.void] += 1
             self.void_reasons.setdefault(outcome.void, outcome.reason)
             return
         self.passed += not outcome.failures
+        self.unchecked += outcome.unchecked
         names = sorted(fault.variant for fault in episode.plan.faults)
         self.proved.update(set(names))
         self.pairs.update(set(map(" ".join, combinations(names, 2))))

@@ -26,6 +26,7 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Causes of void episodes that have nothing to do with their plans."""
 STARVED = "starved machine"
 """The cause of an episode that hung while the machine had no CPU time left."""
+REORDERED = "faults out of order"
 NOT_ARMED, NO_LEADER, INCOMPLETE = "host not armed", "no leader to hit", "incomplete records"
 
 
@@ -43,6 +44,10 @@ class Outcome(BaseModel):
     """The share of the machine's CPU time that was in use."""
     unanswered: bool = False
     """Whether the system gave no answer at the end, even if a fault that did not end explains that."""
+    unchecked: bool = False
+    """Whether a part of the recovery, such as a replica's reads, could not be checked."""
+    exits: int = 0
+    """How often servers exited without a fault as the cause, and without failing the episode."""
 
     @property
     def hung(self) -> bool:
@@ -91,7 +96,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
     return Outcome(
         failures=failures, also=also, void=void, reason=printable(reason, 300),
         caught=results.would_have_caught, busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
-        unanswered=any(_silences(results)),
+        unanswered=any(_silences(results)), unchecked=any(one.verdict == "pass" for one in results.recovery),
+        exits=sum(one.count for one in results.exits if one.verdict == "pass"),
     )  # fmt: skip
 
 
@@ -108,12 +114,14 @@ def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]
             if line := next((each for each in records.log_errors if re.search(pattern, each["text"])), None):
                 kind = printable(f"{LOG_ERROR} {pattern}", 2000)
                 yield kind, as_sentence(f"the log of {line['node']} has: {line['text']}")
+    yield from ((one.kind, one.reason) for one in results.recovery if one.verdict == "fail")
 
 
 def _silences(results: Results) -> Iterator[str]:
     """Yield each sign that an episode hung. Whatever is yielded here is repeated, and prevents a pass."""
     yield from (each for each in results.reasons if each.startswith("The final read is"))
     yield from (each.reason for each in results.down if each.verdict == "unknown")
+    yield from (each.reason for each in results.recovery if each.verdict == "unknown")
 
 
 def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
@@ -131,4 +139,6 @@ def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
             yield from (("overloaded generator", each) for each in overloaded(records.plan, records))
         little = re.compile("Too little load|No operation was|Nothing was written|none succeeded")
         yield from (("too little load", each) for each in results.reasons if little.search(each))
+        yield from (("host out of memory", one.reason) for one in results.exits if one.verdict == "unknown")
         yield "undecided", results.reasons[0]
+    yield from ((REORDERED, fault.out_of_order) for fault in results.faults if fault.out_of_order)

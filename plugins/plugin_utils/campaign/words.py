@@ -139,6 +139,13 @@ def remarks(summary: Summary) -> Iterator[str]:
         if summary.untried:
             yield f"Not in any judged episode: {', '.join(summary.untried)}."
         yield from filter(None, [summary.not_drawn])
+        if totals.unchecked:
+            yield (
+                f"In {counted(totals.unchecked, 'episode')}, the recovery of some nodes was not checked, "
+                "mostly as they could not be read before the faults."
+            )
+        if totals.exits:
+            yield f"Servers exited {counted(totals.exits, 'time')} although no fault had hit their nodes."
         shares = [
             f"{name} {caught(Detection(violation=name, planted=planted, caught=totals.caught[name]))}"
             for name, planted in totals.planted.items()

@@ -73,6 +73,7 @@ def _cases(results: Results) -> list[Case]:
     cases: list[Case] = [(f"criterion {one.name}", one.verdict, one.reason) for one in results.criteria]
     cases += [(f"check {one.name}", one.verdict, one.reason) for one in results.checks]
     cases += [(f"{one.server} on {one.node} comes back", one.verdict, one.reason) for one in results.down]
+    cases += [(f"{one.server} on {one.node} keeps running", one.verdict, one.reason) for one in results.exits]
     cases += [(f"recovery: {one.kind}", one.verdict, one.reason) for one in results.not_recovered]
     cases += [(f"fault {one.id}", "pass" if one.proved else "unknown", one.reason) for one in results.faults]
     cases += [_steady("before", item, "unknown") for item in results.steady_state.before]

@@ -32,6 +32,9 @@ def sentence(results: Results, plan: Plan | None) -> str:
     system, faults = (plan.scenario.system, plan.faults) if plan else ("The system", [])
     if not results.anomalies and (down := [one for one in results.down if one.verdict == "fail"]):
         return f"{down[0].server} on {listed([one.node for one in down])} did not come back{_after(faults)}."
+    if not results.anomalies and (crashed := [one for one in results.exits if one.verdict == "fail"]):
+        nodes = list(dict.fromkeys(one.node for one in crashed if one.server == crashed[0].server))
+        return f"{crashed[0].server} on {listed(nodes)} crashed{_after(faults)}."
     if not results.anomalies and any(one.verdict == "fail" for one in results.recovery):
         return f"{system} did not recover{_after(faults)}."
     if results.verdict == "unknown":

@@ -60,6 +60,9 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
             "excused" * (one.verdict == "pass"),
             one.verdict,
         )
+    for ended in (one for one in results.exits if one.verdict != "pass"):
+        name = f"{ended.server or 'a process'} on {ended.node}"
+        yield name, "0 crashes", str(ended.count), "", ended.verdict
     for each in results.not_recovered:
         yield "recovery", "works again", each.kind, "", each.verdict
     for fault in results.faults:

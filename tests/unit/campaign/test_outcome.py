@@ -11,7 +11,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcom
     outcome_of,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import MachineLoad
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
+    JudgedRecovery,
+    MachineLoad,
+    ServerExit,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.tests.support import small_run
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
@@ -41,6 +45,28 @@ def test_an_unanswered_final_read_on_a_full_machine_is_a_hang_but_no_failure(tmp
         results.model_copy(update=full | {"reasons": ["The final read is incomplete."]}), records
     )
     assert outcome.hung and not outcome.failures and not outcome.was_answered
+
+
+def test_a_system_that_does_not_recover_is_a_finding_and_on_a_starved_machine_a_hang(tmp_path):
+    results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
+    results.machine = MachineLoad(lab=0.2, outside=0.8, steal=0)
+
+    def outcome(verdict):
+        recovery = [JudgedRecovery(kind="no writes", verdict=verdict, reason="No.")]
+        changes = {"verdict": verdict, "reasons": ["No."], "recovery": recovery}
+        return outcome_of(results.model_copy(update=changes), records)
+
+    assert outcome("fail").failures == {"no writes": "No."}
+    assert outcome("unknown").hung and outcome("pass").unchecked
+
+
+def test_faults_in_another_order_make_an_episode_void_and_other_exits_are_counted(tmp_path):
+    results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
+    assert not outcome_of(results, records).void
+    results.faults[0].out_of_order = "Fault a began after fault b."
+    results.exits = [ServerExit(node="n1", server="db", count=3, verdict="pass", reason="It exited.")]
+    outcome = outcome_of(results, records)
+    assert (outcome.void, outcome.exits, outcome.failures) == ("faults out of order", 3, {})
 
 
 @given(st.sampled_from(["fail", "unknown"]), st.text(min_size=1))
