@@ -1,5 +1,5 @@
 ---
-major_changes:
+breaking_changes:
   - After its faults, a run fails unless the system accepts a write and every node serves reads and catches up, as nodes of its role did before.
 minor_changes:
   - The key ``promises`` of ``system.yml`` names the promise that ``testbed try`` and ``testbed search SYSTEM`` check.

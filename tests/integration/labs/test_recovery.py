@@ -13,52 +13,49 @@ from support import HERE
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "2s", "for": "1.5s"}
+RUN, SEARCH = ["run"], ["search", "--budget=60s", "--labs=1"]
 EVENTUAL = {"promise": "eventual", "final_read_timeout": "10s"}
 
 
 @pytest.fixture(scope="module")
-def run(tmp_path_factory):
+def folder(tmp_path_factory):
     folder = shutil.copytree(HERE / "subject", tmp_path_factory.mktemp("subject"), dirs_exist_ok=True)
-
-    def run(options, status, **workload):
-        scenario = {
-            "name": "cut", "system": "tally", "duration": "5s", "recovery_wait": "8s", "options": options,
-            "excuse_starvation": False, "workload": {"type": "set", "rate": 50, **workload},
-            "conditions": [CUT], "success_criteria": {"data_consistency": 1.0},
-        }  # fmt: skip
-        (folder / "cut.yml").write_text(yaml.safe_dump(scenario))
-        call(folder, "reset")
-        return " ".join(call(folder, "run", "cut.yml", status=status).split())
-
     (folder / "inventories/tally").rename(folder / "inventories/itally")
     with cluster(folder, "itally"):
-        yield run
+        yield folder
 
 
-def test_a_correct_store_passes_with_all_its_nodes_checked(run):
-    assert "not checked" not in run({}, 0)
+def output_of(folder, command, options, status, **workload):
+    scenario = {
+        "name": "cut", "system": "tally", "duration": "5s", "recovery_wait": "8s", "options": options,
+        "excuse_starvation": False, "workload": {"type": "set", "rate": 50, **workload},
+        "conditions": [CUT], "success_criteria": {"data_consistency": 1.0},
+    }  # fmt: skip
+    (folder / "cut.yml").write_text(yaml.safe_dump(scenario))
+    return " ".join(call(folder, *command, "cut.yml", status=status).split())
+
+
+def test_a_correct_store_passes_with_all_its_nodes_checked(folder):
+    assert "not checked" not in output_of(folder, RUN, {}, 0)
+
+
+def test_a_correct_queue_gets_time_to_deliver(folder):
+    output_of(folder, RUN, {"delay": "1500ms"}, 0, **EVENTUAL)
+
+
+def test_a_queue_that_is_still_delivering_is_unknown(folder):
+    assert "still arriving" in output_of(folder, RUN, {"delay": "13s"}, 11, **EVENTUAL)
 
 
 @pytest.mark.parametrize(
-    ("defect", "sentence"),
+    ("defect", "workload", "finding"),
     [
-        ("read_only", "No node of tally accepted a write 8 s after the end"),
-        ("unavailable", "n3 still served no reads 8 s after the end"),
-        ("stops_applying", "n3 still did not show a new write 8 s after the end"),
+        ("read_only", {}, "no-writes"),
+        ("unavailable", {}, "no-reads"),
+        ("stops_applying", {}, "stuck-replica"),
+        ("drops", EVENTUAL, "data-loss"),
+        ("repeats", EVENTUAL, "duplicate"),
     ],
 )
-def test_a_store_that_does_not_recover_fails(run, defect, sentence):
-    assert sentence in run({"defects": defect}, 10)
-
-
-def test_a_correct_queue_gets_time_to_deliver(run):
-    run({"delay": "1500ms"}, 0, **EVENTUAL)
-
-
-def test_a_queue_that_is_still_delivering_is_unknown(run):
-    assert "still arriving" in run({"delay": "13s"}, 11, **EVENTUAL)
-
-
-@pytest.mark.parametrize(("defect", "sentence"), [("drops", "lost"), ("repeats", "more than once")])
-def test_a_queue_that_drops_or_repeats_an_element_fails(run, defect, sentence):
-    assert sentence in run({"delay": "200ms", "defects": defect}, 10, **EVENTUAL)
+def test_a_search_with_the_default_faults_finds_each_defect(folder, defect, workload, finding):
+    assert finding in output_of(folder, SEARCH, {"defects": defect}, 10, **workload)
