@@ -186,8 +186,8 @@ class Http(Driver):
     login: Login | None = None
     successes: list[Status] = Field(default=[])
     failures: list[Status] = Field(default=[])
-    errors_at: list[JsonPath] | None = None
-    proxy_repeats: bool | None = None
+    errors_at: list[JsonPath] = Field(default=[".error", ".errors", ".results.0.error"])
+    proxy_repeats: Literal["auto", True, False] = "auto"
     operations: dict[str, Request]
     packages: ClassVar = ["python3-httptools", "python3-uvloop"]
 

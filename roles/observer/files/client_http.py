@@ -29,8 +29,6 @@ from .client_tls import tls_of
 
 ACCEPTED = 202
 """The status of a request that the server may carry out later, or never."""
-ERRORS_AT = [".error", ".errors", ".results.0.error"]
-"""Where an answer reports an error, unless `errors_at` is set; the last place is rqlite's."""
 NEVER_REPEATED = ("POST", "PATCH")
 """The methods that a proxy does not send again after it has lost the connection to a server."""
 PROXY = re.compile(rb"via:|server:(nginx|openresty|tengine|angie)", re.IGNORECASE)
@@ -145,12 +143,11 @@ class Client(Described):
         about_node = f in ("health", "version", "leader", *self.description["states"])
         writes = not about_node and f not in self.description["read_only"]
         confirms = writes and f not in self.description["returns_value"]
-        errors_at = self.description["errors_at"]
         return {
             **operation,
             "pattern": None if confirms else operation.get("pattern"),
             "confirmation": operation.get("pattern") if confirms else None,
-            "errors_at": [] if about_node else ERRORS_AT if errors_at is None else errors_at,
+            "errors_at": [] if about_node else self.description["errors_at"],
             "repeatable": writes and operation["method"] not in NEVER_REPEATED,
         }
 
@@ -168,7 +165,7 @@ class Client(Described):
             return self._result(operation, status, text)
         except Failed as error:
             repeats = self.description["proxy_repeats"]
-            if operation["repeatable"] and (self._pool.has_proxy(node) if repeats is None else repeats):
+            if operation["repeatable"] and (self._pool.has_proxy(node) if repeats == "auto" else repeats):
                 doubt = f"a proxy may have repeated the {operation['method']}"
                 raise OSError(f"{error}, but {doubt}; use POST, or set proxy_repeats: false") from None
             raise

@@ -54,6 +54,11 @@ def http(project):
 
 
 @pytest.fixture
+def other_http(project):
+    yield from serve(Http, '{"value": null}')
+
+
+@pytest.fixture
 def redis(project):
     yield from serve(Redis, "$-1")
 

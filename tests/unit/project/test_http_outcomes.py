@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import shutil
 import socket
@@ -15,11 +14,10 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
+from ansible_collections.foundation.testbed.roles.observer.files.client_http import error_in
 from ansible_collections.foundation.testbed.tests.support.own_files import SYSTEM, send, write_system
 from hypothesis import given
 from hypothesis import strategies as st
-
-from .conftest import Http, serve
 
 READ = {"path": "/", "value": ".value"}
 WRITE, CAS = ("write", "k", 1), ("cas", "k", [1, 2])
@@ -86,10 +84,9 @@ def test_a_refusal_can_be_in_the_body(http):
 
 @given(st.recursive(st.none() | st.integers() | st.text(), st.lists, max_leaves=3), st.text())
 def test_an_error_is_found_exactly_if_it_is_not_empty(error, text):
-    from ansible_collections.foundation.testbed.roles.observer.files.client_http import ERRORS_AT, error_in
-
-    assert bool(error_in(json.dumps({"results": [{"error": error}]}), ERRORS_AT)) == bool(error)
-    assert not error_in(json.dumps({"value": text}), ERRORS_AT)
+    paths = [".error", ".results.0.error"]
+    assert bool(error_in(json.dumps({"results": [{"error": error}]}), paths)) == bool(error)
+    assert not error_in(json.dumps({"value": text}), paths)
 
 
 @pytest.mark.parametrize(
@@ -125,27 +122,25 @@ def is_listening(port):
 
 
 @pytest.fixture
-def behind_nginx(project, tmp_path):
+def behind_nginx(http, other_http, tmp_path):
     """A register on two servers, with the `ports` of nginx in front of them."""
     if not NGINX:
         pytest.skip("needs nginx")
-    register, serving = Register(), contextlib.contextmanager(serve)
-    with serving(Http, "") as one, serving(Http, "") as other:
-        one.respond = other.respond = register.respond
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
-        register.ports = {"client": port}
-        (tmp_path / "nginx.conf").write_text(
-            CONFIGURATION % (one.ports["client"], other.ports["client"], port)
-        )
-        with subprocess.Popen([NGINX, "-p", tmp_path, "-c", "nginx.conf", "-e", "stderr"]) as nginx:
-            try:
-                while not is_listening(port):
-                    assert nginx.poll() is None
-                    time.sleep(0.01)
-                yield register
-            finally:
-                nginx.kill()
+    register = Register()
+    http.respond = other_http.respond = register.respond
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    register.ports = {"client": port}
+    ports = http.ports["client"], other_http.ports["client"], port
+    (tmp_path / "nginx.conf").write_text(CONFIGURATION % ports)
+    with subprocess.Popen([NGINX, "-p", tmp_path, "-c", "nginx.conf", "-e", "stderr"]) as nginx:
+        try:
+            while not is_listening(port):
+                assert nginx.poll() is None
+                time.sleep(0.01)
+            yield register
+        finally:
+            nginx.kill()
 
 
 def send_cas(register, method, **keys):

@@ -34,7 +34,7 @@ class Handler(BaseHTTPRequestHandler):
                 store.execute("REPLACE INTO data VALUES (?, ?)", (self.path, body["value"]))
         self._answer(200 if matches else 409)
 
-    do_PUT = do_POST  # noqa: N815
+    do_PUT = do_POST
 
     def _value(self):
         rows = store.execute("SELECT value FROM data WHERE key = ?", (self.path,)).fetchall()
