@@ -17,7 +17,7 @@ from ..records.plan import PlannedFault
 from .node_acts import EDGE_S, NodeActs
 
 SWAP_S = 0.02
-"""Seconds by which two events must be swapped to count: the agents of two nodes are no more punctual."""
+"""Seconds by which two events must be swapped to count; a busy agent is often some milliseconds late."""
 
 
 class Span(NamedTuple):
