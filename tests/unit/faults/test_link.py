@@ -350,5 +350,5 @@ def test_packets_of_others_are_let_go_also_where_netem_fails(monkeypatch):
     monkeypatch.setattr(_queue_rules, "load", lambda *_: done.append("load"))
     monkeypatch.setattr(_nft, "delete", lambda family, table: done.append("delete"))
     monkeypatch.setattr(_nfqueue, "release_all", lambda **_: done.append("release"))
-    assert fault._applied_by_netem() is False
+    assert fault._applied_by_netem(0.0) is False
     assert done == ["load", "release", "delete"]
