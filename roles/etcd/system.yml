@@ -5,6 +5,8 @@ packages: [etcd-server, etcd-client]
 client_packages: [python3-httptools, python3-uvloop]
 units: [etcd.service]
 log_paths: [/var/log/etcd-keeper.log]
+# The keeper restarts a member that was removed by killing it.
+allowed_crashes: [{by: SIGKILL}]
 log_errors: ['"level":"(panic|fatal)"', 'panic: ', 'fatal error: ', 'alarm:CORRUPT', 'data inconsistency']
 data_paths: [/var/lib/etcd]
 config_paths:
