@@ -21,7 +21,7 @@ WAITING_PLANS, MOST_PLANS = 3, 12
 CERTIFYING_RUNS = ((0.88, 10), (0.45, 20), (0.0, 40))
 DEFAULT_TIMER_RUNS = 5
 Purpose = Literal["search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
-"""Why an episode is run; `retry` is for a finding that another release left unfinished, `repeat` for a hang."""
+"""Why an episode is run; `retry` is for the unfinished finding of another release, `repeat` for a hang."""
 
 
 class Trial(NamedTuple):

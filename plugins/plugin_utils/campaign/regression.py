@@ -153,7 +153,8 @@ class Regression:
         for version, hang in hung:
             yield f"a run{_with(version)} hung, and that is neither confirmed nor explained. {hang.words}"
         if not hung:
-            yield f"{'only ' * (not self.exact.is_done)}{self.exact.tally.runs} of {counted(self.runs, 'run')}."
+            only = "only " * (not self.exact.is_done)
+            yield f"{only}{self.exact.tally.runs} of {counted(self.runs, 'run')}."
         yield from self._rest()
         yield from [self.reason] * bool(self.reason and not hung)
 

@@ -97,7 +97,8 @@ def _budget_advice(summary: Summary) -> str:
     minutes = minutes_needed(max(summary.spent_s, summary.budget_s), episode_s, max(episodes, 1))
     return (
         f"It needs a budget of {'about' if totals.passed else 'at least'} {minutes:,} min"
-        f"{' for each shard' * (shards > 1)}: go on with --resume --budget {minutes}m, or lower --min-episodes."
+        f"{' for each shard' * (shards > 1)}: go on with --resume --budget {minutes}m, "
+        "or lower --min-episodes."
     )
 
 

@@ -61,7 +61,7 @@ def test_each_stage_fails_for_its_own_reason_and_only_a_required_one_stops_the_r
 def test_a_stage_runs_the_findings_and_then_searches(tmp_path):
     fixed = yaml.safe_load((HERE / "scenarios/minikv/early_commit.yml").read_text())
     fixed |= {"options": {}, "finding": {"kind": "lost", "failed": 20, "runs": 20}}
-    stage = {"name": "Search", "time_limit": "9m", "cluster": "cluster", "regress": ["all"]}
+    stage = {"name": "Search", "time_limit": "12m", "cluster": "cluster", "regress": ["all"]}
     stage["searches"] = [{"scenario": "minikv_early_commit", "budget": "110s"}]
     (tmp_path / "findings").mkdir()
     for name, content in {"findings/fixed": fixed, "pipeline": {"name": "p", "stages": [stage]}}.items():

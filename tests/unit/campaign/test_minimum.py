@@ -73,7 +73,7 @@ def test_a_merge_has_the_highest_minimum_of_its_shards():
     assert summary.status == 11 and "min for each shard" in words.terminal_text(summary, "f")
 
 
-@pytest.mark.parametrize("search", [{}, {"faults": ["kill", "clock"]}])
+@pytest.mark.parametrize("search", [{}, {"faults": ["kill", "link"]}])
 def test_every_variant_and_fault_type_is_drawn_or_named_with_a_reason(search):
     space = space_of(search=search)
     text = words.terminal_text(searched(1, space=space, min_episodes=1, not_drawn=not_drawn(space)), "f")

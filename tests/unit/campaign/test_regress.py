@@ -57,7 +57,7 @@ def first(*outcomes):
 def choose(tmp_path):
     def chosen(miss="1%", **keys):
         finding = {"duration": "3s", "finding": {"kind": "lost", "failed": 17, "runs": 20}}
-        finding["conditions"] = [pause("n1", 300, 600)]
+        finding |= {"conditions": [pause("n1", 300, 600)], "success_criteria": {"data_consistency": 1.0}}
         (tmp_path / "f.yml").write_text(yaml.safe_dump(SCENARIO | finding | keys))
         return regress.choose([], tmp_path, cluster_of(3), miss)[0][0]
 

@@ -18,7 +18,7 @@ from ansible.inventory.data import InventoryData
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.folder import holds_keys
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import node_access, settings
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command, node_access, settings
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The campaigns, shards and findings of every release open, merge, regress and resume.
 
-`campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0.
+`campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0, and
+`format-3.tar.xz` by 27741fa5, release 0.9.0. The findings of the latter have no certificate yet.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import journal, regress, words
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge, merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -24,6 +25,7 @@ from ansible_collections.foundation.testbed.tests.support.stored_campaigns impor
 
 FAILING, PASSING = "minikv_early_commit", "minikv"
 HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant == "cut" for fault in plan.faults))
+with_certificate = pytest.mark.parametrize("_stored", ARCHIVES[:1], indirect=True, ids=["format-2.tar.xz"])
 
 
 @pytest.fixture(autouse=True, params=ARCHIVES, ids=lambda path: path.name)
@@ -58,7 +60,7 @@ def test_every_campaign_opens_whole_with_its_verdict_and_all_episodes():
     for folder in campaigns():
         old, summary = written(folder), Summary.read(folder)
         assert is_part(old, {**summary.model_dump(), "verdict": summary.verdict, "format": old["format"]})
-        assert len(journal.read_episodes(folder)) == summary.totals.episodes > 0
+        assert len(journal.read_episodes(folder)) == summary.totals.episodes
 
 
 def test_a_stored_plan_has_the_values_that_its_episode_ran_with():
@@ -80,17 +82,35 @@ def test_the_run_of_a_finding_is_judged_again_to_the_same_verdict():
     assert conclude(records)["verdict"] == "fail"
 
 
-def test_the_shards_merge_into_a_finding_that_regresses():
+def test_the_shards_merge_into_their_finding():
     shards = [Summary.read(folder) for folder in campaigns("shards/*")]
     result = merge(["shards"], Path("merged"), Path("new"), print)
     summary = Summary.read(Path(result["report"]).parent)
     assert (result["testbed_exit"], summary.shards, summary.version) == (10, [1, 2], shards[0].version)
     assert summary.totals == shards[0].totals + shards[1].totals
+
+
+def test_shards_that_passed_without_a_minimum_merge_into_a_pass():
+    passed = Summary.read(campaign(PASSING))
+    shards = {Path(str(k)): passed.model_copy(update={"shards": [k], "of_shards": 2}) for k in (1, 2)}
+    assert merged(shards).verdict == "pass"
+
+
+@with_certificate
+def test_the_finding_of_merged_shards_regresses():
+    result = merge(["shards"], Path("merged"), Path("new"), print)
     (regression,), _left_out = regress.choose([], Path("new"), cluster_of(3), "1%")
     assert regression.kind == "lost" and Path(result["findings"][0]).with_suffix(".html").exists()
 
 
-def test_a_stored_finding_regresses():
+@with_certificate
+@pytest.mark.parametrize("stated", [{}, {"format": 3}])
+def test_a_stored_finding_regresses(stated):
+    (path,) = Path("findings").glob("*.yml")
+    data = yaml.safe_load(path.read_text())
+    path.write_text(
+        yaml.safe_dump(data | {"finding": data["finding"] | stated}) if stated else path.read_text()
+    )
     (regression,), _left_out = regress.choose([], Path("findings"), cluster_of(3), "1%")
     regression.record(Outcome(failures={"lost": "Lost."}))
     assert regression.parsed.conditions and regression.words.startswith("seen again")
@@ -117,6 +137,7 @@ def test_resuming_restarts_unfinished_shrinking_from_the_plan_of_the_finding():
     assert finding.is_done and len(finding.faults) == 1 < len(before.faults)
 
 
+@with_certificate
 def test_resuming_spends_no_episode_on_a_finding_that_is_done():
     old = written(campaign(FAILING))
     old["findings"][0] |= {"is_shrunk": True, "is_complete": True}

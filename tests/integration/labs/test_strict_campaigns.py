@@ -1,0 +1,64 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A search passes neither a hang nor too few episodes, and regress passes no bug that has only moved."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+import yaml
+from own_project import call, cluster
+from support import ROOT
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+OWN = {"testbed_id": "istrict", "subnet": "10.77.92.0/24"}
+SCENARIO = {
+    "system": "tally",
+    "workload": {"type": "set", "rate": 40, "final_read_timeout": "3s"},
+    "search": {"faults": ["isolate"], "max_faults": 1, "episode": "3s"},
+}
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory):
+    folder = shutil.copytree(
+        ROOT / "tests/integration/subject", tmp_path_factory.mktemp("strict") / "project"
+    )
+    file = (folder / "inventories/tally").rename(folder / "inventories/istrict") / "cluster.yml"
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | OWN))
+    with cluster(folder, "istrict"):
+        yield folder
+
+
+def search(project, name, options, *arguments, status):
+    (project / f"{name}.yml").write_text(yaml.safe_dump(SCENARIO | {"name": name, "options": options}))
+    print(output := call(project, "search", f"{name}.yml", "--labs=1", *arguments, status=status))
+    return output
+
+
+def regress(project, path, options, status):
+    path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text()) | {"options": options}))
+    print(output := call(project, "regress", path.stem, "--labs=1", status=status))
+    return output
+
+
+def test_a_short_search_is_unknown_until_the_minimum_is_lowered(project):
+    assert "--resume --budget" in search(project, "short", {}, "--budget=40s", status=11)
+    assert "Not drawn: " in search(project, "short", {}, "--resume", "--min-episodes=1", status=0)
+
+
+def test_a_hang_is_repeated_and_becomes_a_finding(project):
+    assert "no-answer" in search(project, "hang", {"defects": "hang"}, "--budget=2m", status=10)
+    (path,) = project.glob("runs/*-search-hang/episodes.jsonl")
+    assert [json.loads(line)["purpose"] for line in path.read_text().splitlines()].count("repeat") >= 2
+
+
+def test_regress_fails_a_bug_that_a_longer_timeout_has_moved_and_passes_its_fix(project):
+    search(project, "moved", {"defects": "complains"}, "--budget=3m", status=10)
+    (path,) = project.glob("findings/moved-*.yml")
+    (fault,) = yaml.safe_load(path.read_text())["conditions"]
+    timeout = f"{int(fault['for'].removesuffix('ms')) + 550}ms"  # a replica needs 0.4 s more to reconnect
+    assert "times as long: " in regress(project, path, {"defects": "complains", "timeout": timeout}, 10)
+    assert "of the exact plan" in regress(project, path, {"timeout": timeout}, 0)
