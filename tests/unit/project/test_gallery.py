@@ -71,7 +71,7 @@ def commands(project, monkeypatch):
     """The commands that the gallery gives; each of them fails."""
     given = []
     monkeypatch.setattr(running, "testbed", lambda _system, verb: given.append(verb) or 2)
-    monkeypatch.setattr(running.command, "require_root", lambda _inventory: None)
+    monkeypatch.setattr(running.node_access, "require_root", lambda _inventory: None)
     return given
 
 
