@@ -29,7 +29,8 @@ def plan_end_s(program: dict[str, Any]) -> float:
     ends = [fault["end_s"] for fault in program["faults"]]
     probes = [part["recovery"] for part in program["load"] if "recovery" in part]
     ends += [each["from_s"] + each["wait_s"] for each in probes]
-    return float(max([program["duration_s"] + final_read_s, *ends]))
+    overtime_s = max([each["overtime_s"] for each in probes], default=0.0)
+    return float(max([program["duration_s"] + final_read_s, *ends]) + overtime_s)
 
 
 def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = False) -> list[str]:

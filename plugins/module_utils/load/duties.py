@@ -27,6 +27,8 @@ def duties(before: Mapping[str, Habits], node: str, role: Role) -> Habits:
     """
     if role is not None and before[node].role == role:
         return before[node]
+    if role is None and before[node].serves and all(each.role is not None for each in before.values()):
+        return before[node]  # no standby hid its role, so this node is none
     peers = [each for each in before.values() if each.role == role] or list(before.values())
     serves = all(each.serves for each in peers)
     follows = before[node].follows if role is None else all(each.follows for each in peers)

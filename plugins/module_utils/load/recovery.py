@@ -26,9 +26,12 @@ LEARNING_S = 5.0
 """How long after its first answer a node may take to show what the load wrote."""
 LEAST_ROUNDS = 3
 """The rounds of probes that are sent even if the final read has used up the time."""
-OVERTIME = 4 * LEAST_ROUNDS
-"""The most operation timeouts that these rounds take."""
 RECOVERED, SILENT, BEHIND, UNREAD, NOT_COMPARED = "recovered", "silent", "behind", "unread", "not compared"
+
+
+def overtime_s(operation_timeout_s: float) -> float:
+    """Return for how long probes may go on after both the final read and `recovery_wait` have ended."""
+    return 4 * LEAST_ROUNDS * (operation_timeout_s + GRACE_S) + LEARNING_S
 
 
 class Probe:
@@ -90,16 +93,22 @@ class Recovery:
         writers = self._writers()
         write: Optional[dict[str, Any]] = {"accepted": False, "error": ""} if writers else None
         nodes = {node: {"state": SILENT if self._readers else UNREAD} for node in self._habits}
+        deadline_s = end_s + self._wanted["wait_s"]
         for number in count(1):
-            is_late = engine.now_ns() / NS >= end_s + self._wanted["wait_s"]
+            began_s = engine.now_ns() / NS
             if write is not None:
                 error = await self._write(writers)
+                if self._written and not write["accepted"]:  # however late it is, replicas need some time
+                    deadline_s = max(
+                        deadline_s, engine.now_ns() / NS + min(self._wanted["wait_s"], LEARNING_S)
+                    )
                 write = {"accepted": bool(self._written), "error": "" if self._written else error}
             waiting = [node for node, each in nodes.items() if each["state"] in (SILENT, BEHIND)]
             looks = await asyncio.gather(*(self._look(node, bool(writers)) for node in waiting))
             nodes.update(zip(waiting, looks))
             is_done = all(each["state"] not in (SILENT, BEHIND) for each in looks)
-            if (is_done and (self._written or not writers)) or (is_late and number >= LEAST_ROUNDS):
+            is_late = began_s >= deadline_s and number >= LEAST_ROUNDS
+            if is_late or (is_done and (self._written or not writers)):
                 break
             await asyncio.sleep(min(number * PAUSE_S, LONGEST_PAUSE_S))
         await asyncio.gather(self.close(), *(each.close() for each in writers))

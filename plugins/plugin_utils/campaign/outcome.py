@@ -14,6 +14,7 @@ from ..inputs.printable import printable
 from ..judge.checks import as_sentence
 from ..judge.comeback import may_not_have_ended
 from ..judge.load_proof import overloaded
+from ..judge.machine import starvation
 from ..records.anomaly_kinds import KINDS, UNNAMED
 from ..records.results import Detection, JudgedCheck, Results
 from ..records.run_records import RunRecords
@@ -26,8 +27,6 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Causes of void episodes that have nothing to do with their plans."""
 STARVED = "starved machine"
 """The cause of an episode that hung while the machine had no CPU time left."""
-REORDERED = "faults out of order"
-NOT_ARMED, NO_LEADER, INCOMPLETE = "host not armed", "no leader to hit", "incomplete records"
 
 
 class Outcome(BaseModel):
@@ -57,8 +56,7 @@ class Outcome(BaseModel):
     @property
     def was_answered(self) -> bool:
         """Whether the plan was carried out, and the system answered at the end."""
-        unseen = (UNHEALTHY, REFUSED, CRASHED, NOT_ARMED, NO_LEADER, INCOMPLETE)
-        return not (self.hung or self.unanswered or self.void in unseen)
+        return not (self.void or self.hung or self.unanswered)
 
     def shows(self, kind: str) -> bool | None:
         """Return whether it failed in this way; None if it did not, but was void."""
@@ -76,7 +74,7 @@ def unstarted(state: RunState) -> Outcome | None:
     if state.refused:
         unhealthy = state.refused.status == ExitStatus.CLUSTER_NOT_HEALTHY
         return Outcome(void=UNHEALTHY if unhealthy else REFUSED, reason=state.refused.reasons[0])
-    return Outcome(void=NOT_ARMED, reason=state.aborted[0]) if state.aborted else None
+    return Outcome(void="host not armed", reason=state.aborted[0]) if state.aborted else None
 
 
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
@@ -127,18 +125,21 @@ def _silences(results: Results) -> Iterator[str]:
 def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
     """Yield why an episode says nothing about its plan, the root causes first."""
     if results.verdict == "unknown" and results.load.ok and not any(map(may_not_have_ended, results.faults)):
-        cause = STARVED if results.machine and results.machine.idle < STARVED_SHARE else NO_ANSWER
+        is_full = results.machine and results.machine.idle < STARVED_SHARE
+        cause = (
+            STARVED if is_full or (records.plan and starvation(records.plan, results.machine)) else NO_ANSWER
+        )
         yield from ((cause, each) for each in _silences(results))
     for fault in results.faults:
         if not fault.proved:
             idle = fault.evidence.idle and not fault.evidence.nodes
-            yield NO_LEADER if idle else "unproved fault", fault.reason
+            yield "no leader to hit" if idle else "unproved fault", fault.reason
     if results.verdict == "unknown":
-        yield from ((INCOMPLETE, each) for each in records.problems)
+        yield from (("incomplete records", each) for each in records.problems)
         if records.plan:
             yield from (("overloaded generator", each) for each in overloaded(records.plan, records))
         little = re.compile("Too little load|No operation was|Nothing was written|none succeeded")
         yield from (("too little load", each) for each in results.reasons if little.search(each))
         yield from (("host out of memory", one.reason) for one in results.exits if one.verdict == "unknown")
         yield "undecided", results.reasons[0]
-    yield from ((REORDERED, fault.out_of_order) for fault in results.faults if fault.out_of_order)
+    yield from (("faults out of order", fault.out_of_order) for fault in results.faults if fault.out_of_order)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
-from ...module_utils.load.recovery import OVERTIME
+from ...module_utils.load.recovery import overtime_s
 from ..judge.abort import abort_reason, combined
 from ..records.plan import Plan
 from ..records.run_records import write_json
@@ -58,9 +58,9 @@ def give_up_s(plan: Plan) -> float:
     final_read_s = max((part.final_read_timeout_s for part in plan.load), default=0.0)
     if not plan.faults:
         return plan.duration_s + final_read_s + PATIENCE_S
-    overtime_s = OVERTIME * max((part.operation_timeout_s for part in plan.load), default=0.0)
+    timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
     waits_s = max(final_read_s, min(plan.recovery_wait_s, LONGEST_WAIT_S))
-    return plan.duration_s + waits_s + overtime_s + PATIENCE_S
+    return plan.duration_s + waits_s + overtime_s(timeout_s) + PATIENCE_S
 
 
 def pause_s(left_s: float, took_s: float) -> float:

@@ -10,6 +10,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ...module_utils.load.recovery import overtime_s
 from ..records.plan import Plan, PlannedLoad, Program
 
 
@@ -49,6 +50,7 @@ def _recovery(plan: Plan, part: PlannedLoad) -> Program:
         "first_fault_s": min(fault.start_s for fault in plan.faults),
         "from_s": max(plan.duration_s, *(fault.end_s for fault in plan.faults)),
         "wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
+        "overtime_s": overtime_s(part.operation_timeout_s),
     }
     return {"recovery": probes}
 

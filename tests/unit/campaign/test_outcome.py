@@ -49,7 +49,7 @@ def test_an_unanswered_final_read_on_a_full_machine_is_a_hang_but_no_failure(tmp
 
 def test_a_system_that_does_not_recover_is_a_finding_and_on_a_starved_machine_a_hang(tmp_path):
     results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
-    results.machine = MachineLoad(lab=0.2, outside=0.8, steal=0)
+    results.machine = MachineLoad(lab=0.2, outside=0.7, steal=0)
 
     def outcome(verdict):
         recovery = [JudgedRecovery(kind="no writes", verdict=verdict, reason="No.")]
@@ -57,7 +57,7 @@ def test_a_system_that_does_not_recover_is_a_finding_and_on_a_starved_machine_a_
         return outcome_of(results.model_copy(update=changes), records)
 
     assert outcome("fail").failures == {"no writes": "No."}
-    assert outcome("unknown").hung and outcome("pass").unchecked
+    assert outcome("unknown").void == "starved machine" and outcome("pass").unchecked
 
 
 def test_faults_in_another_order_make_an_episode_void_and_other_exits_are_counted(tmp_path):

@@ -73,6 +73,10 @@ def test_a_replica_that_stops_answering_is_silent(probed, way):
     assert probed(WELL, {"n2": way}) == (True, ["recovered", "silent", "recovered"])
 
 
+def test_a_replica_that_fails_even_to_tell_its_role_is_silent_beside_a_witness(probed):
+    assert probed({**WELL, "n3": "silent"}, {"n2": "raises"}) == (True, ["recovered", "silent", "unread"])
+
+
 def test_writes_that_every_node_refuses_are_not_accepted(probed):
     assert probed(WELL, {"n1": "refuses"})[0] is False
 
