@@ -47,7 +47,8 @@ def nearby_plans(scenario: Mapping[str, Any], cluster: ClusterView) -> list[Near
             for each, (start, end) in zip(conditions, moved, strict=True)
         ]
         changed = {**scenario, "duration": f"{total_ms}ms", "conditions": timed}
-        versions.append(Nearby(words, is_longer, changed, _refusal(changed, cluster)))
+        longest_s = max((end - start for start, end in moved), default=0) / 1000
+        versions.append(Nearby(words, is_longer, changed, _refusal(changed, longest_s, cluster)))
     return versions
 
 
@@ -98,9 +99,10 @@ def _spread(spans: Sequence[Span], step_ms: int) -> list[Span]:
     return [moved[place] for place in range(len(spans))]
 
 
-def _refusal(scenario: Mapping[str, Any], cluster: ClusterView) -> str:
+def _refusal(scenario: Mapping[str, Any], longest_s: float, cluster: ClusterView) -> str:
     try:
-        compile_plan("", parse_model(Scenario, scenario, ""), cluster)
+        compile_plan("", parsed := parse_model(Scenario, scenario, ""), cluster)
     except InputError as error:
         return printable(error.problems[0].lstrip(": "), 300)
-    return ""
+    is_too_long = longest_s > (parsed.search.longest_fault or longest_s)
+    return f"a fault of {longest_s:g} s exceeds search.longest_fault" if is_too_long else ""

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ..records.results import Detection
 from ..report.words import caught, took
-from .coverage import FREE_EPISODES, minutes_needed, variants_needed
+from .coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
 from .statistics import Tally, rate_ruled_out
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
@@ -94,18 +94,19 @@ def _budget_advice(summary: Summary) -> str:
     if summary.missing_variants:
         episodes = max(episodes, max(FREE_EPISODES - totals.searched / shards, 0) + summary.missing_variants)
     episode_s = shards * (summary.spent_s - summary.inherited.spent_s) / max(totals.passed, 1)
+    was_forced = bool(summary.missing_variants) and totals.searched >= FREE_EPISODES + MOST_ATTEMPTS
     minutes = minutes_needed(max(summary.spent_s, summary.budget_s), episode_s, max(episodes, 1))
     return (
         f"It needs a budget of {'about' if totals.passed else 'at least'} {minutes:,} min"
         f"{' for each shard' * (shards > 1)}: go on with --resume --budget {minutes}m, "
         "or lower --min-episodes."
-    )
+    ) + " If a variant is always void, leave it out of search.faults." * was_forced
 
 
 def hang_advice(hang: OpenHang) -> str:
     """Return what decides a hang."""
     if hang.needs_repeat:
-        return "Go on with --resume and a larger --budget."
+        return "Go on with --resume and a larger --budget; with another release, search again."
     if hang.starved:
         return "Search again on a machine with CPU time to spare."
     return "Read its logs; if the system is only slow, raise final_read_timeout or recovery_wait."

@@ -119,6 +119,14 @@ def test_the_longer_and_later_versions_of_a_drawn_plan_are_valid(seed):
         assert [each[1] for each in times(version.scenario)] == [factor * each[1] for each in times(scenario)]
 
 
+def test_no_version_has_a_fault_beyond_the_longest_that_the_finding_allows():
+    space = space_of()
+    pause = {"type": "process", "action": "pause", "nodes": ["n1"], "at": "500ms", "for": "1s"}
+    scenario = space.subject.scenario(3000, [pause], 1) | {"search": {"longest_fault": "2s"}}
+    refusals = [each.refusal for each in nearby_plans(scenario, space.cluster)]
+    assert refusals == ["", "a fault of 4 s exceeds search.longest_fault", ""]
+
+
 def test_a_hang_on_a_starved_machine_is_repeated_alone_until_it_is_explained(choose, tmp_path):
     regression = choose()
     jobs = carry_out(regression, first(STARVED), tmp_path)
