@@ -782,3 +782,63 @@ releases:
         name: confirm_erasing
         namespace: ''
     release_date: '2026-12-28'
+  0.10.0:
+    changes:
+      breaking_changes:
+        - A run or an episode fails as ``crashed`` if a unit or a container dies by
+          a signal or at its own memory limit, unless a process, power, memory or
+          disk fault on its node explains that. It is unknown if the host's OOM killer
+          ended a process of a node.
+        - After its faults, a run fails unless the system accepts a write and every
+          node serves reads and catches up, as nodes of its role did before.
+        - merge - a shard that is mostly void, has no episode, or has an open hang
+          makes the merged campaign ``unknown``.
+        - regress - longer and shifted versions of each plan run too, so a bug that
+          has only moved fails. A finding of the kind ``no-answer`` never passes after
+          a run that hung.
+        - search - a pass needs 20 judged episodes and every variant; a shorter search
+          is ``unknown`` and states the budget that it needs. ``--min-episodes`` (``min_episodes``
+          in the playbook and in a pipeline's ``searches``) changes the minimum.
+        - search - an episode that hangs is repeated while the other labs rest. A
+          hang that is neither confirmed nor explained by a busy machine makes the
+          campaign ``unknown``, and its records are kept.
+      bugfixes:
+        - A refused ``PUT``, ``DELETE`` or ``GET`` that writes is unknown if a proxy
+          may have repeated it. ``testbed new`` writes with ``POST``.
+        - An HTTP write is unknown, not successful, if its answer has status 200 but
+          reports an error or does not match its ``pattern``.
+        - The ``pattern`` of an HTTP operation without ``value`` applies to the body
+          of the answer.
+        - The scenario ``zookeeper_sync`` no longer claims linearizable reads, and
+          the gallery states that Galera is serializable only within one node.
+        - The time that a link fault needs to prepare counts as lateness. So does
+          the time by which the rules of a partition are loaded late.
+        - '``promise: eventual`` waits for every acknowledged element and for late
+          duplicates. Writes that are still arriving at ``final_read_timeout`` are
+          ``unknown``, not lost.'
+      minor_changes:
+        - Campaigns and findings have format 4; those of earlier formats keep their
+          verdicts.
+        - Exits of servers that no fault caused are counted and shown with the verdict.
+        - In ``system.yml``, ``never_exits`` makes every such exit a failure, and
+          ``allowed_crashes`` accepts known crashes.
+        - The HTTP client has the keys ``errors_at`` and ``proxy_repeats``, and its
+          operations have ``refusal_patterns``.
+        - The key ``promises`` of ``system.yml`` names the promise that ``testbed
+          try`` and ``testbed search SYSTEM`` check.
+        - The terminal, the summary and the report show how late a fault was, and
+          which faults did not keep their planned order.
+        - regress - the chance of missing a bug states its assumption, and ``--check``
+          lists the runs of each version of a plan.
+        - search - a pass names every variant that was not drawn, and why. After ten
+          episodes, variants that chance has left out are drawn first.
+      release_summary: 'A pass now means that the system survived: no server crashed,
+        it recovered, no hang is open, and enough was tried. See docs/upgrading.md
+        for what no longer passes.'
+    fragments:
+      - crashes.yml
+      - no-false-blame.yml
+      - recovery.yml
+      - strict-campaigns.yml
+      - summary.yml
+    release_date: '2026-12-28'

@@ -54,7 +54,7 @@ def search(folder, system, episodes, shard=(1, 1)):
     [
         ([FULL], "pass", 3),
         ([BUSY], "pass", 3),
-        ([BUSY, BROKEN, Outcome(void="unproved fault")], "pass", 4),
+        ([BUSY, BROKEN, Outcome(void="unproved fault")], "pass", 5),
         ([QUIET], "unknown", 10),
         ([FULL, PASS, BUSY], "unknown", 10),
         ([FULL] * 5, "unknown", 4),

@@ -40,7 +40,10 @@ def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
     campaign.record(
         Episode(number=1, trial=Trial("search", plan), seed=1, outcome=Outcome(failures={kind: ""}))
     )
-    while wanted := next(campaign.findings[kind].wanted(), None):
+    while any(each.hang.needs_repeat for each in campaign.hangs.values()):
+        episode = Episode(number=1, trial=Trial("repeat", plan), seed=1)
+        campaign.record(episode.model_copy(update={"outcome": system(episode)}))
+    while kind in campaign.findings and (wanted := next(campaign.findings[kind].wanted(), None)):
         episode = Episode(number=1, trial=wanted[0], seed=1)
         episodes.append(episode.model_copy(update={"outcome": system(episode)}))
         campaign.record(episodes[-1])

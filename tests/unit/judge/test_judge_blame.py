@@ -297,7 +297,7 @@ def test_a_system_that_does_not_recover_fails_unless_the_machine_is_starved(run,
     results = judged()
     assert (results.verdict, [each.kind for each in results.recovery]) == ("fail", [kind])
     assert results.reasons[0].isprintable() and "did not recover after" in sentence(results, records.plan)
-    assert 'failures="1"' in junit_xml(results) and kind in verdict_table(results)
+    assert 'failures="1"' in junit_xml(results, {}) and kind in verdict_table(results)
     records.cpu = readings(records.plan.hosts, *STARVED)
     assert judged().verdict == "unknown"
 
