@@ -68,10 +68,12 @@ def files(folder: str) -> list[str]:
 
 
 def limits() -> list[str]:
-    """Return the limits of every service, as systemd reports them."""
+    """Return the limits of the services, as systemd reports them; a timer loads systemd-tmpfiles-clean."""
     names = "--property=Id,MemoryMax,TasksMax,CPUQuotaPerSecUSec,LimitNOFILE,LimitNPROC,FreezerState"
     lines = output_of("systemctl", "show", "*.service", names)
-    return [line for line in lines if not re.search(r"=(foundation-testbed-run|run-|user)", line)]
+    return [
+        line for line in lines if not re.search(r"=(foundation-testbed-run|run-|user|systemd-tmpf)", line)
+    ]
 
 
 def disk() -> list[str]:

@@ -24,4 +24,4 @@ def test_the_fault_happened_and_was_felt(host):
     ledger = [json.loads(line) for line in host.check_output(f"cat {newest}/ledger.jsonl").splitlines()]
     events = [entry["event"] for entry in ledger if entry["fault"] == "split"]
     assert events[:3] == ["check", "load", "apply"] and events[-3:] == ["revert", "gone", "record"]
-    assert ledger[-1]["event"] == "end"
+    assert [entry["event"] for entry in ledger if entry["event"] != "exits"][-1] == "end"

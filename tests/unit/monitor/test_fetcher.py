@@ -105,7 +105,8 @@ def test_pieces_are_fetched_in_the_background(run, monkeypatch):
     run.now_s += 700
     run.fetcher.start()
     asyncio.run(eventually(run.records))
-    assert seconds(run.end_at(700)) == list(range(701))
+    run.fetcher.finish(run.now_s + 0.5)  # not `end_at`, which would fetch beside the thread
+    assert seconds(run.metrics()) == list(range(701))
 
 
 def test_an_expression_that_needs_the_end_of_the_run_waits_for_it(run):
