@@ -8,18 +8,18 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ..plugin_utils.campaign import beginning, journal, resuming
-from ..plugin_utils.campaign.campaign import Campaign
-from ..plugin_utils.campaign.coverage import MOST_MIN_EPISODES
 from ..plugin_utils.campaign.episode import scenario_text
-from ..plugin_utils.campaign.fault_plan import FaultPlan
 from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
-from ..plugin_utils.campaign.space import Space
-from ..plugin_utils.campaign.subject import read_subject
 from ..plugin_utils.campaign.summary import Summary
 from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
 from ..plugin_utils.run.agent_archive import role_checksums
 from ..plugin_utils.run.campaign_action import CampaignAction
+from ..plugin_utils.strategy.campaign import Campaign
+from ..plugin_utils.strategy.coverage import MOST_MIN_EPISODES
+from ..plugin_utils.strategy.fault_plan import FaultPlan
+from ..plugin_utils.strategy.space import Space
+from ..plugin_utils.strategy.subject import read_subject
 
 
 class ActionModule(CampaignAction):

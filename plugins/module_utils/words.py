@@ -28,6 +28,11 @@ def size(count: float, units: Sequence[str] = BINARY, step: float = 1024.0) -> s
     return f"{count:.4g} {units[place]}"
 
 
+def counted(number: int, thing: str) -> str:
+    """Return a number of things, such as `1 run` or `1,200 runs`."""
+    return f"{number:,} {thing}{'' if number == 1 else 's'}"
+
+
 def listed(names: Sequence[str]) -> str:
     """Join names as in a sentence: n1, n2 and n3."""
     return " and ".join([", ".join(names[:-1]), names[-1]]) if len(names) > 1 else "".join(names)

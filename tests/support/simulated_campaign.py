@@ -12,14 +12,14 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.fault_plan import Drawn, FaultPlan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.space import Space
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
     certificates,
     open_hangs,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 
 SCENARIO = {"name": "s", "system": "etcd", "workload": {"rate": 150}}

@@ -11,9 +11,9 @@ from unittest.mock import MagicMock
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import beginning, journal, resuming
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.space import Space
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
 
 ARCHIVES = sorted((Path(__file__).parents[1] / "unit/releases/campaigns").glob("*.tar.xz"))

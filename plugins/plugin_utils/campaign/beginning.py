@@ -11,9 +11,9 @@ from ...module_utils.values import parse_duration, quoted
 from ...module_utils.words import duration, listed
 from ..cluster.systems import read_system
 from ..inputs.validation import InputError
+from ..strategy.coverage import MIN_EPISODES
+from ..strategy.space import Space
 from ..version import VERSION
-from .coverage import MIN_EPISODES
-from .space import Space
 from .summary import MOST_SHARDS, Summary, checksum, slug
 
 BUDGET_S = 600.0

@@ -42,7 +42,7 @@ from ..records.plan import Plan
 from ..records.run_records import write_text
 from ..records.run_state import RunState
 from ..scenario.scenario import Scenario
-from .outcome import UNHEALTHY, Outcome, outcome_of, unstarted
+from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
 
 ScenarioData = Mapping[str, Any]
 

@@ -21,10 +21,10 @@ from ..inputs.printable import printable
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, problems_of
 from ..records.run_records import write_text
+from ..strategy.outcome import title_of
 from . import words
 from .episode import scenario_text
 from .finding_secrets import with_secret_variables
-from .outcome import title_of
 from .summary import Certificate, Summary
 
 

@@ -12,9 +12,9 @@ from typing import Any, Protocol
 
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
+from ..strategy.outcome import CRASHED, REFUSED, UNHEALTHY, Outcome
 from .episode import LabUnusable, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
-from .outcome import CRASHED, REFUSED, UNHEALTHY, Outcome
 from .room import Room, labs_at_first, labs_for
 
 BROKEN = {

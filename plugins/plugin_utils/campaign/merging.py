@@ -14,9 +14,9 @@ from ..checkers.bounded import BoundsError, run_bounded
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
+from ..strategy.campaign import Totals
+from ..strategy.limits import MOST
 from .beginning import differences
-from .campaign import Totals
-from .limits import MOST
 from .publish import publish, report_episode
 from .shard import Shard, find_shards, read_shard
 from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary, simplest_of_each_kind

@@ -20,14 +20,14 @@ from ..records.run_records import write_text
 from ..report import junit
 from ..report.markdown import MARKS, table, write_summary
 from ..scenario.scenario import load_scenario
+from ..strategy.nearby_plans import nearby_plans
+from ..strategy.outcome import Outcome
+from ..strategy.regression import Regression
+from ..strategy.statistics import Tally, runs_to_see
 from .beginning import require_reset
 from .labs import Job
 from .live import Live
-from .nearby_plans import nearby_plans
-from .outcome import Outcome
 from .publish import report_episode
-from .regression import Regression
-from .statistics import Tally, runs_to_see
 from .summary import slug
 from .words import RECORDS
 

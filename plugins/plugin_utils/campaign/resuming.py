@@ -14,11 +14,11 @@ from pathlib import Path
 from ...module_utils.words import duration
 from ..inputs.validation import InputError
 from ..records.run_state import RunState
+from ..strategy.campaign import Campaign
+from ..strategy.fault_plan import FaultPlan
+from ..strategy.space import Space
 from . import journal
 from .beginning import differences
-from .campaign import Campaign
-from .fault_plan import FaultPlan
-from .space import Space
 from .stored_episode import StoredEpisode
 from .summary import NAME, Certificate, Inherited, Summary, slug
 from .words import RECORDS

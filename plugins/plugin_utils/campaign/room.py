@@ -10,11 +10,10 @@ import time
 from pathlib import Path
 
 from ...module_utils.linux.cpu_time import machine_cpu
+from ..strategy.outcome import STARVED_SHARE
 
 # Seconds over which the machine's load is measured.
 WINDOW_S = 12.0
-# A machine is starved with less than this share of idle CPU time.
-STARVED_SHARE = 0.02
 
 
 def labs_for(idle_share: float, labs: int) -> int:

@@ -10,15 +10,16 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from ...module_utils.words import counted
 from ..report.words import took
+from ..strategy.campaign import Campaign
+from ..strategy.coverage import not_drawn, variants_needed
+from ..strategy.outcome import Outcome, title_of
+from ..strategy.space import Space
 from . import journal, resuming, words
-from .campaign import Campaign
-from .coverage import not_drawn, variants_needed
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
-from .outcome import Outcome, title_of
-from .space import Space
 from .summary import Summary, certificates, open_hangs, slug
 
 # Violations are planted in the first passing episodes, and then in every so many.
@@ -115,29 +116,29 @@ class Search:
         """Show the time, the rate, the void episodes, the coverage and the findings."""
         summary = self._summary
         summary.spent_s = self._spent_s()
-        lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {words.counted(labs, 'lab')}"]
+        lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {counted(labs, 'lab')}"]
         lines += [
             words.headline(summary),
             *[f"void: {words.void_words(summary)}"] * bool(summary.totals.void),
         ]
         lines += [
-            f"{slug(title_of(each.kind))}: {each.stage}, {words.counted(len(each.plan.faults), 'fault')}"
+            f"{slug(title_of(each.kind))}: {each.stage}, {counted(len(each.plan.faults), 'fault')}"
             for each in self._campaign.findings.values()
         ]
-        lines += [f"{words.counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
+        lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
         self._live.show(lines)
 
 
 def minimum_words(space: Space, summary: Summary) -> str:
     """Return what a pass needs."""
     count = len(space.choices)
-    variants = f"{variants_needed(summary.min_episodes, count)} of {words.counted(count, 'variant')}"
-    return f"A pass needs {words.counted(summary.min_episodes, 'judged episode')}, with {variants}."
+    variants = f"{variants_needed(summary.min_episodes, count)} of {counted(count, 'variant')}"
+    return f"A pass needs {counted(summary.min_episodes, 'judged episode')}, with {variants}."
 
 
 def notes_of(space: Space) -> list[str]:
     """Return what a search changes in its scenario, and what it draws."""
     durations = " to ".join(dict.fromkeys(f"{end(space.durations_ms) / 1000:g}" for end in (min, max)))
-    most = words.counted(space.subject.search.max_faults, "fault")
+    most = counted(space.subject.search.max_faults, "fault")
     drawn = f"An episode has {durations} s of load and up to {most}: {', '.join(space.choices)}."
     return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]

@@ -10,11 +10,11 @@ from typing import Any, Literal
 from pydantic import BaseModel
 
 from ...module_utils.record_format import CAMPAIGN_FORMAT
-from .campaign import Episode
-from .fault_plan import LEADER, Drawn, FaultPlan
-from .finding import Purpose, Trial
-from .outcome import Outcome
-from .space import Space
+from ..strategy.campaign import Episode
+from ..strategy.fault_plan import LEADER, Drawn, FaultPlan
+from ..strategy.finding import Purpose, Trial
+from ..strategy.outcome import Outcome
+from ..strategy.space import Space
 
 
 class StoredFault(BaseModel):

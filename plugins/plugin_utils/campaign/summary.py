@@ -21,17 +21,17 @@ from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
 from ..records.results import Verdict
 from ..records.run_records import write_json
+from ..strategy.campaign import Campaign, Totals
+from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
+from ..strategy.fault_plan import FaultPlan
+from ..strategy.finding import Finding
+from ..strategy.hangs import Hang
+from ..strategy.limits import MOST, Amount, Count
+from ..strategy.outcome import title_of
+from ..strategy.space import Space
+from ..strategy.statistics import Tally
 from ..version import VERSION
 from . import format_2
-from .campaign import Campaign, Totals
-from .coverage import MOST_MIN_EPISODES, variants_needed
-from .fault_plan import FaultPlan
-from .finding import Finding
-from .hangs import Hang
-from .limits import MOST, Amount, Count
-from .outcome import title_of
-from .space import Space
-from .statistics import Tally
 
 NAME = "campaign.json"
 MOST_SHARDS, MOST_ITEMS, LONGEST_TEXT = 1000, 200, 2000

@@ -8,20 +8,16 @@ import math
 import shlex
 from collections.abc import Iterator
 
+from ...module_utils.words import counted
 from ..records.results import Detection
 from ..report.words import caught, took
-from .coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
-from .statistics import Tally, rate_ruled_out
+from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
+from ..strategy.statistics import Tally, rate_ruled_out
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
 RECORDS = "records"
 SHOWN_HANGS = 5
 Row = tuple[str, str]
-
-
-def counted(number: int, thing: str) -> str:
-    """Return a number of things, such as `1 run` or `1,200 runs`."""
-    return f"{number:,} {thing}{'' if number == 1 else 's'}"
 
 
 def headline(summary: Summary) -> str:

@@ -13,13 +13,13 @@ from ...module_utils.values import not_allowed, quoted
 from ...module_utils.words import duration
 from ..campaign import regress
 from ..campaign.beginning import parse_budget, require_reset
-from ..campaign.space import Space
-from ..campaign.subject import read_subject
 from ..contracts.file import contract_files
 from ..inputs.validation import InputError, Source
 from ..plan.importing import Importing
 from ..run.suite import choose
 from ..scenario.scenario import ALL
+from ..strategy.space import Space
+from ..strategy.subject import read_subject
 from .file import Pipeline, Stage
 from .job import Step
 from .plan import campaign_steps

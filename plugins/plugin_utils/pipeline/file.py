@@ -15,10 +15,10 @@ from typing import Annotated, Any, Literal, get_args
 from pydantic import AfterValidator, Field, PlainValidator, WithJsonSchema, model_validator
 
 from ...module_utils.values import quoted
-from ..campaign.coverage import MIN_EPISODES, MOST_MIN_EPISODES
 from ..inputs.fields import Duration, Scalar, Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, no_effect, parse_model
+from ..strategy.coverage import MIN_EPISODES, MOST_MIN_EPISODES
 
 Context = Literal["feature", "main", "release"]
 CONTEXTS: tuple[Context, ...] = get_args(Context)

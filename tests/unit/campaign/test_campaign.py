@@ -14,14 +14,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
     resuming,
     words,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
     scenario_text,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge, merged
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
-    Outcome,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publish import (
     junit_xml,
     markdown,
@@ -35,6 +31,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    Outcome,
+)
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     cluster_of,
     simulate,

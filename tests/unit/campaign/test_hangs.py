@@ -11,16 +11,16 @@ from unittest.mock import MagicMock
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import publish, resuming, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     NO_ANSWER,
     STARVED,
     UNHEALTHY,
     Outcome,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,

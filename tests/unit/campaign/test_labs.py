@@ -18,12 +18,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episod
     LabUnusable,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job, Labs
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import labs_for
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     CRASHED,
     UNHEALTHY,
     Outcome,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import labs_for
 
 
 def give_up():

@@ -6,10 +6,6 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
-    NO_ANSWER,
-    outcome_of,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     JudgedRecovery,
@@ -17,6 +13,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
     ServerExit,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    NO_ANSWER,
+    outcome_of,
+)
 from ansible_collections.foundation.testbed.tests.support import small_run
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given

@@ -11,13 +11,13 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     regress,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.draw import draw_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.nearby_plans import nearby_plans
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
-    Outcome,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.nearby_plans import nearby_plans
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    Outcome,
 )
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SCENARIO,

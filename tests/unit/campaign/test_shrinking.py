@@ -8,21 +8,21 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     words,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign, Episode
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.fault_plan import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign, Episode
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
     Drawn,
     FaultPlan,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.finding import Trial
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.outcome import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.finding import Trial
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     NO_ANSWER,
     Outcome,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.statistics import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.statistics import (
     Tally,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SEVEN,
     cut_then_kill,

@@ -12,14 +12,9 @@ from ansible_collections.foundation.testbed.plugins.module_utils.fault import fa
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     beginning,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
     scenario_text,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.fault_plan import (
-    LEADER,
-)
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
@@ -28,6 +23,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     Scenario,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
+    LEADER,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     cluster_of,
     space_of,

@@ -8,7 +8,7 @@ import math
 import random
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.statistics import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.statistics import (
     SequentialTest,
     Tally,
     rate_ruled_out,

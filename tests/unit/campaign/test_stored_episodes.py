@@ -11,13 +11,13 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.record_format import CAMPAIGN_FORMAT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import journal, regress
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.campaign import Campaign, Episode
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.draw import draw_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.fault_plan import Drawn, FaultPlan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.finding import Trial
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign, Episode
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.finding import Trial
 from ansible_collections.foundation.testbed.plugins.plugin_utils.version import VERSION
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SCENARIO,

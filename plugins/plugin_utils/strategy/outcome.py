@@ -19,7 +19,6 @@ from ..records.anomaly_kinds import KINDS, UNNAMED
 from ..records.results import Detection, JudgedCheck, Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
-from .room import STARVED_SHARE
 
 SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "no answer", "log error"
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
@@ -27,6 +26,8 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Causes of void episodes that have nothing to do with their plans."""
 STARVED = "starved machine"
 """The cause of an episode that hung while the machine had no CPU time left."""
+# A machine is starved with less than this share of idle CPU time.
+STARVED_SHARE = 0.02
 
 
 class Outcome(BaseModel):

@@ -10,14 +10,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils.words import listed
+from ...module_utils.words import counted, listed
 from ..records.results import Verdict
 from ..scenario.scenario import Scenario
 from .hangs import Hang
 from .nearby_plans import Nearby
 from .outcome import NO_ANSWER, Outcome, title_of
 from .statistics import Tally
-from .words import counted
 
 # Each version of a plan gets this share of the runs of the exact one, within these limits.
 NEARBY_SHARE, FEWEST_NEARBY, MOST_NEARBY = 0.25, 2, 10
