@@ -47,7 +47,7 @@ class ActionModule(CampaignAction):
         shard = f"-{summary.shards[0]}-of-{summary.of_shards}" * (summary.of_shards > 1)
         folder = folder or self.new_folder(f"search-{summary.scenario}{shard}")
         summary.run, summary.inventory = folder.name, self.inventory_option
-        with self.labs(folder, space.scenario(FaultPlan(min(space.durations_ms)), 1)) as labs:
+        with self.labs(folder, space.scenario(FaultPlan(space.short_ms), 1)) as labs:
             Search(space, summary, folder, self.live).run(labs, self.interrupted)
         from ..plugin_utils.campaign import publish  # a large import would slow down every fork
 

@@ -10,6 +10,7 @@ from typing import Any, Callable, Optional
 
 Keys = Mapping[str, Any]
 OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
+FAILOVER, RESTART = "failover", "restart"
 
 
 @dataclass(frozen=True)
@@ -22,6 +23,7 @@ class Variant:
     - `weaker`: the variant to try when the weakest level is reached.
     - `chance`: the share of the rounds that may draw it by default; 0 unless every correct system must
       survive it. `providers` limits that default to some providers.
+    - `measures`: for a variant that takes one node away, whether it can time a `FAILOVER` or a `RESTART`.
     - `shortest_s`: the shortest length at which it can be proved.
     - `hidden_by`: it cannot be proved beside a fault that `disables` one of these.
     - `fewest_members`: the size of the smallest system in which it means something.
@@ -40,6 +42,7 @@ class Variant:
     fewest_members: int = 1
     count: Callable[[int], int] = lambda _members: 1
     aim: Optional[Callable[[list[str], list[str]], Keys]] = None
+    measures: str = ""
 
 
 def levels(key: str, *values: Any, **same: Any) -> list[Keys]:

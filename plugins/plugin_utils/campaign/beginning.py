@@ -36,7 +36,7 @@ def parse_budget(given: str | None, space: Space) -> float | None:
         budget_s = None if given is None else float(parse_duration(given))
     except ValueError as error:
         raise InputError([f"budget: {error}"]) from None
-    if (budget_s or BUDGET_S) < (least_s := 3 * min(space.durations_ms) / 1000):
+    if (budget_s or BUDGET_S) < (least_s := 3 * space.short_ms / 1000):
         allowed = f"at least {duration(least_s)}, the load of three episodes"
         raise InputError([f"budget: given {duration(budget_s or BUDGET_S)}; allowed: {allowed}"])
     return budget_s
@@ -58,7 +58,7 @@ def new_summary(space: Space, shard: tuple[int, int], budget_s: float | None, sy
         "scenario": parsed.model_dump(exclude={"name", "description", "seed"}, exclude_defaults=True),
         "seed": parsed.seed,
         "cluster": [space.members, space.cluster.max_down, space.cluster.max_rate],
-        "system": system,
+        "system": [system, space.subject.workloads, space.outage_refusal],
     }
     return Summary(
         run="", scenario=slug(space.subject.name), title=parsed.name, seed=parsed.seed, shards=[shard[0]],

@@ -12,7 +12,8 @@ from pathlib import Path
 from ...module_utils.linux.files import Lines
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ..inputs.validation import InputError
-from ..strategy.campaign import Campaign, Episode
+from ..strategy.campaign import Campaign
+from ..strategy.trial import Episode
 from . import format_2
 from .stored_episode import StoredEpisode
 from .summary import hang_records_name, records_name, slug

@@ -14,7 +14,7 @@ from ..checkers.bounded import BoundsError, run_bounded
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
-from ..strategy.campaign import Totals
+from ..strategy.totals import Totals
 from ..strategy.limits import MOST
 from .beginning import differences
 from .publish import publish, report_episode
@@ -117,6 +117,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "explained_hangs": min(sum(shard.explained_hangs for shard in shards), MOST),
         "min_episodes": max(shard.min_episodes for shard in shards),
         "inherited": Inherited(spent_s=min(shard.inherited.spent_s for shard in shards)),
+        "measured": next((shard.measured for shard in shards if shard.measured), ""),
         "notes": list(dict.fromkeys(note for shard in shards for note in shard.notes)),
         "ended_early": " ".join(problems),
     }

@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-import math
 import time
-from collections import deque
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ...module_utils.words import counted
 from ..report.words import took
 from ..strategy.campaign import Campaign
+from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.outcome import Outcome, title_of
 from ..strategy.space import Space
@@ -26,8 +25,6 @@ from .summary import Summary, certificates, open_hangs, slug
 PLANT_FIRST, PLANT_EVERY = 2, 25
 # A search ends early if it has nothing but void episodes after so many.
 HOPELESS = 20
-# The rate of episodes is that of the latest so many.
-RECENT = 30
 
 
 class Search:
@@ -37,7 +34,9 @@ class Search:
         self._summary, self._folder, self._live = summary, folder, live
         certified = [each.kind for each in summary.inherited.findings if each.is_done and each.rate.failed]
         self._campaign = Campaign(space, (summary.shards[0], summary.of_shards), certified)
-        self._began_s, self._ends_s = time.monotonic(), deque[float](maxlen=RECENT)
+        self._began_s = time.monotonic()
+        self._started_s: dict[int, float] = {}
+        """When each running episode was handed out, by its number."""
         self._void_in_a_row = 0
 
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
@@ -59,6 +58,7 @@ class Search:
         self._summary.findings = certificates(self._campaign, self._summary.inherited.findings)
         self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
         self._summary.explained_hangs = self._campaign.explained_hangs
+        self._summary.timing = self._campaign.space.timing
         self._summary.write(self._folder)
 
     def _begin(self) -> None:
@@ -66,19 +66,18 @@ class Search:
         if summary.variants not in ([], list(space.choices)):
             given = f"given a cluster that now supports {', '.join(space.choices)}"
             raise space.subject.source.refused([f"resume: {given}; allowed: {', '.join(summary.variants)}"])
-        self._ends_s += (
-            each.at_s for each in resuming.restore(self._campaign, summary.inherited, self._folder)
-        )
+        ends_s = [each.at_s for each in resuming.restore(self._campaign, summary.inherited, self._folder)]
         journal.prepare(self._folder)
         # The budget starts now: checking slow hosts can take minutes.
-        self._began_s = time.monotonic() - max([summary.inherited.spent_s, *self._ends_s])
+        self._began_s = time.monotonic() - max([summary.inherited.spent_s, *ends_s])
         summary.variants, summary.notes = list(space.choices), [*notes_of(space), *words.inherited(summary)]
         summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
+        summary.workloads, summary.measured = list(space.subject.workloads), self._campaign.measuring.words
         self._save()
         start = (
             f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. Every episode erases the data."
         )
-        self._live.say("\n".join([start, *summary.notes, minimum_words(space, summary)]))
+        self._live.say("\n".join([start, *words.notes(summary), minimum_words(space, summary)]))
 
     def _spent_s(self) -> float:
         return round(time.monotonic() - self._began_s, 2)
@@ -90,21 +89,32 @@ class Search:
 
     def next_job(self, running: Sequence[Job]) -> Job:
         """Return the episode that the campaign wants next."""
-        campaign, ends_s = self._campaign, self._ends_s
-        # The first episodes are slow, as labs are being created.
-        is_known = len(ends_s) > (RECENT // 2 if self.left_s() > self._spent_s() else 2)
-        per_s = (len(ends_s) - 1) / max(self._spent_s() - ends_s[0], 1.0) if is_known else math.inf
-        episode = campaign.next_episode([job.about for job in running], per_s * self.left_s())
+        campaign = self._campaign
+        episode = campaign.next_episode([job.about for job in running], (len(running) + 1) * self.left_s())
+        self._started_s[episode.number] = self._spent_s()
+        if all(each.trial.purpose != "measure" for each in (episode, *(job.about for job in running))):
+            self._show_measured()
         plant = not campaign.findings and (
             campaign.totals.passed < PLANT_FIRST or episode.number % PLANT_EVERY == 0
         )
         name, alone = f"{self._summary.scenario}-{episode.number}", episode.trial.purpose == "repeat"
-        return Job(name, campaign.scenario(episode), episode, plant and not alone, alone)
+        chain = draw_length(campaign.space, episode)
+        return Job(name, campaign.scenario(episode), episode, plant and not alone, alone, chain)
+
+    def _show_measured(self) -> None:
+        if (measured := self._campaign.measuring.words) != self._summary.measured:
+            self._summary.measured = measured
+            self._live.say(measured)
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count and store an episode."""
-        episode = job.about.model_copy(update={"outcome": outcome, "at_s": self._spent_s()})
-        self._ends_s.append(episode.at_s)
+        at_s, follows = self._spent_s(), int(outcome.follows.rpartition("-")[2] or 0)
+        timing = outcome.timing if job.about.trial.purpose == "measure" else None
+        own = {
+            "outcome": outcome.model_copy(update={"timing": timing, "follows": ""}), "follows": follows,
+            "at_s": at_s, "took_s": round(at_s - self._started_s.pop(job.about.number), 2),
+        }  # fmt: skip
+        episode = job.about.model_copy(update=own)
         self._campaign.record(episode)
         inherited = self._summary.inherited
         kept = [each.records for each in inherited.findings] + [each.records for each in inherited.hangs]
@@ -138,7 +148,7 @@ def minimum_words(space: Space, summary: Summary) -> str:
 
 def notes_of(space: Space) -> list[str]:
     """Return what a search changes in its scenario, and what it draws."""
-    durations = " to ".join(dict.fromkeys(f"{end(space.durations_ms) / 1000:g}" for end in (min, max)))
+    load = f"{space.short_ms / 1000:g} s of load and " * bool(space.pace.episode_ms)
     most = counted(space.subject.search.max_faults, "fault")
-    drawn = f"An episode has {durations} s of load and up to {most}: {', '.join(space.choices)}."
+    drawn = f"An episode has {load}up to {most}: {', '.join(space.choices)}."
     return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]

@@ -7,12 +7,11 @@ from __future__ import annotations
 import json
 from typing import Any, Literal
 
-from pydantic import BaseModel
+from pydantic import BaseModel, TypeAdapter
 
 from ...module_utils.record_format import CAMPAIGN_FORMAT
-from ..strategy.campaign import Episode
-from ..strategy.fault_plan import LEADER, Drawn, FaultPlan
-from ..strategy.finding import Purpose, Trial
+from ..strategy.fault_plan import LEADER, Drawn, FaultPlan, Load
+from ..strategy.trial import Episode, Purpose, Trial
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
 
@@ -27,6 +26,7 @@ class StoredFault(BaseModel):
     nodes: list[str] | Literal["leader"]
     at_ms: int
     for_ms: int
+    burst: bool = False
 
     @classmethod
     def of(cls, fault: Drawn, space: Space) -> StoredFault:
@@ -34,30 +34,40 @@ class StoredFault(BaseModel):
         return cls(
             number=fault.number, variant=fault.variant, type=space.choices[fault.variant].type,
             parameters=json.loads(json.dumps(space.parameters(fault))),  # the keys of groups may be numbers
-            nodes=list(fault.nodes) or "leader", at_ms=fault.at_ms, for_ms=fault.for_ms,
+            nodes=list(fault.nodes) or "leader", at_ms=fault.at_ms, for_ms=fault.for_ms, burst=fault.burst,
         )  # fmt: skip
 
     def drawn(self, space: Space) -> Drawn:
         """Return the fault at the level that has its values; raises LookupError if the space has none."""
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
         for level in range(len(space.choices[self.variant].variant.levels)):
-            fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number)
+            fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst)
             if self.parameters.items() <= StoredFault.of(fault, space).parameters.items():
                 return fault
         raise LookupError(self.variant)
 
 
 class StoredPlan(BaseModel):
-    """The duration of the load, and the faults."""
+    """The duration of the load, the faults, and the keys of the scenario's workload that it replaces."""
 
     duration_ms: int
     faults: list[StoredFault]
     default_timers: bool = False
+    load: dict[str, int | str] = {}
+
+    @classmethod
+    def of(cls, plan: FaultPlan, space: Space) -> StoredPlan:
+        """Return a plan with real values."""
+        faults = [StoredFault.of(fault, space) for fault in plan.faults]
+        return cls(
+            duration_ms=plan.duration_ms, faults=faults, default_timers=plan.default_timers,
+            load=plan.load.given,
+        )  # fmt: skip
 
     def drawn(self, space: Space) -> FaultPlan:
         """Return the plan for a campaign; raises LookupError if the space lacks one of its faults."""
         faults = tuple(fault.drawn(space) for fault in self.faults)
-        return FaultPlan(self.duration_ms, faults, self.default_timers)
+        return FaultPlan(self.duration_ms, faults, self.default_timers, TypeAdapter(Load).validate_python(self.load))
 
 
 class StoredEpisode(BaseModel):
@@ -72,17 +82,18 @@ class StoredEpisode(BaseModel):
     seed: int
     round: int | None = None
     at_s: float = 0.0
+    took_s: float = 0.0
+    follows: int = 0
     outcome: Outcome = Outcome()
 
     @classmethod
     def of(cls, episode: Episode, space: Space) -> StoredEpisode:
         """Return the line of an episode."""
         purpose, plan, kind, without = episode.trial
-        faults = [StoredFault.of(fault, space) for fault in plan.faults]
         return cls(
             format=CAMPAIGN_FORMAT, number=episode.number, purpose=purpose, kind=kind, without=without,
-            plan=StoredPlan(duration_ms=plan.duration_ms, faults=faults, default_timers=plan.default_timers),
-            seed=episode.seed, round=episode.round, at_s=episode.at_s, outcome=episode.outcome,
+            plan=StoredPlan.of(plan, space), seed=episode.seed, round=episode.round, at_s=episode.at_s,
+            took_s=episode.took_s, follows=episode.follows, outcome=episode.outcome,
         )  # fmt: skip
 
     def episode(self, space: Space) -> Episode:
@@ -90,5 +101,5 @@ class StoredEpisode(BaseModel):
         trial = Trial(self.purpose, self.plan.drawn(space), self.kind, self.without)
         return Episode(
             number=self.number, trial=trial, seed=self.seed, round=self.round, at_s=self.at_s,
-            outcome=self.outcome,
+            took_s=self.took_s, follows=self.follows, outcome=self.outcome,
         )  # fmt: skip

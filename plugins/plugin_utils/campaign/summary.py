@@ -21,7 +21,10 @@ from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
 from ..records.results import Verdict
 from ..records.run_records import write_json
-from ..strategy.campaign import Campaign, Totals
+from ..strategy.campaign import Campaign
+from ..strategy.totals import Totals
+from ..strategy.loads import load_words
+from ..strategy.timing import Timing
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.finding import Finding
@@ -29,7 +32,7 @@ from ..strategy.hangs import Hang
 from ..strategy.limits import MOST, Amount, Count
 from ..strategy.outcome import title_of
 from ..strategy.space import Space
-from ..strategy.statistics import Tally
+from ..strategy.statistics import ALPHA, Tally, chance_of_gap
 from ..version import VERSION
 from . import format_2
 
@@ -102,6 +105,12 @@ class Certificate(BaseModel):
     seen: Count
     retried: Runs
     drawn_faults: Count
+    chained: Count = 1
+    """The episodes since the last reset when it was first seen."""
+    replayed: Count = 1
+    """The episodes of a chain that were joined into the plan from which it was shrunk."""
+    load: str = ""
+    """The load in words, if the search drew it."""
     is_shrunk: bool
     is_complete: bool
     duration_s: Annotated[Amount, Field(ge=0.001)]
@@ -126,7 +135,7 @@ class Certificate(BaseModel):
 
     def needs(self, fault: CertifiedFault) -> bool:
         """Return whether the plan certainly fails less often without a fault."""
-        return fault.without.interval[1] < self.rate.interval[0]
+        return chance_of_gap(self.rate, fault.without) <= ALPHA / 2
 
 
 class Inherited(BaseModel):
@@ -159,6 +168,11 @@ class Summary(BaseModel):
     max_faults: int = 1
     min_episodes: Annotated[int, Field(ge=0, le=MOST_MIN_EPISODES)] = 0
     """The judged episodes that a pass needs; releases up to 0.9.0 had no minimum."""
+    workloads: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
+    """Those that the search draws from; none if the scenario sets the load."""
+    timing: Timing = Timing()
+    measured: str = ""
+    """The `timing` in a sentence."""
     not_drawn: str = ""
     notes: list[str] = []
     totals: Totals = Totals()
@@ -273,7 +287,7 @@ def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[O
 
 
 def _certificate(finding: Finding, space: Space) -> Certificate:
-    plan, shrinker, retries = finding.plan, finding.shrinker, list(map(finding.confirmed, finding.witnesses))
+    plan, (origin, replayed) = finding.plan, finding.origin
     faults = [
         CertifiedFault(
             id=fault.id, words=space.words(fault), at_s=fault.at_ms / 1000, for_s=fault.for_ms / 1000,
@@ -283,8 +297,8 @@ def _certificate(finding: Finding, space: Space) -> Certificate:
     ]  # fmt: skip
     return Certificate(
         kind=finding.kind, sentence=finding.sentences[plan], first_s=finding.first_s, seen=finding.seen,
-        retried=Tally(sum(each.failed for each in retries), sum(each.runs for each in retries)),
-        drawn_faults=len((finding.witnesses[0] if shrinker else plan).faults),
+        retried=finding.confirming.total, drawn_faults=len(origin.faults), chained=finding.chained,
+        replayed=replayed, load=load_words(plan.load, space.subject),
         is_shrunk=finding.is_shrunk, is_complete=not any(finding.wanted()),
         duration_s=plan.duration_ms / 1000, faults=faults, rate=finding.certified(),
         default_timers=finding.at_default_timers, stretch=space.stretch(plan),

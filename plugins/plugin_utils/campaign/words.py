@@ -47,6 +47,11 @@ def inherited(summary: Summary) -> Iterator[str]:
         )
 
 
+def notes(summary: Summary) -> list[str]:
+    """Return what the search drew, and what it measured."""
+    return [*summary.notes, *filter(None, [summary.measured])]
+
+
 def void_words(summary: Summary) -> str:
     """Return the void episodes by cause."""
     return ", ".join(f"{count} {cause}" for cause, count in summary.totals.void.most_common())
@@ -129,13 +134,15 @@ def remarks(summary: Summary) -> Iterator[str]:
             "repeated alone."
         )
     if totals.passed and not summary.hangs:
-        percent = math.ceil(1000 * rate_ruled_out(totals.passed)) / 10
+        percent = math.ceil(1000 * rate_ruled_out(totals.chains)) / 10
+        if totals.continued:
+            yield f"The episodes formed {counted(totals.chains, 'chain')}, with a reset before each."
         yield (
-            f"With 95 % confidence, fewer than {percent:g} % of such plans fail. That says nothing about "
-            "void plans, other faults, longer ones, or another load."
+            f"With 95 % confidence, fewer than {percent:g} % of such {'chains' if totals.continued else 'plans'} "
+            "fail. That says nothing about void plans, other faults, longer ones, or another load."
         )
-        if summary.untried:
-            yield f"Not in any judged episode: {', '.join(summary.untried)}."
+        if untried := [*summary.untried, *(each for each in summary.workloads if not totals.workloads[each])]:
+            yield f"Not in any judged episode: {', '.join(untried)}."
         yield from filter(None, [summary.not_drawn])
         if totals.unchecked:
             yield (
@@ -183,6 +190,12 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     if len(finding.faults) < finding.drawn_faults:
         seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
     yield "seen", seen
+    if finding.replayed > 1:
+        yield "chain", f"its last episode alone did not fail; the plan comes from the last {finding.replayed}"
+    elif finding.chained > 1 and not retried.failed:
+        yield "chain", f"it failed after {counted(finding.chained - 1, 'episode')} without a reset"
+    if finding.load:
+        yield "load", finding.load
     for fault in finding.faults:
         tally = fault.without
         without = f"; {tally.failed} of {tally.runs} runs failed without it" if tally.runs else ""

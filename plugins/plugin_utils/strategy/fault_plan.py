@@ -1,18 +1,18 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The part of an episode that a search draws and shrinks: its duration and its faults."""
+"""The part of an episode that a search draws and shrinks: its duration, its faults and its load."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import Any, NamedTuple
 
 LEADER: tuple[str, ...] = ()
 """Instead of names: the node that leads when the fault starts."""
 
 
 class Drawn(NamedTuple):
-    """One fault; its `number` stays the same while the plan is shrunk."""
+    """One fault; its `number` stays the same while the plan is shrunk. A `burst` of load may start with it."""
 
     at_ms: int
     for_ms: int
@@ -20,6 +20,7 @@ class Drawn(NamedTuple):
     level: int
     nodes: tuple[str, ...]
     number: int
+    burst: bool = False
 
     @property
     def id(self) -> str:
@@ -31,6 +32,26 @@ class Drawn(NamedTuple):
         """When the fault ends."""
         return self.at_ms + self.for_ms
 
+    def moved(self, by_ms: int) -> Drawn:
+        """Return the fault with a later start."""
+        return self._replace(at_ms=self.at_ms + by_ms)
+
+
+class Load(NamedTuple):
+    """The keys of the scenario's workload that an episode replaces; an empty one replaces nothing."""
+
+    type: str = ""
+    rate: int = 0
+    users: int = 0
+    keys: int = 0
+    operations_per_key: int = 0
+    value_size: int = 0
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """The keys that it replaces, with their values."""
+        return {key: value for key, value in self._asdict().items() if value}
+
 
 class FaultPlan(NamedTuple):
     """Faults in the order of their starts; with `default_timers`, the scenario's own timers are left out."""
@@ -38,6 +59,12 @@ class FaultPlan(NamedTuple):
     duration_ms: int
     faults: tuple[Drawn, ...] = ()
     default_timers: bool = False
+    load: Load = Load()
+
+    @property
+    def end_ms(self) -> int:
+        """When the last fault ends."""
+        return max((fault.end_ms for fault in self.faults), default=0)
 
     def having(self, faults: Iterable[Drawn]) -> FaultPlan:
         """Return the plan with other faults."""
@@ -57,4 +84,16 @@ class FaultPlan(NamedTuple):
             fault._replace(at_ms=round(fault.at_ms * factor), for_ms=int(fault.for_ms * factor))
             for fault in self.faults
         )
-        return FaultPlan(round(self.duration_ms * factor), tuple(faults), default_timers=True)
+        return FaultPlan(round(self.duration_ms * factor), tuple(faults), True, self.load)
+
+
+def joined(plans: Sequence[FaultPlan], gap_ms: int = 0) -> FaultPlan:
+    """Return one plan that runs several in turn, under the load of the last."""
+    faults, at_ms = list[Drawn](), 0
+    for plan in plans:
+        faults += [
+            fault.moved(at_ms)._replace(number=number)
+            for number, fault in enumerate(plan.faults, len(faults) + 1)
+        ]
+        at_ms += plan.duration_ms + gap_ms
+    return FaultPlan(at_ms - gap_ms, tuple(faults), load=plans[-1].load)

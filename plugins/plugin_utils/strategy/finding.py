@@ -5,56 +5,49 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
-from typing import Literal, NamedTuple
+from collections.abc import Iterator, Mapping
+from copy import deepcopy
 
+from .confirming import Confirming
 from .fault_plan import FaultPlan
 from .shrink import Shrinker
 from .space import Space
 from .statistics import Tally
+from .trial import Trial
 
-# A plan that has failed is shrunk if it fails again so often within so many runs. If not, others are tried.
-ENOUGH_FAILURES, CONFIRMING_RUNS = 3, 10
-# The most plans that wait to be confirmed, and the most that are ever tried.
-WAITING_PLANS, MOST_PLANS = 3, 12
-# By the least estimated rate: so many runs are likely to tell a plan from one that never fails.
-CERTIFYING_RUNS = ((0.88, 10), (0.45, 20), (0.0, 40))
+# By the least estimated rate: the runs of a plan, and those without each fault, that are likely to differ.
+CERTIFYING_RUNS = ((0.8, 10, 5), (0.45, 20, 10), (0.0, 40, 40))
 DEFAULT_TIMER_RUNS = 5
-Purpose = Literal["search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
-"""Why an episode is run; `retry` is for the unfinished finding of another release, `repeat` for a hang."""
-
-
-class Trial(NamedTuple):
-    """Why an episode is run; a certificate also runs its plan `without` the fault of each number."""
-
-    purpose: Purpose
-    plan: FaultPlan
-    kind: str = ""
-    without: int = 0
 
 
 class Finding:
     """`tallies` are by trial, so the runs that guided shrinking never count for the certificate."""
 
-    def __init__(self, kind: str, first_s: float, space: Space):
-        self.kind, self.first_s = kind, first_s
-        self._space = space
+    def __init__(self, kind: str, first_s: float, space: Space, chained: int = 1):
+        self.kind, self.first_s, self._space = kind, first_s, space
+        self.chained = chained
+        """The episodes since the last reset when it was first seen."""
         self.seen = 0
         self.sentences: dict[FaultPlan, str] = {}
         """What went wrong in the first failing run of each of its `candidates`, whose records are kept."""
-        self.witnesses: list[FaultPlan] = []
-        """Plans that have shown the failure; from the start of shrinking, only the one that is shrunk."""
+        self.confirming = Confirming(space)
         self.shrinker: Shrinker | None = None
         self.tallies: defaultdict[Trial, Tally] = defaultdict(Tally)
         self.is_certifying = False
         self._certified: FaultPlan | None = None
+        self._confirmed: FaultPlan | None = None
 
     @property
     def plan(self) -> FaultPlan:
-        """The plan of the latest certificate, or else the simplest one so far."""
-        if self.shrinker:
-            return self._certified or self.shrinker.plan
-        return max(self.witnesses, key=lambda plan: self.confirmed(plan).failed)
+        """The plan of the latest certificate, or else the best one so far."""
+        return (self._certified or self.shrinker.plan) if self.shrinker else self.confirming.best
+
+    @property
+    def origin(self) -> tuple[FaultPlan, int]:
+        """The plan that it was shrunk from, and how many episodes of a chain that replays."""
+        plan = self._confirmed or self.plan
+        witness, _runs, episodes = self.confirming.candidates[plan]
+        return plan if episodes > 1 else witness, episodes
 
     @property
     def is_shrunk(self) -> bool:
@@ -74,11 +67,9 @@ class Finding:
     @property
     def candidates(self) -> list[FaultPlan]:
         """The plans that are or may become its `plan`, and have failed."""
-        return [self.plan, *self.witnesses, *(self.shrinker.failing if self.shrinker else ())]
-
-    def confirmed(self, plan: FaultPlan) -> Tally:
-        """Return the runs that tried to make a witness fail again."""
-        return self.tallies[Trial("confirm", plan, self.kind)]
+        if self.shrinker:
+            return [self.plan, *self.shrinker.failing]
+        return [*self.confirming.witnesses, *(plan for plan, each in self.confirming.tallies.items() if each.failed)]
 
     def certified(self, without: int = 0) -> Tally:
         """Return the certificate's runs of the plan, or of the plan without a fault."""
@@ -98,77 +89,64 @@ class Finding:
         return Trial("timers", self.plan.at_default_timers(self._space.stretch(self.plan)), self.kind)
 
     @property
-    def certifying_runs(self) -> int:
-        """The size of the certificate, which does not depend on its own runs."""
+    def certifying_runs(self) -> tuple[int, int]:
+        """The runs of the certificate's plan, and those without each fault; they do not depend on their results."""
         rate = self.shrinker.rate if self.shrinker else 1.0
-        return next(runs for least, runs in CERTIFYING_RUNS if rate >= least)
+        return next((runs, without) for least, runs, without in CERTIFYING_RUNS if rate >= least)
 
     @property
     def stage(self) -> str:
         """What is being done."""
         if self.shrinker is None:
-            return "confirming" if self._waiting() else "not reproduced"
+            return "confirming" if any(self.wanted()) else "not reproduced"
         if not self.is_certifying:
             return "shrinking"
         return "certifying" if any(self.wanted()) else "certified"
 
-    def witness(self, plan: FaultPlan) -> None:
-        """Note that a plan has shown the failure."""
+    def witness(self, plan: FaultPlan, replays: Mapping[FaultPlan, int] | None = None) -> None:
+        """Note that a plan has shown the failure; `replays` are those of its chain."""
         self.seen += 1
-        has_room = len(self._waiting()) < WAITING_PLANS and len(self.witnesses) < MOST_PLANS
-        if self.shrinker:
+        if self.shrinker is None:
+            self.confirming.witness(plan, replays or {})
+        elif not self.certified().runs:
             self.shrinker.suggest(plan)
             if not self.is_certifying:
                 self.shrink()
-        elif has_room and plan not in self.witnesses:
-            self.witnesses.append(plan)
 
     def record(self, trial: Trial, failed: bool | None) -> None:
         """Take the result of one of its trials; None if it was void."""
-        if trial.purpose == "shrink" and self.shrinker:
-            self.shrinker.record(trial.plan, failed)
-        else:
-            self.tallies[trial].add(failed)
         if trial.purpose == "certify":  # a resumed campaign learns it only here
             self.certify(trial.plan)
-        failures = self.confirmed(self.plan).failed
-        has_tried = len(self.witnesses) - len(self._waiting()) >= WAITING_PLANS or not self._waiting()
-        if self.shrinker is None and (failures >= ENOUGH_FAILURES or (failures and has_tried)):
-            self.witnesses = [self.plan]
-            self.shrinker = Shrinker(self._space, self.plan, self.confirmed(self.plan))
+        if trial.purpose not in ("confirm", "shrink"):
+            self.tallies[trial].add(failed)
+        elif self.shrinker:
+            self.shrinker.record(trial.plan, failed)
+        else:
+            self.confirming.tallies[trial.plan].add(failed)
+            if self.confirming.is_confirmed:
+                self._confirmed = self.confirming.best
+                self.shrinker = Shrinker(self._space, self._confirmed, deepcopy(self.confirming.tallies))
         if not self.is_certifying:
             self.shrink()
 
     def wanted(self) -> Iterator[tuple[Trial, int]]:
         """Yield the trials that are of use now, each with a number of runs, the most useful first."""
         if self.shrinker is None:
-            for plan in self._waiting():
-                tally = self.confirmed(plan)
-                runs = min(ENOUGH_FAILURES - tally.failed, CONFIRMING_RUNS - tally.runs)
-                yield Trial("confirm", plan, self.kind), runs
+            yield from ((Trial("confirm", plan, self.kind), runs) for plan, runs in self.confirming.wanted())
         elif not self.is_certifying:
-            yield from (
-                (Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items()
-            )
+            yield from ((Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items())
         else:
             yield from self._certificate()
 
-    def _waiting(self) -> list[FaultPlan]:
-        """Return the witnesses that need more runs, the most promising first."""
-        tallies = {plan: self.confirmed(plan) for plan in self.witnesses}
-        plans = [
-            plan for plan, each in tallies.items() if each.runs < CONFIRMING_RUNS and not each.is_mostly_void
-        ]
-        return sorted(plans, key=lambda plan: -(tallies[plan].failed + 1) / (tallies[plan].runs + 2))
-
     def _certificate(self) -> Iterator[tuple[Trial, int]]:
-        numbers = sorted(
-            (fault.number for fault in self.plan.faults), key=lambda each: self.certified(each).runs
-        )
-        for without in (0, *numbers):
+        """Yield the plan and each version without a fault in turn, so that a part already says something."""
+        runs, runs_without = self.certifying_runs
+        sizes = {0: runs} | {fault.number: runs_without for fault in self.plan.faults}
+        has_rate = self.certified().runs >= runs // 2
+        for without in sorted(sizes, key=lambda each: has_rate * self.certified(each).runs / sizes[each]):
             tally = self.certified(without)
-            if tally.runs < self.certifying_runs and not tally.is_mostly_void:
-                yield Trial("certify", self.plan, self.kind, without), self.certifying_runs - tally.runs
+            if tally.runs < sizes[without] and not tally.is_mostly_void:
+                yield Trial("certify", self.plan, self.kind, without), sizes[without] - tally.runs
         timers = self.at_default_timers
         if timers and not (timers.failed or timers.is_mostly_void) and timers.runs < DEFAULT_TIMER_RUNS:
             yield self._timers, 1  # one at a time: its lab has to be deployed again

@@ -17,6 +17,8 @@ from .statistics import Tally
 CONFIRMING_HANGS, EXPLAINING_ANSWERS, MOST_REPEATS = 2, 3, 10
 # From this share of the CPU time in use, the machine may be the cause of a hang.
 BUSY_SHARE = 0.75
+MOST_REPLAYED = 4
+"""A hang in a chain is repeated with so many of its last episodes, as the earlier ones may be its cause."""
 
 
 class Hang(BaseModel):
@@ -76,8 +78,9 @@ class Hang(BaseModel):
 
 @dataclass
 class HungPlan:
-    """A plan of a search, with the seed of the episode in which it first hung."""
+    """A plan of a search, with the seed of the episode in which it first hung, and what is `repeated`."""
 
     plan: FaultPlan
+    repeated: FaultPlan
     seed: int
     hang: Hang

@@ -19,6 +19,7 @@ from ..records.anomaly_kinds import KINDS, UNNAMED
 from ..records.results import Detection, JudgedCheck, Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
+from .timing import Timing, observe
 
 SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "no answer", "log error"
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
@@ -42,6 +43,8 @@ class Outcome(BaseModel):
     caught: list[Detection] = []
     busy: float = 0.0
     """The share of the machine's CPU time that was in use."""
+    timing: Timing | None = None
+    """How fast the system reacted, if the episode was run to measure that."""
     unanswered: bool = False
     """Whether the system gave no answer at the end, even if a fault that did not end explains that."""
     unchecked: bool = False
@@ -94,7 +97,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         failures[NO_ANSWER] = printable(f"The system stopped answering. {reason}", 400)
     return Outcome(
         failures=failures, also=also, void=void, reason=printable(reason, 300),
-        caught=results.would_have_caught, busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
+        timing=observe(records), caught=results.would_have_caught,
+        busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
         unanswered=any(_silences(results)), unchecked=any(one.verdict == "pass" for one in results.recovery),
         exits=sum(one.count for one in results.exits if one.verdict == "pass"),
     )  # fmt: skip

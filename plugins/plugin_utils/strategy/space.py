@@ -4,45 +4,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
-from functools import cached_property
+from collections.abc import Mapping
+from functools import cached_property, lru_cache
 from itertools import permutations
 from typing import Any
 
-from ...module_utils.fault import NETWORK, ClusterView, fault_class, fault_kinds
-from ...module_utils.fault_variant import OFTEN, Variant
-from ...module_utils.words import duration, listed, plain
+from ...module_utils.fault import NETWORK, ClusterView
+from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, parse_model
 from ..plan.faults import compile_faults
-from ..scenario.conditions import FaultClass
+from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
-from .fault_plan import LEADER, Drawn, FaultPlan
+from .choices import choices_for
+from .fault_plan import LEADER, Drawn, FaultPlan, Load
+from .loads import workload_of
+from .pace import AFTER_MS, BEFORE_MS, MOST_PATIENCE_S, Pace, fixed_pace, measured_pace
 from .subject import Subject
+from .timing import Timing
 
-DURATIONS_MS = {3000: 0.65, 6000: 0.28, 12000: 0.07}
-"""The default durations of episodes, with their shares: most bugs need little time, some more."""
-# Milliseconds of load before the first fault and after the last, and between faults that hide each other.
-BEFORE_MS, AFTER_MS, APART_MS = 300, 200, 150
+# Milliseconds between faults that hide each other, and of the shortest episode whose length is not given.
+APART_MS, SHORT_MS = 150, 3000
 # So many operations are due during the shortest fault: one during which none was sent is not proved.
 OPERATIONS_PER_FAULT = 8
+# Users who wait for their answers send nothing for a timeout; a fault lasts so many times as long.
+TIMEOUTS_PER_FAULT = 1.5
 MOST_STRETCH = 20.0
 STRENGTHS = {"low": 0.0, "medium": 0.5, "high": 1.0}
-
-
-@dataclass(frozen=True)
-class Choice:
-    """A variant that may be drawn; `key` is its place in the scenario, if it was asked for."""
-
-    type: str
-    variant: Variant
-    key: str = ""
-
-    @property
-    def kind(self) -> FaultClass:
-        """The class of its fault type."""
-        return fault_class(self.type)
 
 
 class Space:
@@ -54,40 +42,54 @@ class Space:
             str(name) for name in cluster.members(subject.parsed.system) if name not in cluster.jobs
         ]
         self.has_leader = "leader" in cluster.states[subject.parsed.system]
-        self.durations_ms = {round(search.episode * 1000): 1.0} if search.episode else DURATIONS_MS
-        if 1000 * (search.longest_fault or 0) > (episode_ms := max(self.durations_ms)):
-            allowed = f"at most the episode, {duration(episode_ms / 1000)}"
+        self.timing = Timing()
+        """What has been measured so far."""
+        self._problem = lru_cache(maxsize=4096)(self._compile_problem)
+        if (search.longest_fault or 0) > (episode_s := search.episode or LONGEST_EPISODE_S):
+            allowed = f"at most the episode, {duration(episode_s)}"
             given = duration(search.longest_fault or 0)
             raise subject.source.refused([f"search.longest_fault: given {given}; allowed: {allowed}"])
-        self.choices = {each.variant.name: each for each in (_asked(subject) or self._defaults())}
+        self.choices = choices_for(search, {cluster.provider[name] for name in self.members})
         self.left_out: dict[str, str] = {}
         self.leave_out({name: reason for name in self.choices if (reason := self._misfit(name))})
 
-    def _defaults(self) -> list[Choice]:
-        providers = {self.cluster.provider[name] for name in self.members}
-        return [
-            each
-            for each in _all_choices()
-            if each.variant.chance and providers <= set(each.variant.providers or providers)
-        ]
+    @property
+    def pace(self) -> Pace:
+        """The times from which plans are drawn."""
+        search = self.subject.search
+        longest_ms = round(1000 * (search.longest_fault or 0))
+        if search.episode:
+            return fixed_pace(round(1000 * search.episode), longest_ms)
+        return measured_pace(self.timing, longest_ms)
+
+    @property
+    def short_ms(self) -> int:
+        """The duration of the shortest episodes."""
+        return self.pace.episode_ms or SHORT_MS
+
+    @cached_property
+    def outage_refusal(self) -> str:
+        """Why no more nodes may be down at once than the cluster tolerates; empty if they may."""
+        if self.subject.parsed.system in self.cluster.volatile:
+            return "system.yml has `durable: false`"
+        return "" if self.cluster.allow_outages else "outages need `allow_outages: true` in cluster.yml"
 
     def _misfit(self, name: str) -> str:
         """Return why not even one fault of a variant fits; empty if it does."""
-        fewest, shortest_ms = self.choices[name].variant.fewest_members, self.shortest_ms(name)
-        if len(self.members) < fewest:
-            return f"at least {fewest} members are needed"
+        choice, shortest_ms = self.choices[name], self.shortest_ms(name)
+        if len(self.members) < choice.variant.fewest_members:
+            return f"at least {choice.variant.fewest_members} members are needed"
         for provider in {self.cluster.provider[member] for member in self.members}:
-            refusals = [row.refused.get(provider, "") for row in self.choices[name].kind.catalogue]
+            refusals = [row.refused.get(provider, "") for row in choice.kind.catalogue]
             if refusals and all(refusals):
                 return f"the provider {provider} lacks it: {refusals[0]}"
-        if shortest_ms > self.longest_ms(name, max(self.durations_ms)):
+        if shortest_ms > self.longest_ms(name):
             return f"episode and longest_fault must allow {duration(shortest_ms / 1000)}"
-        problem = self._compile_problem(self.sample(name))
-        return (
-            "no node may go down without `partition_tolerance: 1` in cluster.yml"
-            if "max_down" in problem
-            else problem
-        )
+        if self.outage_refusal and self.is_outage(self.sample(name)):
+            single = "no node may go down without `partition_tolerance: 1` in cluster.yml"
+            return self.outage_refusal if choice.variant.is_outage else single
+        needs = (choice.variant.needs(self.cluster, member) for member in self.members)
+        return next(filter(None, needs), "") or self._problem(self.sample(name), not self.outage_refusal)
 
     def leave_out(self, reasons: Mapping[str, str]) -> None:
         """Remove variants; raises InputError if none is left of an entry of `faults`, or none at all."""
@@ -112,20 +114,25 @@ class Space:
     def sample(self, name: str) -> FaultPlan:
         """Return a plan with one short fault of a variant."""
         nodes = tuple(self.members[: self.choices[name].variant.count(len(self.members))])
-        return FaultPlan(
-            max(self.durations_ms), (Drawn(BEFORE_MS, self.shortest_ms(name), name, 0, nodes, 1),)
-        )
+        fault = Drawn(BEFORE_MS, self.shortest_ms(name), name, 0, nodes, 1)
+        return self.ended(FaultPlan(0, (fault,)))
 
-    def shortest_ms(self, name: str) -> int:
-        """Return the least length at which a variant can be proved under this load."""
-        rate = min(self.subject.rate, self.cluster.max_rate)
-        return round(1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate))
+    def ended(self, plan: FaultPlan) -> FaultPlan:
+        """Return the plan with the duration that its faults and the recovery need."""
+        needed_ms = max(SHORT_MS, round(plan.end_ms + self.pace.after_ms + 50, -2))
+        return plan._replace(duration_ms=self.pace.episode_ms or needed_ms)
 
-    def longest_ms(self, name: str, duration_ms: int) -> int:
-        """Return the greatest length of a variant in an episode."""
-        given_s = self.subject.search.longest_fault
-        longest_ms = round(given_s * 1000) if given_s else max(duration_ms // 2, self.shortest_ms(name))
-        return min(longest_ms, duration_ms - BEFORE_MS - AFTER_MS)
+    def shortest_ms(self, name: str, load: Load = Load()) -> int:
+        """Return the least length at which a variant can be proved under a load."""
+        rate = min(load.rate or self.subject.rate, self.cluster.max_rate)
+        waiting_s = TIMEOUTS_PER_FAULT * self.subject.parsed.workload.operation_timeout * bool(load.users)
+        return round(1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate, waiting_s))
+
+    def longest_ms(self, name: str) -> int:
+        """Return the greatest length of a variant that the scenario allows."""
+        search, room_ms = self.subject.search, self.pace.episode_ms or round(1000 * LONGEST_EPISODE_S)
+        default_ms = max(room_ms // 2, self.shortest_ms(name))
+        return min(round(1000 * (search.longest_fault or 0)) or default_ms, room_ms - BEFORE_MS - AFTER_MS)
 
     def strongest(self, name: str) -> int:
         """Return the highest level of a variant."""
@@ -133,7 +140,13 @@ class Space:
 
     def can_hit_leader(self, name: str) -> bool:
         """Return whether a variant can be aimed at the leader."""
-        return self.has_leader and self.choices[name].kind.on_node and not self.choices[name].variant.aim
+        choice = self.choices[name]
+        is_single = not (choice.variant.aim or choice.variant.is_outage)
+        return self.has_leader and choice.kind.on_node and is_single
+
+    def is_outage(self, plan: FaultPlan) -> bool:
+        """Return whether a plan has more nodes down at once than the cluster tolerates."""
+        return "max_down" in self._problem(plan, False)
 
     def fits(self, plan: FaultPlan) -> bool:
         """Return whether every fault of a plan can be proved, and the compiler accepts them together."""
@@ -146,7 +159,7 @@ class Space:
                 for each in plan.faults
             )
             and not any(self._hides(one, other) for one, other in permutations(plan.faults, 2))
-            and not self._compile_problem(plan)
+            and not self._problem(plan, not self.outage_refusal)
         )
 
     def _hides(self, one: Drawn, other: Drawn) -> bool:
@@ -158,16 +171,22 @@ class Space:
         same_node = LEADER in (one.nodes, other.nodes) or set(one.nodes) & set(other.nodes)
         return NETWORK in lost or bool(lost and same_node)
 
-    def _compile_problem(self, plan: FaultPlan) -> str:
+    def _compile_problem(self, plan: FaultPlan, as_outage: bool) -> str:
+        conditions = [self._condition(fault, as_outage) for fault in plan.faults]
+        scenario = self.subject.scenario(plan.duration_ms, self.subject.keys["workload"], conditions, 1)
         try:
-            problems = compile_faults(parse_model(Scenario, self.scenario(plan, 1), ""), self.cluster)[1]
+            problems = compile_faults(parse_model(Scenario, scenario, ""), self.cluster)[1]
         except InputError as error:
             problems = error.problems
         return problems[0].partition("]")[2].lstrip(".: ") or problems[0] if problems else ""
 
     def scenario(self, plan: FaultPlan, seed: int) -> dict[str, Any]:
         """Return the scenario of an episode, as a user would write it."""
-        scenario = self.subject.scenario(plan.duration_ms, list(map(self._condition, plan.faults)), seed)
+        is_outage = not self.outage_refusal and self.is_outage(plan)
+        conditions = [self._condition(fault, is_outage) for fault in plan.faults]
+        workload = workload_of(plan, self.subject, self.cluster)
+        patience_s = min(self.pace.patience_s * (3 if is_outage else 1), MOST_PATIENCE_S)
+        scenario = self.subject.scenario(plan.duration_ms, workload, conditions, seed, patience_s)
         if plan.default_timers:
             options = scenario["options"].items()
             scenario["options"] = {name: value for name, value in options if name not in self.changed_timers}
@@ -199,9 +218,9 @@ class Space:
             **(variant.aim(list(fault.nodes), others) if variant.aim else {}),
         }
 
-    def _condition(self, fault: Drawn) -> dict[str, Any]:
+    def _condition(self, fault: Drawn, as_outage: bool) -> dict[str, Any]:
         choice = self.choices[fault.variant]
-        return {
+        condition = {
             "id": fault.id,
             "type": choice.type,
             **self.parameters(fault),
@@ -209,11 +228,16 @@ class Space:
             "at": f"{fault.at_ms}ms",
             "for": f"{fault.for_ms}ms",
         }
+        is_unlimited = as_outage and choice.kind.may_take_down()
+        if is_unlimited and choice.kind.takes_down(Condition.model_validate(condition).params):
+            condition["max_down"] = len(self.members)
+        return condition
 
     def words(self, fault: Drawn) -> str:
         """Describe a fault without its times, such as `the leader cut off`."""
         variant = self.choices[fault.variant].variant
-        return variant.words.format(nodes=listed(fault.nodes) or "the leader", **variant.levels[fault.level])
+        words = variant.words.format(nodes=listed(fault.nodes) or "the leader", **variant.levels[fault.level])
+        return words + " during a burst of load" * fault.burst
 
     def plan_words(self, plan: FaultPlan) -> str:
         """Describe all faults of a plan, with their times."""
@@ -221,42 +245,3 @@ class Space:
             f"{self.words(each)} for {each.for_ms / 1000:.2f} s, at {each.at_ms / 1000:.2f} s"
             for each in plan.faults
         )
-
-
-def _all_choices() -> Iterator[Choice]:
-    return (Choice(kind, variant) for kind in fault_kinds() for variant in fault_class(kind).variants)
-
-
-def _asked(subject: Subject) -> list[Choice]:
-    """Return the choices in the scenario's `faults`; a variant that is named is drawn often."""
-    choices = []
-    for place, given in sorted(
-        enumerate(subject.search.faults), key=lambda item: item[1] not in fault_kinds()
-    ):
-        key = f"search.faults[{place}]"
-        if not isinstance(given, str):
-            choices.append(Choice(given["type"], _exact(given, place + 1), key))
-        for each in (each for each in _all_choices() if given in (each.type, each.variant.name)):
-            chance = (given == each.type and each.variant.chance) or OFTEN
-            choices.append(Choice(each.type, replace(each.variant, chance=chance), key))
-    return choices
-
-
-def _exact(given: Mapping[str, Any], number: int) -> Variant:
-    """Return the variant of a fault whose parameters the user has written."""
-    kind, params = fault_class(given["type"]), {key: given[key] for key in given if key != "type"}
-    described = plain(params).replace("{", "{{").replace("}", "}}")
-    alike = [
-        each for each in kind.variants if next(iter(each.levels[0].items()), None) in list(params.items())
-    ]
-    alike = alike or list(kind.variants)
-    all_members = kind.names_nodes(params) or kind.divides_nodes(params)
-    return Variant(
-        f"{given['type'].replace('_', '-')}{number}",
-        f"{given['type']} ({described}){'' if all_members else ' on {nodes}'}",
-        [params],
-        chance=OFTEN,
-        shortest_s=max((each.shortest_s for each in alike), default=2.0),
-        hidden_by=alike[0].hidden_by if alike else kind.disables,
-        aim=(lambda _nodes, _others: {}) if all_members else None,
-    )

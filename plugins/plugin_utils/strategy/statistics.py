@@ -28,6 +28,11 @@ class Tally:
         self.void += failed is None
 
     @property
+    def estimate(self) -> float:
+        """The expected failure rate; a half without any runs."""
+        return (self.failed + 0.5) / (self.runs + 1)
+
+    @property
     def is_mostly_void(self) -> bool:
         """Whether further runs would be wasted."""
         return self.void >= 4 + 2 * self.runs
@@ -66,6 +71,14 @@ class SequentialTest:
             for failed in (0, more)
             if self.decide(Tally(tally.failed + failed, tally.runs + more, tally.void)) is not None
         )
+
+
+def chance_of_gap(more: Tally, less: Tally) -> float:
+    """Return Fisher's exact p, one-sided: the chance that equal rates put so many failures into `more`."""
+    from scipy.stats import hypergeom  # slow import, only needed here
+
+    runs, failed = more.runs + less.runs, more.failed + less.failed
+    return float(hypergeom.sf(more.failed - 1, runs, failed, more.runs)) if more.runs and less.runs else 1.0
 
 
 def rate_ruled_out(clean_runs: int) -> float:

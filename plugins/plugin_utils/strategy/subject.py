@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -21,9 +21,10 @@ from ..plan.importing import is_saved_plan
 from ..plan.warnings import scenario_warnings
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search
+from .pace import PATIENCE_S
 
 RATE = 150
-"""Operations per second, if only a system is named."""
+"""Operations per second, if a system is named, or a scenario without a rate."""
 # An episode in which fewer operations are answered is void: at most so many, and this share of those planned.
 ENOUGH_OPERATIONS, ENOUGH_SHARE = 30, 0.1
 # The seconds that an answer is assumed to take.
@@ -43,6 +44,13 @@ class Subject:
     source: Source
     notes: list[str]
     warnings: list[str]
+    workloads: Sequence[str] = ()
+    """Those from which each episode draws its load; none if the scenario sets the load."""
+
+    @property
+    def draws_load(self) -> bool:
+        """Whether the search varies the load."""
+        return bool(self.workloads)
 
     @property
     def search(self) -> Search:
@@ -55,18 +63,32 @@ class Subject:
         workload = self.parsed.workload
         return workload.rate or (workload.users or 1) / (workload.think_time + ANSWER_S)
 
-    def scenario(self, duration_ms: int, conditions: list[dict[str, Any]], seed: int) -> dict[str, Any]:
-        """Return the scenario of one episode."""
-        planned = self.rate * duration_ms / 1000
+    def scenario(
+        self,
+        duration_ms: int,
+        workload: Mapping[str, Any],
+        conditions: list[dict[str, Any]],
+        seed: int,
+        patience_s: int = 0,
+    ) -> dict[str, Any]:
+        """Return the scenario of one episode; `patience_s` raises the time limits that the user has not set."""
+        planned = (workload.get("rate", self.rate) if self.draws_load else self.rate) * duration_ms / 1000
         enough = max(1, min(ENOUGH_OPERATIONS, int(ENOUGH_SHARE * planned)))
-        workload = {**self.keys["workload"], "minimum_operations": enough}
+        workload = {**workload, "minimum_operations": enough}
         own = {"seed": seed, "duration": f"{duration_ms / 1000:.12g}s", "conditions": conditions}
-        return {**self.keys, "workload": workload, **own}
+        keys = {**self.keys, "workload": workload}
+        if patience_s > PATIENCE_S:
+            keys.setdefault("recovery_wait", f"{patience_s}s")
+            if "final_read_timeout" not in all_workloads()[workload.get("type", self.parsed.workload.type)].ignores:
+                workload.setdefault("final_read_timeout", f"{patience_s}s")
+        return keys | own
 
 
 def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     """Return the subject of a scenario's name or file, or of a system's name; raises InputError."""
-    name, data, source, notes = _written(given, cluster)
+    name, data, source, workloads = _written(given, cluster)
+    if is_open := _leaves_load_open(data.get("workload")):
+        data = {**data, "workload": {**data["workload"], "rate": RATE}}
     shared = {
         key: value for key, value in data.items() if key not in (*REPLACED, *LEFT_OUT, "finding", "expect")
     }
@@ -80,16 +102,32 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     replaced = [key for key in (*data, *data["workload"]) if key in (*REPLACED, *REPLACED_IN_WORKLOAD)]
     left_out = [key for key in whole.success_criteria if key not in criteria]
     left_out += [key for key in LEFT_OUT if key in data]
+    workloads = workloads or [parsed.workload.type] * (is_open and not parsed.workload.types)
+    notes = [_load_note(workloads, parsed, cluster)] * is_open
     notes += [f"The search replaces the scenario's {listed(replaced)}."] * bool(replaced)
     notes += [f"Episodes are too short for {listed(left_out)}: left out."] * bool(left_out)
     notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
-    return Subject(name, keys, parsed, source, notes, warnings)
+    return Subject(name, keys, parsed, source, notes, warnings, workloads)
+
+
+def _leaves_load_open(workload: object) -> bool:
+    amounts = {"rate", "users", "stages", "find_limit", "engine", "think_time"}
+    return isinstance(workload, Mapping) and not amounts & workload.keys()
+
+
+def _load_note(workloads: Sequence[str], parsed: Scenario, cluster: ClusterView) -> str:
+    if not workloads:
+        return f"The load has {RATE} operations/s."
+    promises = {**cluster.promises.get(parsed.system, {}), workloads[0]: parsed.workload.promise}
+    names = [f"{name} ({promises[name]})" if promises.get(name) else name for name in workloads]
+    load = f"one of {listed(names)}" if len(names) > 1 else names[0]
+    return f"The load is {load}, mostly at {RATE} operations/s; episodes vary its keys and values."
 
 
 def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], Source, list[str]]:
-    """Return the name, the content and the source of a scenario, and a note if it was made up."""
+    """Return the name, the content and the source of a scenario, and all workloads if only a system is named."""
     try:
         path = find_scenario(given)
     except InputError as error:
@@ -100,16 +138,20 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
             ) from None
         first = cluster.workloads[system][0]
         promise = cluster.promises.get(system, {}).get(first)
-        workload = {"type": first, "rate": RATE, **({"promise": promise} if promise else {})}
-        load = f"{first} ({promise})" if promise else first
-        note = f"The load is {load}, at {RATE} operations/s; for another, search a scenario."
-        return system, {"name": system, "system": system, "workload": workload}, Source(system), [note]
+        workload = {"type": first, **({"promise": promise} if promise else {})}
+        others = [name for name in cluster.workloads[system][1:] if _can_send(system, name, cluster)]
+        return system, {"name": system, "system": system, "workload": workload}, Source(system), [first, *others]
     data, source = read_source(path, path.name)
     if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):
         raise InputError(
             [f"scenario: given {quoted(given)}; allowed: a scenario, not a plan or an experiment"]
         )
     return path.stem, data, source, []
+
+
+def _can_send(system: str, workload: str, cluster: ClusterView) -> bool:
+    """Whether the system's client has the operations of a workload's default mix."""
+    return system not in cluster.operations or set(all_workloads()[workload].mix) <= set(cluster.operations[system])
 
 
 def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:

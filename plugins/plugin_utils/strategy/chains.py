@@ -1,0 +1,55 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What came before an episode since the last reset, and the plans that replay that. Pure."""
+
+from __future__ import annotations
+
+import random
+
+from .fault_plan import FaultPlan, joined
+from .loads import within_bytes
+from .space import Space
+from .trial import Episode
+
+MOST_EPISODES = 20
+REPLAYED = (2, 4, 8)
+"""So many of the last plans of a chain are replayed, if the last one alone does not fail."""
+# Between two replayed plans: about as long as a lab takes between two episodes.
+GAP_MS = 1000
+# So many of the latest episodes may still be followed by another.
+OPEN_CHAINS = 256
+
+
+def draw_length(space: Space, episode: Episode) -> int:
+    """Return the most episodes of a chain that starts with this one; 1 if it needs resets around it."""
+    may_chain = episode.trial.searches and space.subject.parsed.system in space.cluster.chaining
+    return random.Random(episode.seed).randint(2, MOST_EPISODES) if may_chain else 1
+
+
+class Chains:
+    """The chains that may go on, by the number of their last episode."""
+
+    def __init__(self) -> None:
+        self._open: dict[int, list[Episode]] = {}
+
+    def record(self, episode: Episode) -> list[Episode]:
+        """Return the chain that ends with an episode."""
+        chain = self._open[episode.number] = [*self._open.pop(episode.follows, ()), episode]
+        if len(self._open) > OPEN_CHAINS:
+            del self._open[next(iter(self._open))]
+        return chain
+
+
+def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:
+    """Return plans that each replay the end of a chain, with their numbers of episodes, the shortest first."""
+    counts = sorted({min(count, len(chain)) for count in REPLAYED} - {1})
+    plans = {_replay([each.plan for each in chain[-count:]], space): count for count in counts}
+    return {plan: count for plan, count in plans.items() if space.fits(plan)}
+
+
+def _replay(plans: list[FaultPlan], space: Space) -> FaultPlan:
+    """Join plans under the last one's workload. A drawn shape of load stays only if it suits all of them."""
+    plan = joined(plans, GAP_MS)
+    if plan.load.users or (plan.load.rate and len({each.load.rate for each in plans}) > 1):
+        plan = plan._replace(load=plan.load._replace(users=0, rate=0, keys=0, operations_per_key=0))
+    return within_bytes(plan, space.subject)

@@ -1,0 +1,91 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Vary the load of a subject that leaves it open: the workload, its keys, the size of values, bursts. Pure."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.words import counted, listed, size
+from ...module_utils.workload import all_workloads
+from .fault_plan import FaultPlan, Load
+from .subject import Subject
+
+# By their shares: the usual load, few keys, many keys, users who contend for each new key, larger values.
+SHAPES = {
+    Load(): 0.38,
+    Load(keys=2, operations_per_key=40): 0.12,
+    Load(keys=100): 0.1,
+    Load(users=8, keys=1, operations_per_key=10): 0.2,
+    Load(value_size=1024): 0.1,
+    Load(rate=40, value_size=65536): 0.1,
+}
+THINK_TIME = "2ms"
+# The values of one episode take at most so many bytes, as a chain of episodes has to fit on a small disk.
+MOST_BYTES = 16 * 2**20
+# A burst has so many times the usual rate, for at most so long.
+BURST_FACTOR, BURST_MS = 5, 6000
+
+
+def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Load:
+    """Return a load in which everything takes effect, and which keeps whatever the scenario has set."""
+    if not subject.draws_load:
+        return Load()
+    names, system = subject.workloads, subject.parsed.system
+    name = dice.choice(names)
+    kept = {*subject.keys["workload"], *all_workloads()[name].ignores} - {"rate"}
+    kept |= set() if name in cluster.sized.get(system, ()) else {"value_size"}
+    shapes = [each for each in SHAPES if not kept & each.given.keys()]
+    (shape,) = dice.choices(shapes, [SHAPES[each] for each in shapes])
+    return shape._replace(type="" if name == names[0] else name)
+
+
+def within_bytes(plan: FaultPlan, subject: Subject) -> FaultPlan:
+    """Return the plan with values that are small enough for its duration."""
+    operations, value_size = (plan.load.rate or subject.rate) * plan.duration_ms / 1000, plan.load.value_size
+    while value_size > 256 and value_size * operations > MOST_BYTES:
+        value_size //= 2
+    return plan._replace(load=plan.load._replace(value_size=value_size))
+
+
+def workload_of(plan: FaultPlan, subject: Subject, cluster: ClusterView) -> dict[str, Any]:
+    """Return the `workload` of an episode's scenario."""
+    workload, load = dict(subject.keys["workload"]), plan.load
+    if load.type:
+        workload.pop("promise", None)
+        if promise := cluster.promises.get(subject.parsed.system, {}).get(load.type):
+            workload["promise"] = promise
+    workload |= load.given
+    if load.users:
+        del workload["rate"]
+        workload["think_time"] = THINK_TIME
+    elif any(fault.burst for fault in plan.faults):
+        workload["stages"] = list(_stages(plan, workload["rate"]))
+    return workload
+
+
+def _stages(plan: FaultPlan, rate: float) -> Iterator[dict[str, Any]]:
+    now_ms = 0
+    for fault in (each for each in plan.faults if each.burst):
+        if fault.at_ms >= now_ms:
+            for_ms, high = min(fault.for_ms, BURST_MS), BURST_FACTOR * rate
+            levels = ((fault.at_ms - now_ms, rate), (0, high), (for_ms, high), (0, rate))
+            yield from ({"for": f"{each_ms}ms", "rate": level} for each_ms, level in levels)
+            now_ms = fault.at_ms + for_ms
+
+
+def load_words(load: Load, subject: Subject) -> str:
+    """Describe a drawn load, such as `set, with 8 users and 1 key`; empty if the scenario sets the load."""
+    parts = {
+        f"{load.rate} operations/s": load.rate,
+        counted(load.users, "user"): load.users,
+        f"{counted(load.keys, 'key')} at a time": load.keys,
+        f"{load.operations_per_key} operations for each key": load.operations_per_key,
+        f"values of {size(load.value_size)}": load.value_size,
+    }
+    details = listed([text for text, value in parts.items() if value])
+    name = load.type or "".join(subject.workloads[:1])
+    return f"{name}, with {details}" if details else name

@@ -1,0 +1,131 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The changes that shrinking tries on a plan. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from itertools import combinations
+
+from .fault_plan import LEADER, Drawn, FaultPlan, Load
+from .space import SHORT_MS, Space
+
+Steps = Iterator[tuple[Hashable, FaultPlan]]
+"""Other plans, each with a name for its change: a change that was rejected is not tried again in a pass."""
+# Faults with a smaller gap may act as one.
+NEAR_MS = 200
+# A plan with more faults loses half of them at a time.
+FEW_FAULTS = 7
+# So many milliseconds of load are kept before the first fault, besides those for the first answers.
+LEAD_MS = 1500
+# A shorter plan is worth its runs if it has at most this share of the duration.
+WORTHWHILE = 0.7
+# Faults are made longer only up to so many times the longest that is drawn.
+MOST_LONGER = 1.5
+
+
+def alone(plan: FaultPlan, space: Space) -> Steps:
+    """Keep no fault, or just one; the longest come first, and each is also aimed at the leader."""
+    if plan.faults:
+        yield "none", plan.having(())
+    for fault in sorted(plan.faults, key=lambda each: -each.for_ms)[:FEW_FAULTS]:
+        single = _without_idle_time(plan.having([fault]), space)
+        yield from ((("alone", change), aimed) for change, aimed in by_role(single, space))
+        if len(plan.faults) > 1:
+            yield ("alone", fault.number), single
+
+
+def fewer(plan: FaultPlan, space: Space) -> Steps:
+    """Remove idle time or faults, or replace two faults that follow each other closely on a node with one."""
+    if (shorter := _without_idle_time(plan, space)).duration_ms <= WORTHWHILE * plan.duration_ms:
+        yield ("idle", len(plan.faults)), shorter
+    if (count := len(plan.faults)) > FEW_FAULTS:
+        halves = (plan.faults[count // 2 :], plan.faults[: count // 2])
+        yield from ((half, _without_idle_time(plan.having(half), space)) for half in halves)
+    yield from (step for step in alone(plan, space) if len(step[1].faults) < count)
+    for fault in sorted(plan.faults, key=lambda each: each.for_ms):
+        yield fault.number, plan.without(fault.number)
+    for one, other in combinations(plan.faults, 2):
+        if other.at_ms < one.end_ms + NEAR_MS and (joint := _joined(one, other, space)):
+            yield (one.number, other.number), plan.without(other.number).with_fault(joint)
+
+
+def _without_idle_time(plan: FaultPlan, space: Space) -> FaultPlan:
+    """Return the plan with no more load before and after its faults than the system needs."""
+    if not plan.faults:
+        return plan
+    pace = space.pace
+    early_ms = max(plan.faults[0].at_ms - pace.before_ms - LEAD_MS, 0)
+    moved = plan.having(fault.moved(-early_ms) for fault in plan.faults)
+    needed_ms = max(SHORT_MS, round(moved.end_ms + max(pace.after_ms, 1000) + 50, -2))
+    return moved._replace(duration_ms=min(needed_ms, plan.duration_ms))
+
+
+def _joined(one: Drawn, other: Drawn, space: Space) -> Drawn | None:
+    """Return a fault that covers two of one type: a longer one, or the type's first variant on their node."""
+    kind, shared = space.choices[one.variant].kind, tuple(set(one.nodes) & set(other.nodes))
+    joint = one._replace(for_ms=max(one.end_ms, other.end_ms) - one.at_ms)
+    if (one.variant, one.nodes) == (other.variant, other.nodes):
+        return joint
+    name = next((each.name for each in kind.variants), "")
+    fits = kind is space.choices[other.variant].kind and name in space.choices and len(shared) == 1
+    return joint._replace(variant=name, level=0, nodes=shared) if fits else None
+
+
+def by_role(plan: FaultPlan, space: Space) -> Steps:
+    """Aim a fault at the leader: the named node may have been the leader by chance."""
+    for fault in plan.faults:
+        if fault.nodes != LEADER and space.can_hit_leader(fault.variant):
+            yield ("leader", fault.number), plan.with_fault(fault._replace(nodes=LEADER))
+
+
+def surer(plan: FaultPlan, space: Space) -> Steps:
+    """Make a plan fail more often: aim a fault at the leader, or double a fault or the load without any."""
+    yield from by_role(plan, space)
+    most_ms = MOST_LONGER * space.pace.bands[-1].most_ms
+    for fault in sorted(plan.faults, key=lambda each: -each.for_ms)[:2]:
+        if 2 * fault.for_ms <= most_ms:
+            yield ("longer", fault.number), _resized(plan, fault, 2 * fault.for_ms)
+    if not plan.faults and plan.duration_ms <= 10 * SHORT_MS:
+        yield "longer", plan._replace(duration_ms=2 * plan.duration_ms)
+
+
+def milder(plan: FaultPlan, space: Space) -> Steps:
+    """Use the usual load, cut idle time, and make a fault shorter or weaker."""
+    if plan.load != (usual := Load(plan.load.type)):
+        yield "load", plan._replace(load=usual)
+    halved = plan._replace(duration_ms=max(SHORT_MS, round(plan.duration_ms // 2, -2)))
+    if (shorter := _without_idle_time(plan, space) if plan.faults else halved).duration_ms < 0.8 * plan.duration_ms:
+        yield "idle", shorter
+    for fault in plan.faults:
+        if weaker := _weaker(fault, space):
+            yield ("weaker", fault.number), plan.with_fault(weaker)
+        shortest_ms = space.shortest_ms(fault.variant, plan.load)
+        for change, for_ms in (("shortest", shortest_ms), ("half", round(fault.for_ms // 2, -1))):
+            if shortest_ms <= for_ms < 0.8 * fault.for_ms:
+                yield (change, fault.number, fault.variant), _resized(plan, fault, for_ms)
+
+
+def _resized(plan: FaultPlan, fault: Drawn, for_ms: int) -> FaultPlan:
+    """Return the plan with another length for a fault; what comes later keeps its distance to its end."""
+    more_ms, resized = for_ms - fault.for_ms, fault._replace(for_ms=for_ms)
+    changed = plan.having(
+        each._replace(at_ms=max(each.at_ms + more_ms, fault.at_ms))
+        if each != resized and each.at_ms >= min(fault.end_ms - NEAR_MS * (more_ms > 0), resized.end_ms)
+        else each
+        for each in plan.with_fault(resized).faults
+    )
+    duration_ms = plan.duration_ms + changed.end_ms - plan.end_ms
+    return changed._replace(duration_ms=max(duration_ms, min(SHORT_MS, plan.duration_ms)))
+
+
+def _weaker(fault: Drawn, space: Space) -> Drawn | None:
+    if fault.burst:
+        return fault._replace(burst=False)
+    if fault.level:
+        return fault._replace(level=fault.level - 1)
+    name = space.choices[fault.variant].variant.weaker
+    if name not in space.choices:
+        return None
+    count = space.choices[name].variant.count(len(space.members))
+    return fault._replace(variant=name, level=space.strongest(name), nodes=fault.nodes[:count])

@@ -1,0 +1,89 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the episodes of a campaign add up to. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from itertools import combinations
+
+from pydantic import BaseModel, model_validator
+
+from .limits import MOST, Amount, Count
+from .subject import Subject
+from .trial import Episode
+
+
+class Totals(BaseModel):
+    """Counts of episodes; all but `episodes` and `busy` are of those that searched."""
+
+    episodes: Count = 0
+    busy: Amount = 0.0
+    searched: Count = 0
+    passed: Count = 0
+    void: Counter[str] = Counter()
+    void_reasons: dict[str, str] = {}
+    """The first reason of each cause."""
+    proved: Counter[str] = Counter()
+    pairs: Counter[str] = Counter()
+    """The episodes in which faults of two variants were proved, by `a b`."""
+    planted: Counter[str] = Counter()
+    caught: Counter[str] = Counter()
+    unchecked: Count = 0
+    exits: Count = 0
+    continued: Count = 0
+    """The passed episodes whose chain had an earlier one that passed."""
+    workloads: Counter[str] = Counter()
+    """The judged episodes of each workload, if the search varies them."""
+
+    @property
+    def chains(self) -> int:
+        """The chains with an episode that passed; only these are independent of each other."""
+        return self.passed - self.continued
+
+    def count(self, chain: Sequence[Episode], subject: Subject) -> None:
+        """Add the last episode of a chain."""
+        *earlier, episode = chain
+        outcome = episode.outcome
+        self.episodes += 1
+        self.busy += outcome.busy
+        if not episode.trial.searches:
+            return
+        self.searched += 1
+        self.exits += outcome.exits
+        if outcome.void:
+            self.void[outcome.void] += 1
+            self.void_reasons.setdefault(outcome.void, outcome.reason)
+            return
+        self.passed += not outcome.failures
+        self.continued += not outcome.failures and any(not each.outcome.void for each in earlier)
+        if subject.draws_load:
+            self.workloads[episode.plan.load.type or subject.workloads[0]] += 1
+        self.unchecked += outcome.unchecked
+        names = sorted(fault.variant for fault in episode.plan.faults)
+        self.proved.update(set(names))
+        self.pairs.update(set(map(" ".join, combinations(names, 2))))
+        self.planted.update({each.violation: each.planted for each in outcome.caught})
+        self.caught.update({each.violation: each.caught for each in outcome.caught})
+
+    @model_validator(mode="after")
+    def _sound(self) -> Totals:
+        for name, counts in self:
+            if isinstance(counts, Counter) and not all(0 <= each <= MOST for each in counts.values()):
+                raise ValueError(f"{name}: given a count out of range; allowed: from 0 to {MOST}")
+        if not self.passed + self.void.total() <= self.searched <= self.episodes:
+            raise ValueError(f"searched: given {self.searched}; allowed: from passed and void to episodes")
+        if self.continued >= max(self.passed, 1):
+            raise ValueError(f"continued: given {self.continued}; allowed: fewer than passed")
+        if self.busy > self.episodes:
+            raise ValueError(f"busy: given {self.busy}; allowed: at most episodes")
+        if set(self.void) - set(self.void_reasons):
+            raise ValueError("void_reasons: given too few; allowed: one for each cause in void")
+        if 0 in self.planted.values() or self.caught - self.planted:
+            raise ValueError("planted: given 0, or fewer than were caught; allowed: more")
+        return self
+
+    def __add__(self, other: Totals) -> Totals:
+        sums = {name: value + getattr(other, name) for name, value in self if name != "void_reasons"}
+        return Totals.model_construct(**sums, void_reasons=other.void_reasons | self.void_reasons)

@@ -1,0 +1,49 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One episode of a campaign, and why it is run."""
+
+from __future__ import annotations
+
+from typing import Literal, NamedTuple
+
+from pydantic import BaseModel
+
+from .fault_plan import FaultPlan
+from .outcome import Outcome
+
+Purpose = Literal["measure", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
+"""`retry` is for the unfinished finding of another release, `repeat` for a hang."""
+
+
+class Trial(NamedTuple):
+    """Why an episode is run; a certificate also runs its plan `without` the fault of each number."""
+
+    purpose: Purpose
+    plan: FaultPlan
+    kind: str = ""
+    without: int = 0
+
+    @property
+    def searches(self) -> bool:
+        """Whether it looks for new failures, and so counts towards a pass."""
+        return self.purpose in ("measure", "search")
+
+
+class Episode(BaseModel):
+    """One run of a campaign; the plan of a search's episode follows from its `round`."""
+
+    number: int
+    trial: Trial
+    seed: int
+    round: int | None = None
+    at_s: float = 0.0
+    took_s: float = 0.0
+    """For how long it kept its lab busy."""
+    follows: int = 0
+    """The number of the episode before it in its chain; 0 after a reset."""
+    outcome: Outcome = Outcome()
+
+    @property
+    def plan(self) -> FaultPlan:
+        """The plan that is run."""
+        return self.trial.plan.without(self.trial.without)
