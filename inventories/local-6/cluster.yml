@@ -6,6 +6,7 @@ provider: container
 node_count: 6
 topology: mesh
 partition_tolerance: true
+allow_outages: true
 subnet: 10.77.16.0/24
 applications: [etcd]
 resource_limits:

@@ -6,6 +6,7 @@ provider: container
 node_count: 3
 topology: mesh
 partition_tolerance: true
+allow_outages: true
 subnet: 10.77.60.0/24
 applications: [minikv]
 resource_limits:

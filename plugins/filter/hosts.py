@@ -30,6 +30,7 @@ def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[st
             "pids": hostvars[name]["testbed_pids"],
             "cpu_weight": hostvars[name].get("testbed_cpu_weight"),
             "disk_bytes": hostvars[name].get("testbed_disk_bytes"),
+            "default_disk_bytes": hostvars[name].get("testbed_default_disk_bytes"),
         }
         for name in names
     ]

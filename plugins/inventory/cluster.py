@@ -62,6 +62,13 @@ options:
       - Available on all hosts as the variable C(testbed_partition_tolerance).
     type: raw
     default: true
+  allow_outages:
+    description:
+      - Whether a search may take down more nodes than O(partition_tolerance), up to all of them.
+      - A container that is created without the resource limit C(disk) then gets a disk of 4G for power cuts.
+      - Available on all hosts as the variable C(testbed_allow_outages).
+    type: bool
+    default: false
   max_rate:
     description:
       - The most operations per second that the observers can send. A scenario with a higher rate is limited
@@ -117,8 +124,8 @@ options:
   resource_limits:
     description:
       - Limits of every node, C(memory) (such as C(512M)), C(cpus), C(pids) and C(disk) (such as C(1G)).
-      - Without C(disk) the nodes write to this machine's own file system, and disk-filling faults are
-        refused.
+      - Without C(disk) or O(allow_outages) the nodes write to this machine's own file system, and
+        disk-filling faults are refused.
     type: dict
     default: {}
   network_latency:

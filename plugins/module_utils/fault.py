@@ -45,6 +45,9 @@ class ClusterView:
     - `max_rate`: the most operations per second that all observers together can send.
     - `min_operation_timeout_s`: the shortest timeout of an operation.
     - `scrape_interval_s`: time between two scrapes of the nodes' metrics.
+    - `allow_outages`: a search may take more nodes down than `max_down`.
+    - `volatile`: the systems that keep no data while a majority of their nodes is down.
+    - `own_disks`: the containers that have a disk of their own, or will be created with one.
     """
 
     testbed_id: str
@@ -77,6 +80,9 @@ class ClusterView:
     secrets: Collection[str] = ()
     exit_rules: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     promises: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    allow_outages: bool = False
+    volatile: Collection[str] = ()
+    own_disks: Collection[str] = ()
 
     @property
     def jobs(self) -> set[str]:
@@ -159,7 +165,7 @@ class Context:
     in_episode: bool = False
 
 
-NODE, NETWORK, UNIT = "node", "network", "unit"
+NODE, NETWORK, UNIT, POWER = "node", "network", "unit", "power"
 
 
 class Fault:
@@ -176,7 +182,8 @@ class Fault:
     # Whether its effect survives a reboot of the node.
     survives_reboot: ClassVar[bool] = False
     # After the fault ends, a probe checks that the node has recovered. `probe_needs` is what that probe
-    # relies on, `disables` what this fault takes away from the probes of other faults: NODE, NETWORK or UNIT.
+    # relies on, `disables` what this fault takes away from the probes of other faults: NODE, NETWORK or UNIT;
+    # also POWER if it switches the node off.
     probe_needs: ClassVar[str] = NODE
     disables: ClassVar[Collection[str]] = ()
     # Whether a node that it takes down counts as up from its end, and not only some seconds later.

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Callable, Optional
 
 Keys = Mapping[str, Any]
@@ -27,6 +27,8 @@ class Variant:
     - `fewest_members`: the size of the smallest system in which it means something.
     - `count`: returns the number of its nodes from that of the members.
     - `aim`: returns the keys that name its nodes, from these and the other members; by default `nodes`.
+    - `is_outage`: it takes a majority or all members down, which the cluster and the system must allow.
+    - `needs`: returns why it cannot be drawn on a node, from the `ClusterView` and the node; empty if it can.
     """
 
     name: str
@@ -40,6 +42,20 @@ class Variant:
     fewest_members: int = 1
     count: Callable[[int], int] = lambda _members: 1
     aim: Optional[Callable[[list[str], list[str]], Keys]] = None
+    is_outage: bool = False
+    needs: Callable[[Any, str], str] = lambda _cluster, _node: ""
+
+    def with_outages(self) -> tuple[Variant, Variant, Variant]:
+        """Return this variant of one node, and the same for a majority and for all members."""
+        majority = replace(
+            self, name=f"{self.name}-majority", weaker=self.name, chance=SOMETIMES, fewest_members=3,
+            count=lambda members: members // 2 + 1, is_outage=True,
+        )  # fmt: skip
+        every = replace(
+            majority, name=f"{self.name}-all", weaker=majority.name, fewest_members=2,
+            count=lambda members: members,
+        )  # fmt: skip
+        return self, majority, every
 
 
 def levels(key: str, *values: Any, **same: Any) -> list[Keys]:

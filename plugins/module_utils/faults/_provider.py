@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..fault import Targets
+from ..fault import ClusterView, Targets
 from ..linux import own_limits
 
 NO_DISK = "this node has no disk of its own (resource limit disk)"
@@ -35,6 +35,15 @@ def programs(params: dict[str, Any], targets: Targets, cannot: str) -> dict[str,
             f"action: given {params['action']!r} for {', '.join(others)}; allowed: nothing, as {cannot}"
         )
     return {name: dict(params) for name in targets.chosen}
+
+
+def missing_disk(cluster: ClusterView, node: str) -> str:
+    """Return why a search draws no fault of a container's disk on a node; empty if it may. Pure."""
+    if cluster.provider.get(node) != "container" or node in cluster.own_disks:
+        return ""
+    if cluster.allow_outages:
+        return "the nodes were created without a disk of their own; `testbed down && testbed up` adds it"
+    return "the nodes have no disk of their own: resource_limits.disk in cluster.yml"
 
 
 def own_disk_problems(limit: bool) -> list[str]:

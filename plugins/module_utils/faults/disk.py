@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 from ..fault import NETWORK, NODE, UNIT, Fault, Row, Targets
 from ..fault_variant import Variant, levels
 from ..values import Parameter, choice, whole
-from ._provider import own_disk_problems, programs
+from ._provider import missing_disk, own_disk_problems, programs
 
 NO_HAND = "not supported for this provider"
 # cgroup v2 does not accept a limit of one operation per second.
@@ -44,7 +44,7 @@ class Disk(Fault):
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
             "slow-disk", "the disk of {nodes} slowed to {iops} operations/s",
-            levels("iops", 100, 50, 20, action="slow"), shortest_s=4, hidden_by=[NODE],
+            levels("iops", 100, 50, 20, action="slow"), shortest_s=4, hidden_by=[NODE], needs=missing_disk,
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

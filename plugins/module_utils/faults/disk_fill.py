@@ -25,6 +25,7 @@ from ..fault_variant import Variant
 from ..linux import own_limits
 from ..paths import CONTAINER
 from ..values import Parameter, choice, percentage, text
+from ._provider import missing_disk
 
 PREFIX = ".foundation-testbed-"
 DEFAULT_PATH = "/var/lib"
@@ -144,8 +145,11 @@ class DiskFill(Fault):
     survives_reboot: ClassVar[bool] = True
     disables: ClassVar[Collection[str]] = (UNIT,)
     variants: ClassVar[Sequence[Variant]] = (
-        Variant("full-disk", "the disk of {nodes} full", [{"target": 100}], shortest_s=2, hidden_by=[UNIT]),
-    )
+        Variant(
+            "full-disk", "the disk of {nodes} full", [{"target": 100}], shortest_s=2, hidden_by=[UNIT],
+            needs=missing_disk,
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "disk filled to a percentage",

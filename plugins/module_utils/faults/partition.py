@@ -15,7 +15,7 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
-from ..fault import NETWORK, Context, Fault, Row, Targets
+from ..fault import NETWORK, POWER, Context, Fault, Row, Targets
 from ..fault_variant import OFTEN, SOMETIMES, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
@@ -68,23 +68,28 @@ class Partition(Fault):
     whole_jitter: ClassVar[bool] = True  # so that a seed keeps giving the same plan
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
+    # The nodes that a variant is aimed at prove it, so they must keep their power; all others may lose it.
     variants: ClassVar[Sequence[Variant]] = (
-        Variant("isolate", "{nodes} cut off", [{"shape": "alone"}], chance=OFTEN, fewest_members=2),
         Variant(
-            "split", "{nodes} cut off together", [{}], "isolate", OFTEN, fewest_members=4,
+            "isolate", "{nodes} cut off", [{"shape": "alone"}], chance=OFTEN, hidden_by=[POWER],
+            fewest_members=2,
+        ),
+        Variant(
+            "split", "{nodes} cut off together", [{}], "isolate", OFTEN, hidden_by=[POWER], fewest_members=4,
             count=lambda members: members // 2, aim=lambda few, rest: {"groups": {"rest": rest, "few": few}},
         ),
         Variant(
-            "cut", "{nodes} cut off from each other", [{}], chance=SOMETIMES, fewest_members=3,
-            count=lambda _members: 2, aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
+            "cut", "{nodes} cut off from each other", [{}], chance=SOMETIMES, hidden_by=[POWER],
+            fewest_members=3, count=lambda _members: 2,
+            aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
         ),
         Variant(
-            "mute", "{nodes} unable to send", [{"shape": "one_way"}], chance=SOMETIMES, fewest_members=2,
-            aim=lambda one, rest: {"groups": {"from": one, "to": rest}},
+            "mute", "{nodes} unable to send", [{"shape": "one_way"}], chance=SOMETIMES, hidden_by=[POWER],
+            fewest_members=2, aim=lambda one, rest: {"groups": {"from": one, "to": rest}},
         ),
         Variant(
-            "deafen", "{nodes} unable to receive", [{"shape": "one_way"}], chance=SOMETIMES, fewest_members=2,
-            aim=lambda one, rest: {"groups": {"from": rest, "to": one}},
+            "deafen", "{nodes} unable to receive", [{"shape": "one_way"}], chance=SOMETIMES,
+            hidden_by=[POWER], fewest_members=2, aim=lambda one, rest: {"groups": {"from": rest, "to": one}},
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

@@ -12,10 +12,10 @@ import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from ..fault import NETWORK, NODE, UNIT, Fault, Row, Targets
-from ..fault_variant import SOMETIMES, Variant
+from ..fault import NETWORK, NODE, POWER, UNIT, Fault, Row, Targets
+from ..fault_variant import OFTEN, Variant
 from ..values import Parameter, choice, described, flag
-from ._provider import named, own_disk_problems
+from ._provider import missing_disk, named, own_disk_problems
 from ._switches import OWN_KERNEL, refusal
 
 ACTIONS = ("crash", "reboot", "off", "panic")
@@ -49,15 +49,15 @@ class Power(Fault):
             flag, "crash, off: whether the node's own disk loses writes that were not fsynced", False
         ),
     }
-    disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT)
+    disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT, POWER)
     variants: ClassVar[Sequence[Variant]] = (
-        Variant(
-            "crash", "the power of {nodes} cut", [{"action": "crash", "lose_unsynced": True}], "kill",
-            SOMETIMES, providers=["container"], shortest_s=4, hidden_by=[NETWORK, UNIT],
-        ),
+        *Variant(
+            "crash", "the power of {nodes} cut", [{"action": "off", "lose_unsynced": True}], "kill",
+            OFTEN, providers=["container"], shortest_s=2, hidden_by=[UNIT], needs=missing_disk,
+        ).with_outages(),
         Variant(
             "reboot", "{nodes} rebooted", [{"action": "reboot"}], "kill", shortest_s=8,
-            hidden_by=[NETWORK, UNIT],
+            hidden_by=[UNIT],
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

@@ -84,9 +84,9 @@ class ProcessFault(Fault):
     disables: ClassVar[Collection[str]] = (UNIT,)
     variants: ClassVar[Sequence[Variant]] = (
         Variant("pause", "{nodes} paused", [{"action": "pause"}], chance=OFTEN, hidden_by=[UNIT]),
-        Variant(
+        *Variant(
             "kill", "{nodes} killed", [{"action": "kill", "hold": True}], "pause", OFTEN, hidden_by=[UNIT]
-        ),
+        ).with_outages(),
         Variant(
             "terminate", "{nodes} terminated", [{"action": "terminate", "hold": True}], "pause", shortest_s=2,
             hidden_by=[UNIT],

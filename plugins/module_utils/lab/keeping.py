@@ -33,16 +33,26 @@ PACKAGES_ONLY = ("applications", "system.yml")
 
 @dataclass(frozen=True)
 class Wanted:
-    """A node as the inventory describes it; it cannot work without `packages`."""
+    """A node as the inventory describes it; it cannot work without `packages`.
+
+    `default_disk_bytes`: the disk that it gets when it is created, if `spec` has none.
+    """
 
     spec: NodeSpec
     declared: Declared
     packages: frozenset[str]
+    default_disk_bytes: Optional[int] = None
 
     @property
     def request(self) -> dict[str, Any]:
-        """What the lab records of it, to tell later who changed its images."""
-        return {"images": list(self.spec.images), "declared": dict(self.declared)}
+        """What the lab records of it, to tell later who changed its images and who chose its disk."""
+        disk = {} if self.spec.disk_bytes else {"any_disk": True}
+        return {"images": list(self.spec.images), "declared": dict(self.declared), **disk}
+
+    @property
+    def fresh(self) -> NodeSpec:
+        """What a new node is made from."""
+        return replace(self.spec, disk_bytes=self.spec.disk_bytes or self.default_disk_bytes)
 
 
 @dataclass(frozen=True)
@@ -80,10 +90,13 @@ def decide(
         name, old = node.spec.name, existing.get(node.spec.name)
         if old and (changes := _changes(node, old)):
             lost[name] = f"{listed(changes)} changed"
-        if old is None or name in lost or old.identity["images"] == list(node.spec.images):
-            decision.specs.append(node.spec)
+        if old is None or name in lost:
+            decision.specs.append(node.fresh)
             continue
-        decision.specs.append(replace(node.spec, images=tuple(old.identity["images"])))
+        images = tuple(old.identity["images"])
+        decision.specs.append(replace(node.spec, images=images, disk_bytes=_disk(node, old)))
+        if images == node.spec.images:
+            continue
         if problem := _unfit(node, old, content(old.identity["images"])):
             problems[name] = problem
         elif old.request is None or old.request["images"] != node.request["images"]:
@@ -99,11 +112,18 @@ def decide(
 
 def _changes(node: Wanted, old: Existing) -> list[str]:
     """Return the user's changes that need a new node."""
-    identity = node.spec.identity()
+    identity = {**node.spec.identity(), "disk_bytes": _disk(node, old)}
     changes = [words for key, words in FIXED.items() if identity[key] != old.identity.get(key)]
     if old.request and identity["images"] not in (old.identity["images"], old.request["images"]):
         changes += _different(node.declared, old.request["declared"])
     return list(dict.fromkeys(changes))
+
+
+def _disk(node: Wanted, old: Existing) -> Optional[int]:
+    """Return the disk for an existing node: the given one, else its own, unless the user took that away."""
+    own: Optional[int] = old.identity.get("disk_bytes")
+    is_default = own == node.default_disk_bytes or (old.request or {}).get("any_disk")
+    return node.spec.disk_bytes or (own if is_default else None)
 
 
 def _unfit(node: Wanted, old: Existing, content: Content) -> str:

@@ -68,6 +68,7 @@ def wanted_nodes(params: dict[str, Any]) -> list[Wanted]:
             frozenset(
                 map(package_name, set(node.get("packages", ())) - set(node.get("optional_packages", ())))
             ),
+            int(node.get("default_disk_bytes") or 0) or None,
         )
         for spec, node in zip(node_specs(params), params["nodes"])
     ]

@@ -125,6 +125,7 @@ class Cluster(HandWritten):
     links: list[LinkOrPair] | None = None
     hub: HostName | None = None
     partition_tolerance: Tolerance = True
+    allow_outages: bool = False
     max_rate: Annotated[float, Field(gt=0, le=20000)] | None = None
     min_operation_timeout: Duration | None = None
     scrape_interval: Annotated[Duration, AfterValidator(_scrape_interval)] = 1.0

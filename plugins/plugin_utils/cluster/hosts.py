@@ -27,6 +27,8 @@ OBSERVER_PACKAGES = ("prometheus", EXPORTER_PACKAGE)
 
 DEFAULT_LIMITS = ResourceLimits.model_validate({"memory": "512M", "cpus": 1.0, "pids": 512})
 DEFAULT_OBSERVER_LIMITS = ResourceLimits.model_validate({"memory": "1G"}).over(DEFAULT_LIMITS)
+DEFAULT_DISK_BYTES = 4 * 2**30
+"""The disk of a container that is created with `allow_outages`; its file is sparse."""
 OBSERVER_CPU_WEIGHT = 800
 """Nodes have 100. A load generator that waits for a CPU would measure its own delay."""
 
@@ -87,6 +89,8 @@ def expand(
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})
         host["vars"]["testbed_image"] = cluster.image.given | node.image.given
+        if cluster.allow_outages and cluster.provider == "container":
+            host["vars"]["testbed_default_disk_bytes"] = DEFAULT_DISK_BYTES
         hosts.append(host)
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
@@ -147,6 +151,7 @@ def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
         "testbed_state_dir": state_dir,
         **shared_vars(cluster.laid_out),
         "testbed_partition_tolerance": cluster.tolerated_nodes,
+        "testbed_allow_outages": cluster.allow_outages,
         "testbed_max_rate": cluster.max_rate,
         "testbed_min_operation_timeout_s": cluster.min_operation_timeout,
         "testbed_scrape_interval_s": cluster.scrape_interval,

@@ -95,6 +95,7 @@ class System(HandWritten):
     allowed_crashes: list[AllowedCrash] = Field(default=[])
     data_paths: list[str] = Field(default=[])
     config_paths: list[str] = Field(default=[])
+    durable: bool = True
     self_contained: bool = False
     reset: list[ResetStep] = Field(default=[])
     recovery_step: Annotated[str, AfterValidator(_command)] = ""

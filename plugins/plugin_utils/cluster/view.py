@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import math
+import os
 import socket
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.lab.paths import LabPaths
 from ..inputs.validation import InputError
 from .client_values import scenario_secrets
 from .monitoring import system_series
@@ -75,7 +78,23 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         max_rate=float(first.get("testbed_max_rate") or math.inf),
         min_operation_timeout_s=float(first.get("testbed_min_operation_timeout_s") or 0.0),
         scrape_interval_s=float(first.get("testbed_scrape_interval_s", 1.0)),
+        allow_outages=bool(first.get("testbed_allow_outages")),
+        volatile=[system for system, each in descriptions.items() if not each.durable],
+        own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],
     )
+
+
+def _has_own_disk(name: str, variables: Mapping[str, Any]) -> bool:
+    """Return whether a node has a disk or will get one; a node that exists gets none by default."""
+    if variables["testbed_provider"] != "container" or "testbed_state_dir" not in variables:
+        return False
+    paths = LabPaths(Path(variables["testbed_state_dir"]), str(variables["testbed_id"])).node(name)
+    if variables.get("testbed_disk_bytes"):
+        return True
+    # These are false for a user who may not look into the lab's folder.
+    if os.access(paths.spec, os.F_OK):
+        return os.access(paths.disk_image, os.F_OK)
+    return bool(variables.get("testbed_default_disk_bytes"))
 
 
 def _groups(groups: Mapping[str, list[str]], nodes: list[str]) -> dict[str, list[str]]:

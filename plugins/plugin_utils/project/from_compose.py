@@ -37,6 +37,7 @@ testbed_id: {name}
 subnet: none # each cluster on this machine needs its own
 applications: [{name}]
 partition_tolerance: {tolerance} # how many nodes faults may take down at once
+allow_outages: true # a search may take all nodes down
 resource_limits: {{memory: 1G, disk: 2G}} # FILL IN: of each node; a JVM often needs more
 """
 

@@ -58,7 +58,8 @@ def node_part(system: str, variables: Mapping[str, Any]) -> Spec:
         "hosts": variables["testbed_host_lines"],  # a container keeps the /etc/hosts that it started with
         "opens_low_ports": variables["testbed_provider"] != "baremetal",
         # A node without a disk of its own loses nothing in a power cut, and would sync that of this machine.
-        "sync": variables["testbed_provider"] != "container" or bool(variables["testbed_disk_bytes"]),
+        "sync": variables["testbed_provider"] != "container"
+        or bool(variables["testbed_disk_bytes"] or variables.get("testbed_default_disk_bytes")),
     }
 
 

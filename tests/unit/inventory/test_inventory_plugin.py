@@ -106,6 +106,7 @@ def test_lab_nodes_are_the_options_of_the_container_modules():
             "etcd-client", "etcd-server", "prometheus-node-exporter", "python3-httptools", "python3-uvloop"
         ],
         "memory_bytes": 512 * 2**20, "cpus": 1.0, "pids": 512, "cpu_weight": None, "disk_bytes": 2**30,
+        "default_disk_bytes": 4 * 2**30,
     }  # fmt: skip
 
 
