@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/galera -mindepth 1 -delete
   - in_order: sh -e /etc/mysql/first-start.sh
+chain_episodes: true
 workloads: [register, list_append, set]
 states: [leader]
 options:

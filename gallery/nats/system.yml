@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/nats -mindepth 1 -delete
   - systemctl start nats-server.service
+chain_episodes: true
 workloads: [set]
 states: [leader]
 options:

@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/patroni /var/lib/etcd -mindepth 1 -delete
   - systemctl start etcd.service patroni.service
+chain_episodes: true
 workloads: [set]
 states: [leader]
 send_to: leader

@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/postgres -mindepth 1 -delete
   - systemctl start postgres.service
+chain_episodes: true
 workloads: [list_append, set]
 states: [leader]
 options:

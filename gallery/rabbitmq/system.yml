@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/rabbitmq/mnesia /var/log/rabbitmq -mindepth 1 -delete
   - in_order: systemctl start rabbitmq-server.service
+chain_episodes: true
 workloads: [queue] # no state `leader`: each queue has its own
 client:
   type: amqp

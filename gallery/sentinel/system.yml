@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/redis -mindepth 1 -delete
   - in_order: systemctl start redis-server.service redis-sentinel.service
+chain_episodes: true
 workloads: [set, counter]
 states: [leader]
 send_to: leader

@@ -12,6 +12,7 @@ reset:
   - kill
   - rm -rf /var/lib/zookeeper/version-2
   - systemctl start zookeeper.service
+chain_episodes: true
 workloads: [register]
 states: [leader]
 client_options:

@@ -37,6 +37,7 @@ class ClusterView:
     - `exit_rules`: what the `system.yml` of each system says about exits.
     - `described`: the `system.yml` of each system that has a ready-made client.
     - `promises`: by system, the promise that its `system.yml` names for a workload.
+    - `chaining`: the systems whose episodes may follow each other without a reset.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
     - `groups`: the inventory's groups, with their nodes.
@@ -73,6 +74,7 @@ class ClusterView:
     warnings: Mapping[str, Sequence[str]] = field(default_factory=dict)
     described: Mapping[str, Any] = field(default_factory=dict)
     sends_to_leader: Collection[str] = ()
+    chaining: Collection[str] = ()
     containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
     secrets: Collection[str] = ()
     exit_rules: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)

@@ -85,10 +85,14 @@ class Workload:
     """The promises that its checks know, by name; the first one is the default."""
     promise: ClassVar[Optional[str]] = None
     """The promise that the scenario names, if any; `promising` sets it."""
+    can_be_chained: ClassVar[bool] = False
+    """Whether it works on a system that holds other keys from earlier episodes. It is not inherited."""
 
     def __init_subclass__(cls) -> None:
         """Keep a subclass with checks of its own from inheriting promises that they would ignore."""
         super().__init_subclass__()
+        if not vars(cls).keys() & {"can_be_chained", "promise"}:
+            cls.can_be_chained = False
         if "promises" not in vars(cls) and vars(cls).keys() & {"checkers", "model"}:
             cls.promises = {}
 

@@ -21,6 +21,7 @@ reset:
   - kill
   - find /var/lib/etcd -mindepth 1 -delete
   - in_order: systemctl start --no-block etcd.service # members that start together split the first vote
+chain_episodes: true
 ports: {client: 2379, peer: 2380}
 workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
 states: [leader, revision, term, lag]

@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/minikv -mindepth 1 -delete
   - systemctl start minikv.service
+chain_episodes: true
 workloads: [register, set]
 states: [leader]
 options:

@@ -9,6 +9,7 @@ reset:
   - find /var/lib/mysql -mindepth 1 -delete
   - mariadb-install-db --user=mysql --skip-test-db
   - systemctl start mariadb.service
+chain_episodes: true
 workloads: [register, bank]
 client:
   type: sql

@@ -11,6 +11,7 @@ reset:
   - runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb --locale=C.UTF-8 /var/lib/postgresql/15/main
   - systemctl start postgresql@15-main.service
   - psql --username=postgres --set=ON_ERROR_STOP=1 --file=/etc/postgresql/testbed.sql
+chain_episodes: true
 workloads: [register, bank, list_append]
 states: [leader]
 client:

@@ -8,6 +8,7 @@ reset:
   - kill
   - find /var/lib/rabbitmq/mnesia -mindepth 1 -delete
   - systemctl start rabbitmq-server.service
+chain_episodes: true
 workloads: [queue]
 client:
   type: amqp

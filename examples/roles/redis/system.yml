@@ -8,6 +8,7 @@ reset:
   - kill
   - find /var/lib/redis -mindepth 1 -delete
   - systemctl start redis-server.service
+chain_episodes: true
 workloads: [register, set, queue, counter, unique_ids]
 client:
   type: redis

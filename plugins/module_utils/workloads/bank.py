@@ -29,6 +29,7 @@ class Bank(Workload):
     refusals = frozenset({"insufficient_funds", "conflict"})
     final_read = "balances"
     initial = {}
+    can_be_chained = True
     criteria = {
         "bank-balances": "Banks where money was created, destroyed or overdrawn, or where a read returned "
         "balances that the accounts never had together."

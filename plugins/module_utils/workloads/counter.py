@@ -23,6 +23,7 @@ class Counter(Workload):
     refusals = frozenset({"conflict"})
     final_read = "count"
     initial = 0
+    can_be_chained = True
     criteria = {
         "linearizable-counter": "Counters that lost an increment, counted too many, or returned an old "
         "number. Unknown if a counter was not read at the end."

@@ -35,6 +35,7 @@ class ListAppend(Workload):
     refusals = frozenset({"conflict"})
     final_read = "txn"
     initial = dict.fromkeys(LISTS, ())
+    can_be_chained = True
     criteria = {
         "transaction-isolation": "Groups of lists whose transactions were not isolated as the system "
         "promises. Unknown if no element was read."

@@ -20,6 +20,7 @@ class Lock(Workload):
     read_only = returns_value = frozenset()
     refusals = frozenset({"held", "not_held"})
     ignores = frozenset({"final_read_timeout"})
+    can_be_chained = True
     criteria = {
         "mutual-exclusion": "Locks that two holders had at once, or that a holder lost. Unknown if no "
         "lock was acquired."

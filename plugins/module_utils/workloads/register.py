@@ -45,6 +45,7 @@ class Register(Workload):
     mix = {"read": 0.5, "write": 0.3, "cas": 0.2}
     read_only = returns_value = frozenset({"read"})
     refusals = frozenset({"mismatch"})
+    can_be_chained = True
     criteria = {"linearizable-register": "Keys whose history is not linearizable."}
     model = RegisterModel()
     promises = {

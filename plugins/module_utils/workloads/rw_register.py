@@ -26,6 +26,7 @@ class RwRegister(ListAppend):
     returns_value = frozenset({"rw_txn"})
     final_read = "rw_txn"
     initial = dict.fromkeys(LISTS)
+    can_be_chained = True
     criteria = {
         "register-isolation": "Groups of registers whose transactions were not isolated as the system "
         "promises. Unknown if no written value was read."

@@ -22,6 +22,7 @@ class Set(Workload):
     read_only = returns_value = frozenset({"elements"})
     final_read = "elements"
     initial = ()
+    can_be_chained = True
     criteria = {
         "linearizable-set": "Sets with an element that was lost, stale, returned twice or never added. "
         "Unknown if an element was never read."

@@ -19,6 +19,7 @@ class UniqueIds(Workload):
     read_only = frozenset()
     returns_value = frozenset({"new_id"})
     ignores = frozenset({"final_read_timeout"})
+    can_be_chained = True
     criteria = {"unique-ids": "Sources that returned an id twice. Unknown if there was no id."}
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:

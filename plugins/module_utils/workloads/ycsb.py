@@ -63,6 +63,7 @@ class Ycsb(Workload):
     }  # fmt: skip
     read_only = returns_value = frozenset({"read_record", "scan"})
     final_read = "read_record"
+    can_be_chained = True
     criteria = {"linearizable-record": "Records that were damaged, or whose history is not linearizable."}
     model = RecordModel()
     ignores = frozenset({"operations_per_key"})

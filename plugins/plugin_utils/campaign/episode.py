@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run one episode in one lab: reset the system, carry out the plan, judge the records."""
+"""Run one episode in one lab: reset the system or continue a chain, carry out the plan, judge the records."""
 
 from __future__ import annotations
 
@@ -39,10 +39,12 @@ from ..plan.compiler import compile_plan, plan_text
 from ..plan.programs import faults_to_check
 from ..records import run_folder
 from ..records.plan import Plan
-from ..records.run_records import write_text
+from ..records.results import Results
+from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState
 from ..scenario.scenario import Scenario
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
+from .chain import Chain, can_be_chained, ends_chain
 
 ScenarioData = Mapping[str, Any]
 
@@ -88,6 +90,7 @@ class Lab:
     """Deploys all roles, with role variables for one system; raises LabUnusable."""
     _last: Run | None = None
     _is_outdated: bool = False
+    _chain: Chain | None = None
 
     def check(self, scenario: ScenarioData, samples: Mapping[str, ScenarioData]) -> dict[str, str]:
         """Return why hosts cannot apply the faults of a sample; raises LabUnusable if they refuse any run."""
@@ -111,17 +114,31 @@ class Lab:
             if answer.get("objection")
         }
 
-    def run(self, name: str, scenario: ScenarioData, plant: bool) -> tuple[Outcome, Path]:
-        """Return the outcome of an episode, and its records until the next one; raises LabUnusable."""
+    def run(self, name: str, scenario: ScenarioData, plant: bool, most: int = 1) -> tuple[Outcome, Path]:
+        """Return the outcome of an episode, and its records until the next one; raises LabUnusable.
+
+        If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
+        """
+        chain, self._chain = self._chain, None
         run = self._create(name, scenario)
-        problems = self._reset(run)
-        if problems and self._is_outdated:  # the reset may need the new role
+        most = most if can_be_chained(run.plan, self.cluster) else 1
+        if not (chain and most > 1 and chain.admits(run.plan)):
+            chain = None
+        problems = self._reset(run, erase=not chain)
+        if problems and self._is_outdated and not chain:  # the reset may need the new role
             problems = self._deploy_and_reset(run)
         while not problems and not carry_out(run, self.hosts, self.user):
-            problems = self._deploy_and_reset(run)
-        if problems:
-            return Outcome(void=UNHEALTHY, reason=printable(problems[0])), run.folder
-        return unstarted(run.state) or _judge(run, plant), run.folder
+            chain, problems = None, self._deploy_and_reset(run)
+        outcome = Outcome(void=UNHEALTHY, reason=printable(problems[0])) if problems else unstarted(run.state)
+        if outcome is None:
+            results, records = _judge(run, plant)
+            outcome, left = outcome_of(results, records), (chain.left if chain else most) - 1
+            if left and not ends_chain(outcome, results, records):
+                self._chain = Chain(run.plan, left)
+        elif chain:
+            outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
+        outcome.follows = chain.last.scenario.name if chain else ""
+        return outcome, run.folder
 
     def restore(self) -> None:
         """Leave the system as `testbed up` would: without the options and the damage of the last episode."""
@@ -137,10 +154,11 @@ class Lab:
         self.deploy(run.plan.scenario.system, run.plan.role_variables)
         return self._reset(run)
 
-    def _reset(self, run: Run) -> list[str]:
+    def _reset(self, run: Run, erase: bool = True) -> list[str]:
+        """Make sure that no host is taken, and `erase` the data; returns the problems."""
         previous, self._last = self._last.name if self._last else None, run
         try:
-            return reset(run, self.hosts, self.reset_steps, previous)
+            return reset(run, self.hosts, self.reset_steps if erase else (), previous)
         except Taken as error:
             self._last = None
             raise LabUnusable(str(error)) from None
@@ -164,7 +182,7 @@ def _ask_for_objection(plan: Plan, _run: Run, host: Host) -> Answer:
     return host.ask("objection", {"faults": faults_to_check(plan, host.name)})
 
 
-def _judge(run: Run, plant: bool) -> Outcome:
+def _judge(run: Run, plant: bool) -> tuple[Results, RunRecords]:
     run_folder.merge(run.folder, monitored=False)
     with run.editing() as state:
         state.begin_step(None)
@@ -172,4 +190,4 @@ def _judge(run: Run, plant: bool) -> Outcome:
     results, records = judge(run.folder, plant=plant)
     if not state.stopped and any(entry.get("message") == STOPPED_EARLY for entry in records.ledger):
         raise LabUnusable(results.aborted or "An episode was ended on its nodes, as by `testbed heal`.")
-    return outcome_of(results, records)
+    return results, records

@@ -36,6 +36,8 @@ class Job:
     about: Any
     plant: bool = False
     alone: bool = False
+    chain: int = 1
+    """The most episodes between two resets. Above 1, it continues its lab's chain if that is open."""
 
 
 class Work(Protocol):
@@ -63,7 +65,7 @@ class _Slot:
 
     def start(self, job: Job) -> None:
         self.job = job
-        self.process.call("run", job.name, job.scenario, job.plant)
+        self.process.call("run", job.name, job.scenario, job.plant, job.chain)
 
 
 class Labs:
@@ -172,7 +174,10 @@ class Labs:
         if job:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)
-            slot.broken = slot.broken + 1 if outcome.void in BROKEN else 0
+            if outcome.void not in BROKEN:
+                slot.broken = 0
+            elif not outcome.follows:  # else a reset may still help
+                slot.broken += 1
             if slot.broken >= MOST_BROKEN:
                 raise LabUnusable(
                     f"{MOST_BROKEN} episodes in a row were void: {outcome.reason}", BROKEN[outcome.void]

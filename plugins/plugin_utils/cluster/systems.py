@@ -97,6 +97,7 @@ class System(HandWritten):
     config_paths: list[str] = Field(default=[])
     self_contained: bool = False
     reset: list[ResetStep] = Field(default=[])
+    chain_episodes: bool = False
     recovery_step: Annotated[str, AfterValidator(_command)] = ""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]

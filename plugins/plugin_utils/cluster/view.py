@@ -50,6 +50,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         operations={system: each.client.described for system, each in descriptions.items() if each.client},
         described={system: each for system, each in descriptions.items() if each.client},
         sends_to_leader=[system for system, each in descriptions.items() if each.send_to == "leader"],
+        chaining=[system for system, each in descriptions.items() if each.chain_episodes],
         promises={system: each.promises for system, each in descriptions.items()},
         secrets=scenario_secrets(hostvars[name] for name in (*nodes, *observers)),
         warnings={system: description.warnings for system, description in descriptions.items()},

@@ -39,7 +39,8 @@ def reset(run: Run, hosts: Hosts, steps: Sequence[ResetStep], previous: str | No
         for names in [[name] for name in step.commands] if step.in_order else [list(step.commands)]:
             if not any(map(problem_of, answers.values())):
                 answers = hosts.each(partial(_take_first, steps[place:]), run, names)
-    return [f"{name} was not reset: {problem_of(each)}" for name, each in answers.items() if problem_of(each)]
+    what = "was not reset" if steps else "is not ready"
+    return [f"{name} {what}: {problem_of(each)}" for name, each in answers.items() if problem_of(each)]
 
 
 def _take_first(steps: Sequence[ResetStep], _run: Run, host: Host) -> Answer:

@@ -48,6 +48,8 @@ class Outcome(BaseModel):
     """Whether a part of the recovery, such as a replica's reads, could not be checked."""
     exits: int = 0
     """How often servers exited without a fault as the cause, and without failing the episode."""
+    follows: str = ""
+    """The name of the episode just before it in the same chain; empty after a reset."""
 
     @property
     def hung(self) -> bool:

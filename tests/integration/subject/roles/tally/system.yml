@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/tally -mindepth 1 -delete
   - systemctl start tally.service
+chain_episodes: true
 workloads: [set]
 states: [leader]
 send_to: leader
