@@ -87,6 +87,8 @@ class Workload:
     """The promise that the scenario names, if any; `promising` sets it."""
     can_be_chained: ClassVar[bool] = False
     """Whether it works on a system that holds other keys from earlier episodes. It is not inherited."""
+    retention: ClassVar[Any] = None
+    """What a key must still hold in later episodes (`retention.py`); with None, it is not read again."""
 
     def __init_subclass__(cls) -> None:
         """Keep a subclass with checks of its own from inheriting promises that they would ignore."""
@@ -167,6 +169,12 @@ class Workload:
     def terms(cls) -> Promise:
         """Return what the chosen promise means."""
         return cls.promises.get(cls.promise or "", Promise("the default"))
+
+    @classmethod
+    def forbids_losses(cls) -> bool:
+        """Whether the chosen promise demands that an acknowledged write is kept."""
+        forbids = cls.terms().forbids
+        return forbids is None or LOSSES[0] in forbids
 
     @classmethod
     def answers(cls, outcome: str, error: Optional[str]) -> bool:

@@ -42,8 +42,10 @@ def mark(clock: RunClock, with_units: bool = False) -> Mark:
     }
 
 
-def record_exits(folder: Path, ledger: Ledger, units: Sequence[str], until_now: bool) -> None:
-    """Add the event `exits`, once. Unless `until_now`, it covers only the time that the ledger does."""
+def record_exits(
+    folder: Path, ledger: Ledger, units: Sequence[str], until_now: bool, since_s: float = 0.0
+) -> None:
+    """Add the event `exits`, once. Unless `until_now`, it ends where the ledger does."""
     events = Lines(ledger.path).records()
     if not units or any(event.get("event") == "exits" and "error" not in event for event in events):
         return
@@ -51,18 +53,21 @@ def record_exits(folder: Path, ledger: Ledger, units: Sequence[str], until_now: 
         marks = [*Lines(folder / MARKS).records(), mark(ledger.clock, with_units=True)]
         ended_s = max((event["t_s"] for event in events if event.get("event") != "exits"), default=0.0)
         until_s = marks[-1]["t_s"] if until_now else ended_s
-        ledger.write("exits", **_findings(marks, units, ledger.clock.start_wall_ns, until_s))
+        ledger.write("exits", **_findings(marks, units, ledger.clock.start_wall_ns, since_s, until_s))
     except (OSError, ValueError, LookupError, subprocess.SubprocessError) as error:
         ledger.write("exits", error=f"{type(error).__name__}: {error}")
 
 
-def _findings(marks: list[Mark], units: Sequence[str], start_wall_ns: int, until_s: float) -> dict[str, Any]:
+def _findings(
+    marks: list[Mark], units: Sequence[str], start_wall_ns: int, since_s: float, until_s: float
+) -> dict[str, Any]:
     names = _real_names(units, marks[-1]["running"])
     with contextlib.closing(unit_exits.newest_first(list(names))) as journal:  # type: ignore[type-var]
-        entries = list(takewhile(lambda entry: entry["t_s"] >= 0, timed(journal, marks, start_wall_ns)))
+        entries = list(takewhile(lambda entry: entry["t_s"] >= since_s, timed(journal, marks, start_wall_ns)))
     exits = unit_exits.exits_in(reversed(entries))
     during = limited(one for one in exits if one["at_s"] <= until_s)
     return {
+        "until_s": until_s,
         "exits": [{**one, "unit": names[one["unit"]], "id": one["unit"]} for one in during],
         "oom_kills": [one for one in oom_kills(marks) if one["from_s"] < until_s],
         "unrecorded": [names[unit] for unit in unrecorded(marks, names, exits)],

@@ -279,7 +279,9 @@ def collect(
         if comeback and finished:
             await_comeback(folder, **comeback)
         with contextlib.suppress(OSError, ValueError, KeyError):  # the run never started here
-            record_exits(folder, ledger_of(folder, read_program(folder)), units, until_now=bool(comeback))
+            ledger = ledger_of(folder, read_program(folder))
+            since_s = min((since_wall_ns - ledger.clock.start_wall_ns) / 1e9, 0.0)
+            record_exits(folder, ledger, units, bool(comeback), since_s)
         records.pack(run, units, log_paths, since_wall_ns)
         records.forget_old_runs()
     return {"changed": True, "finished": finished}

@@ -30,7 +30,8 @@ def plan_end_s(program: dict[str, Any]) -> float:
     probes = [part["recovery"] for part in program["load"] if "recovery" in part]
     ends += [each["from_s"] + each["wait_s"] for each in probes]
     overtime_s = max([each["overtime_s"] for each in probes], default=0.0)
-    return float(max([program["duration_s"] + final_read_s, *ends]) + overtime_s)
+    earlier_s = final_read_s * any("earlier" in part for part in program["load"])
+    return float(max([program["duration_s"] + final_read_s, *ends]) + overtime_s + earlier_s)
 
 
 def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = False) -> list[str]:

@@ -138,6 +138,10 @@ class Group:
         """Whether every slot is busy and there may be no more."""
         return not self.free and not self._spares and len(self.slots) >= self._most
 
+    def is_like(self, spec: dict[str, Any]) -> bool:
+        """Whether its clients are those that another group would have."""
+        return all(self._spec.get(key) == spec.get(key) for key in ("endpoints", "options", "follows_leader"))
+
     def _add(self, spare: bool) -> Slot:
         names = list(self._spec["endpoints"])
         turn = len(self.slots) % len(names)

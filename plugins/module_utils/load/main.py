@@ -20,6 +20,7 @@ from ..linux.files import write_json
 from ..workload import Workload, workload_class
 from .clients import load_client, numbering
 from .convergence import Convergence
+from .earlier import EarlierRead
 from .engine import Engine
 from .final import NOTHING, FinalRead
 from .pacing import wall_to_mono_ns
@@ -74,7 +75,8 @@ class _Run:
         self.workload = workload
         self.start_mono_ns = wall_to_mono_ns(start_wall_ns)
         self.phase, self.final = "waiting", dict(NOTHING)
-        self.recovery: dict[str, Any] = {}
+        self.later: dict[str, Any] = {}
+        """The reports of what follows the final read."""
 
     async def go(self) -> int:
         """Run all phases."""
@@ -98,7 +100,7 @@ class _Run:
             finished,
             self.recorder.written,
         )
-        write_json(self.out / f"load.{generator}.json", {**report, **self.recovery})
+        write_json(self.out / f"load.{generator}.json", {**report, **self.later})
         self._progress()
         await self.engine.close()
         return FINISHED if finished else STOPPED
@@ -110,7 +112,9 @@ class _Run:
         final_read = Convergence if self.workload.terms().converges else FinalRead
         self.final = await final_read(self.engine, self.engine.drawn).run()
         if recovery:
-            self.recovery = {"recovery": await recovery.run()}
+            self.later["recovery"] = await recovery.run()
+        if "earlier" in self.program and not self.final["unread"]:
+            self.later["earlier"] = await EarlierRead(self.engine).run()
 
     async def _ended(self, work: asyncio.Task[None]) -> bool:
         try:

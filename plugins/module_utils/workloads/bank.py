@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
+from ..retention import Balances
 from ..workload import Refusal, Workload, checks_of
 
 DEPOSIT = 1_000_000
@@ -30,6 +31,7 @@ class Bank(Workload):
     final_read = "balances"
     initial = {}
     can_be_chained = True
+    retention = Balances()
     criteria = {
         "bank-balances": "Banks where money was created, destroyed or overdrawn, or where a read returned "
         "balances that the accounts never had together."

@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
+from ..retention import Count
 from ..workload import EVENTUAL, LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
 
 
@@ -24,6 +25,7 @@ class Counter(Workload):
     final_read = "count"
     initial = 0
     can_be_chained = True
+    retention = Count()
     criteria = {
         "linearizable-counter": "Counters that lost an increment, counted too many, or returned an old "
         "number. Unknown if a counter was not read at the end."

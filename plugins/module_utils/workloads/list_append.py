@@ -8,6 +8,7 @@ import random
 from functools import partial
 from typing import Any, ClassVar
 
+from ..retention import Elements, read_steps, written_steps
 from ..workload import REPEATED_WRITE, Promise, Workload, checks_of
 
 LISTS = ("x", "y", "z")
@@ -36,6 +37,7 @@ class ListAppend(Workload):
     final_read = "txn"
     initial = dict.fromkeys(LISTS, ())
     can_be_chained = True
+    retention = Elements(written_steps, read_steps)
     criteria = {
         "transaction-isolation": "Groups of lists whose transactions were not isolated as the system "
         "promises. Unknown if no element was read."

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any, Optional
 
 from ..model import CAS, DIFFERS, READ, WRITE, Effect, ValueModel
+from ..retention import LastValue, values_of
 from ..workload import LOSSES, REPEATED_WRITE, Promise, Refusal, Workload, checks_of
 
 LINEARIZABLE_WRITES = "linearizable writes"
@@ -46,6 +47,7 @@ class Register(Workload):
     read_only = returns_value = frozenset({"read"})
     refusals = frozenset({"mismatch"})
     can_be_chained = True
+    retention = LastValue(values_of("write", "cas"))
     criteria = {"linearizable-register": "Keys whose history is not linearizable."}
     model = RegisterModel()
     promises = {

@@ -7,6 +7,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
+from ..retention import LastValue, read_steps, written_steps
 from ..workload import Promise, checks_of
 from .list_append import LISTS, MOST_STEPS, ListAppend
 
@@ -27,6 +28,7 @@ class RwRegister(ListAppend):
     final_read = "rw_txn"
     initial = dict.fromkeys(LISTS)
     can_be_chained = True
+    retention = LastValue(written_steps, read_steps)
     criteria = {
         "register-isolation": "Groups of registers whose transactions were not isolated as the system "
         "promises. Unknown if no written value was read."

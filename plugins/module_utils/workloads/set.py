@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
+from ..retention import Elements, values_of
 from ..workload import EVENTUAL, LOSSES, REPEATED_WRITE, Promise, Workload, checks_of
 
 
@@ -23,6 +24,7 @@ class Set(Workload):
     final_read = "elements"
     initial = ()
     can_be_chained = True
+    retention = Elements(values_of("add"))
     criteria = {
         "linearizable-set": "Sets with an element that was lost, stale, returned twice or never added. "
         "Unknown if an element was never read."

@@ -11,6 +11,7 @@ from itertools import accumulate
 from typing import Any, Optional
 
 from ..model import READ, WRITE, Effect, ValueModel
+from ..retention import LastValue, values_of
 from ..workload import Workload
 
 DIGITS = 20
@@ -64,6 +65,7 @@ class Ycsb(Workload):
     read_only = returns_value = frozenset({"read_record", "scan"})
     final_read = "read_record"
     can_be_chained = True
+    retention = LastValue(values_of("update", "insert", "read_modify_write"))
     criteria = {"linearizable-record": "Records that were damaged, or whose history is not linearizable."}
     model = RecordModel()
     ignores = frozenset({"operations_per_key"})

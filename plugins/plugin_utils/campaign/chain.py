@@ -4,16 +4,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.workload import workload_class
 from ..judge.comeback import may_not_have_ended
 from ..judge.load_proof import shortened
+from ..records.earlier_keys import EarlierKeys
+from ..records.ledger_entry import number
 from ..records.plan import Plan
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..strategy.outcome import Outcome
+from .earlier_keys import written_keys
 
 
 @dataclass(frozen=True)
@@ -22,6 +26,9 @@ class Chain:
 
     last: Plan
     left: int
+    earlier: Sequence[EarlierKeys]
+    judged_until_ns: dict[str, int]
+    """By node, the wall time until which its logs and exits were judged."""
 
     def admits(self, plan: Plan) -> bool:
         """Whether a plan finds the system deployed as it needs it."""
@@ -37,15 +44,31 @@ def can_be_chained(plan: Plan, cluster: ClusterView) -> bool:
     )
 
 
-def ends_chain(outcome: Outcome, results: Results, records: RunRecords) -> bool:
+def extended(
+    chain: Chain | None, most: int, outcome: Outcome, results: Results, records: RunRecords
+) -> Chain | None:
+    """Return a chain with one more episode, or a new one of `most` episodes; None if it has ended."""
+    plan, left = records.plan, (chain.left if chain else most) - 1
+    if not (plan and left) or _ends_chain(plan, outcome, results, records):
+        return None
+    earlier = [*(chain.earlier if chain else ()), *written_keys(plan, records)]
+    until_s = {
+        entry["node"]: min(max(number(entry.get("until_s"), 0.0), 0.0), records.run["wall_s"])
+        for entry in records.ledger
+        if entry.get("event") == "exits" and entry.get("node") in plan.members
+    }
+    start_ns = records.run["start_wall_ns"]
+    return Chain(plan, left, earlier, {node: start_ns + int(at_s * 1e9) for node, at_s in until_s.items()})
+
+
+def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunRecords) -> bool:
     """Whether an episode may have left something for which the next one would get the blame."""
-    plan = records.plan
-    if plan is None or records.problems or results.aborted or shortened(plan, records):
+    if records.problems or results.aborted or shortened(plan, records):
         return True
     return bool(
         outcome.failures
         or outcome.unanswered
-        or results.anomalies
+        or any(check.anomalies or check.detail.undecided for check in results.checks)
         or results.down
         or any(one.verdict == "unknown" for one in results.exits)
         or any(entry.get("event") == "error" for entry in records.ledger)

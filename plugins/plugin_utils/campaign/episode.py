@@ -37,14 +37,15 @@ from ..judge.verdict import judge
 from ..plan.client_options import used_settings
 from ..plan.compiler import compile_plan, plan_text
 from ..plan.programs import faults_to_check
-from ..records import run_folder
+from ..records import earlier_keys, run_folder
 from ..records.plan import Plan
 from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState
 from ..scenario.scenario import Scenario
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
-from .chain import Chain, can_be_chained, ends_chain
+from .chain import Chain, can_be_chained, extended
+from .earlier_keys import sample
 
 ScenarioData = Mapping[str, Any]
 
@@ -124,20 +125,21 @@ class Lab:
         most = most if can_be_chained(run.plan, self.cluster) else 1
         if not (chain and most > 1 and chain.admits(run.plan)):
             chain = None
+        _follow(run, chain)
         problems = self._reset(run, erase=not chain)
         if problems and self._is_outdated and not chain:  # the reset may need the new role
             problems = self._deploy_and_reset(run)
         while not problems and not carry_out(run, self.hosts, self.user):
-            chain, problems = None, self._deploy_and_reset(run)
+            _follow(run, chain := None)
+            problems = self._deploy_and_reset(run)
         outcome = Outcome(void=UNHEALTHY, reason=printable(problems[0])) if problems else unstarted(run.state)
         if outcome is None:
             results, records = _judge(run, plant)
-            outcome, left = outcome_of(results, records), (chain.left if chain else most) - 1
-            if left and not ends_chain(outcome, results, records):
-                self._chain = Chain(run.plan, left)
+            outcome = outcome_of(results, records)
+            self._chain = extended(chain, most, outcome, results, records)
         elif chain:
             outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
-        outcome.follows = chain.last.scenario.name if chain else ""
+        outcome.follows = run.state.follows
         return outcome, run.folder
 
     def restore(self) -> None:
@@ -176,6 +178,19 @@ class Lab:
         state.begin_step("preflight")
         state.write(run.folder)
         return run
+
+
+def _follow(run: Run, chain: Chain | None) -> None:
+    """Record what an episode takes over from its chain; without one, that it follows a reset."""
+    if chain:
+        chosen = sample(chain.earlier, run.plan.seed)
+        write_text(
+            run.folder / earlier_keys.NAME,
+            earlier_keys.EARLIER.dump_json(chosen, exclude_unset=True).decode(),
+        )
+    with run.editing() as state:
+        state.follows = chain.last.scenario.name if chain else ""
+        state.since_wall_ns = chain.judged_until_ns if chain else {}
 
 
 def _ask_for_objection(plan: Plan, _run: Run, host: Host) -> Answer:

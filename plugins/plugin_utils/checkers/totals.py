@@ -23,7 +23,7 @@ def total_of(check: JudgedCheck) -> str:
         is_total = name.startswith("acknowledged_") and isinstance(total, int)
         if is_total and kind in CLAUSES and (count <= total or kind == "duplicate"):
             were, duplicates = ("was", "duplicate") if count == 1 else ("were", "duplicates")
-            things = name.removeprefix("acknowledged_")
+            things = name.removeprefix("acknowledged_").replace("_", " ")
             return CLAUSES[kind].format(
                 count=count, total=total, things=things, were=were, duplicates=duplicates
             )

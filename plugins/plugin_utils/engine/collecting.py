@@ -51,7 +51,7 @@ def pack(run: Run, host: Host) -> Answer:
         "run": parse_run_name(run.name),
         "units": host.settings.units,
         "log_paths": host.settings.log_paths,
-        "since_wall_ns": run.start_wall_ns,
+        "since_wall_ns": run.state.since_wall_ns.get(host.name, run.start_wall_ns),
     }
     return host.ask("collect", wanted | _comeback(run, host), PACK_S)
 

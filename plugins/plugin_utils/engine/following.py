@@ -62,8 +62,9 @@ def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user
         if leads and (reason := watch.look(now_s, generators, user.interrupted())):
             with run.editing() as state:
                 state.stopped = Stopped(**reason)
-        stopped = run.state.stopped is not None
-        if finished or stopped or now_s > give_up_s(plan):
+        state = run.state
+        stopped = state.stopped is not None
+        if finished or stopped or now_s > give_up_s(plan, bool(state.follows)):
             break
         _heed(user, pause_s(plan.duration_s - now_s, took_s))
     if leads:

@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import json
 from contextlib import AbstractContextManager
 from functools import cached_property
 from pathlib import Path
+from typing import Any
 
+from ..records import earlier_keys
 from ..records.plan import Plan
 from ..records.run_state import RunState, editing
 
@@ -27,6 +30,11 @@ class Run:
     def state(self) -> RunState:
         """The present content of `run.json`."""
         return RunState.read(self.folder)
+
+    @property
+    def earlier(self) -> list[Any]:
+        """The content of `earlier.json`; empty unless the run continues a chain."""
+        return list(json.loads((self.folder / earlier_keys.NAME).read_bytes())) if self.state.follows else []
 
     def editing(self) -> AbstractContextManager[RunState]:
         """Change `run.json`."""

@@ -75,7 +75,9 @@ def stage(run: Run, host: Host) -> Answer:
     """Give a host its part of the plan; that also arms the host if the start instant is already chosen."""
     state = run.state
     program = program_of(run.plan, host.name, run.name, state.start_wall_ns, host.settings.systems)
-    return host.ask("stage", {"program": as_episode(program, run.plan) if state.episode else program})
+    if state.episode:
+        program = as_episode(program, run.plan, run.earlier)
+    return host.ask("stage", {"program": program})
 
 
 def arm(run: Run, host: Host) -> Answer:

@@ -53,14 +53,15 @@ def _number(value: Any) -> float:
     return value
 
 
-def give_up_s(plan: Plan) -> float:
+def give_up_s(plan: Plan, reads_earlier_keys: bool = False) -> float:
     """Return how many seconds after the start instant to stop waiting for the load to end."""
     final_read_s = max((part.final_read_timeout_s for part in plan.load), default=0.0)
+    patience_s = PATIENCE_S + final_read_s * reads_earlier_keys
     if not plan.faults:
-        return plan.duration_s + final_read_s + PATIENCE_S
+        return plan.duration_s + final_read_s + patience_s
     timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
     waits_s = max(final_read_s, min(plan.recovery_wait_s, LONGEST_WAIT_S))
-    return plan.duration_s + waits_s + overtime_s(timeout_s) + PATIENCE_S
+    return plan.duration_s + waits_s + overtime_s(timeout_s) + patience_s
 
 
 def pause_s(left_s: float, took_s: float) -> float:

@@ -163,7 +163,8 @@ def _period(fault: PlannedFault, entries: Sequence[Entry]) -> tuple[float, float
 def _counted(node: str, cause: Cause, exits: Sequence[Exit]) -> ServerExit:
     first, server = exits[0], exits[0].unit.removesuffix(".service")
     lines = [printable(message_first(line), LONGEST_TEXT) for line in first.lines[-SHOWN_LINES:]]
-    when = f"{len(exits)} times, first " * (len(exits) > 1) + f"at {first.at_s:.1f} s"
+    at = f"at {first.at_s:.1f} s" if first.at_s >= 0 else f"{-first.at_s:.1f} s before this episode"
+    when = f"{len(exits)} times, first " * (len(exits) > 1) + at
     what = f"crashed: it {cause.words}" if cause.verdict == "fail" else cause.words
     said = f" Its last log line{'s' * (len(lines) > 1)}: {' | '.join(lines)}" if lines else ""
     return ServerExit(

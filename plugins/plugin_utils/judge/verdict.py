@@ -27,6 +27,7 @@ from .comeback import down_servers, recovery_steps
 from .crashes import server_exits
 from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
+from .earlier_keys import earlier_checks
 from .expectation import expected_notes, with_expectation
 from .faults import fault_results
 from .limit import load_steps
@@ -74,7 +75,7 @@ def _decided(
     """Call ``decide``; records with an unexpected structure give the verdict unknown, not a traceback."""
     try:
         return decide(records, checks, preflight=preflight, name=name)
-    except (AttributeError, KeyError, TypeError, ValueError) as error:
+    except (AttributeError, LookupError, TypeError, ValueError) as error:
         what = f"{type(error).__name__}: {' '.join(str(error).split())}"
         problems = [*records.problems, f"The records cannot be judged: {what}."]
         return decide(RunRecords(problems=problems), [], name=name)
@@ -92,6 +93,7 @@ def decide(
     faults = [] if preflight else fault_results(plan, records.ledger, records.start_wall_ns)
     machine = machine_load(plan, run.get("provider"), records.cpu)
     checks = without_late_writes(checks, records, starvation(plan, machine))
+    checks += earlier_checks(records, starvation(plan, machine))
     evidence = _evidence(plan, records, faults, checks, starvation(plan, machine))
     for fault in faults:
         fault.recovery_s = measures.fault_recovery(evidence, fault).value

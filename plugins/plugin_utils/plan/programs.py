@@ -29,9 +29,8 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
             for fault in plan.faults
             if host in fault.nodes
         ],
-        # Each run has its own keys, as the cluster still holds those of earlier runs.
         "load": [
-            {**as_written(part), "namespace": f"{run}/{part.workload}/", **_recovery(plan, part)}
+            {**as_written(part), "namespace": namespace_of(run, part), **_recovery(plan, part)}
             for part in plan.load
             if part.host == host
         ],
@@ -39,6 +38,11 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
     if host == plan.observers[0].name:
         program.update(monitor=as_written(plan.monitor), provider_faults=provider_faults(plan))
     return program
+
+
+def namespace_of(run: str, part: PlannedLoad) -> str:
+    """Return the start of a generator's keys. The cluster may still hold those of earlier runs."""
+    return f"{run}/{part.workload}/"
 
 
 def _recovery(plan: Plan, part: PlannedLoad) -> Program:
@@ -55,11 +59,16 @@ def _recovery(plan: Plan, part: PlannedLoad) -> Program:
     return {"recovery": probes}
 
 
-def as_episode(program: Program, plan: Plan) -> Program:
-    """Return a host's part without the monitor; its records are synced only if a node may lose power."""
+def as_episode(program: Program, plan: Plan, earlier: Sequence[Any] = ()) -> Program:
+    """Return a host's part without the monitor; its records are synced only if a node may lose power.
+
+    The first generator reads the keys of `earlier` episodes again.
+    """
+    reader = {part.generator: {"earlier": earlier} for part in plan.active_load[:1] if earlier}
     return {
         **{key: value for key, value in program.items() if key != "monitor"},
         "episode": True,
+        "load": [part | reader.get(part["generator"], {}) for part in program["load"]],
         "durable": bool(provider_faults(plan)),
         "faults": [fault | {"episode": True} for fault in program["faults"]],
     }

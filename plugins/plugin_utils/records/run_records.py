@@ -14,6 +14,7 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from ...module_utils.record_format import UnknownFormat, require_known_format
 from ..inputs.validation import InputError
+from . import earlier_keys
 from .exits import NodeExits, read_exits
 from .format_1 import with_checksums
 from .history import Operation, read_with_parts
@@ -62,6 +63,7 @@ class RunRecords:
     history_parts: dict[str, dict[str, int]] = field(default_factory=dict)
     """The number of lines in the history and their checksum, by generator."""
     load: list[Entry] = field(default_factory=list)
+    earlier: list[earlier_keys.EarlierKeys] = field(default_factory=list)
     ledger: list[Entry] = field(default_factory=list)
     samples: list[Entry] = field(default_factory=list)
     metrics: Entry = field(default_factory=dict)
@@ -106,6 +108,9 @@ def read_run(folder: Path) -> RunRecords:
         records.operations, records.history_parts = _history(folder / "history.jsonl.gz", records.problems)
         if records.plan.format == 1:
             records.load = with_checksums(records.load, records.operations, records.history_parts)
+    if records.run.get("follows"):
+        earlier = _json(folder / earlier_keys.NAME, records.problems, earlier_keys.EARLIER)
+        records.earlier = earlier_keys.EARLIER.validate_python(earlier or [])
     records.ledger = _lines(folder / "ledger.jsonl", records.problems)
     records.samples = _lines(folder / "samples.jsonl", records.problems)
     if (folder / "metrics.json").exists():  # not every run is monitored

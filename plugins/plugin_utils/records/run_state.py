@@ -55,7 +55,11 @@ class RunState(_Record):
     command: str = ""
     provider: str = ""
     episode: bool = False
-    """Whether the run is one of a campaign: it follows a reset, and has no probes and metrics."""
+    """Whether the run is one of a campaign: it has no probes and metrics."""
+    follows: str = ""
+    """The episode before it in its chain; empty if it follows a reset."""
+    since_wall_ns: dict[str, int] = {}
+    """By node, until when that episode has judged the logs and exits."""
     records_exits: bool = False
     """Whether its nodes must record the exits of their servers; those of earlier releases did not."""
     warnings: list[str] = []

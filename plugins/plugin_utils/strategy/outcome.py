@@ -13,6 +13,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.checks import as_sentence
 from ..judge.comeback import may_not_have_ended
+from ..judge.earlier_keys import SUFFIX
 from ..judge.load_proof import overloaded
 from ..judge.machine import starvation
 from ..records.anomaly_kinds import KINDS, UNNAMED
@@ -83,9 +84,10 @@ def unstarted(state: RunState) -> Outcome | None:
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
     """Return the outcome of a judged episode."""
     failures, also = dict[str, str](), dict[str, str]()
-    groups = [_anomalies(check, len(results.checks) > 1) for check in results.checks]
+    named = sum(not check.name.endswith(SUFFIX) for check in results.checks) > 1
+    groups = [_anomalies(check, named) for check in results.checks]
     for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
-        failures[gravest] = printable(sentence, 400)
+        failures.setdefault(gravest, printable(sentence, 400))
         also |= {
             kind: printable(f"Seen together with {title_of(gravest)}. {own}", 400) for kind, own in others
         }
@@ -104,7 +106,9 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
 
 def _anomalies(check: JudgedCheck, named: bool) -> list[tuple[str, str]]:
     kinds = (check.kinds or [UNNAMED]) if check.verdict == "fail" else []
-    return [(f"{kind} of {check.name}" if named else kind, check.reason) for kind in kinds]
+    return [
+        (f"{kind} of {check.name.removesuffix(SUFFIX)}" if named else kind, check.reason) for kind in kinds
+    ]
 
 
 def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:

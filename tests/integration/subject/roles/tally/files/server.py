@@ -8,7 +8,8 @@ The defects begin when a node hears from a peer again after missing it for longe
 A replica: `segfault`; `leak` (takes all memory); `exits` (with status 1); `complains` (logs an error);
 `unavailable` (answers 503); `stops_applying`.
 The primary: `read_only` (refuses writes); `hang` (answers no read or write); `drops` (acknowledges one
-element without storing it); `repeats` (stores an element again, once the writes have paused for 1.5 s).
+element without storing it); `repeats` (stores an element again, once the writes have paused for 1.5 s);
+`forgets` (loses every set of the first run, once another run has written).
 """
 
 import ctypes
@@ -52,6 +53,11 @@ def store(key, element):
         log.append(entry)
 
 
+def is_old(key):
+    """Whether a key is of the first run, but the last one is not; a key starts with its run's time."""
+    return bool(log) and key[:16] == log[0][0][:16] != log[-1][0][:16]
+
+
 def answer(peer, operation, key, body):
     if operation in ("health", "leader"):
         return 200, OWN == PRIMARY
@@ -63,6 +69,8 @@ def answer(peer, operation, key, body):
     if operation == "elements":
         if OWN != PRIMARY and "unavailable" in active:
             return 503, None
+        if "forgets" in active and is_old(key):
+            return 200, []
         now = time.time()
         return 200, [element for own, element, due in log if own == key and (DELAY_MS == "0" or due <= now)]
     if OWN != PRIMARY or "read_only" in active:

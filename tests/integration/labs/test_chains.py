@@ -1,0 +1,100 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Episodes follow each other without a reset, and nothing that happens to old data or between them is missed."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import default_environment
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    SERVER_CRASHED,
+    UNHEALTHY,
+    Outcome,
+)
+from own_project import call, cluster
+from support import PLAYBOOK_TIMEOUT_S, ROOT
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+OWN = {"testbed_id": "ichains", "subnet": "10.93.1.0/24"}
+KILL = {"type": "process", "action": "kill", "at": "1s", "for": "1s"}
+CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "1s", "for": "1s"}
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory):
+    folder = shutil.copytree(
+        ROOT / "tests/integration/subject", tmp_path_factory.mktemp("chains") / "project"
+    )
+    file = (folder / "inventories/tally").rename(folder / "inventories/ichains") / "cluster.yml"
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | OWN))
+    with cluster(folder, "ichains"):
+        yield folder
+
+
+def job(*conditions, chain=20, options=None, before=None, **workload):
+    """Return an episode; `before` is a command that n2 runs before it."""
+    scenario = {
+        "name": "chained", "system": "tally", "duration": "4s", "options": options or {}, "recovery_wait": "10s",
+        "workload": {"type": "set", "rate": 40, "minimum_operations": 10, "final_read_timeout": "8s", **workload},
+        "conditions": conditions, "success_criteria": {"data_consistency": 1.0, "log_errors": 0},
+    }  # fmt: skip
+    about = before and [sys.executable, "-m", command.__name__, "ssh", "-i", "ichains", "n2", before]
+    return {"scenario": scenario, "chain": chain, "about": about}
+
+
+def run(project, folder, *jobs):
+    """Return the outcomes of episodes, which are named e0, e1 and so on."""
+    named = [{"name": f"e{place}", **each} for place, each in enumerate(jobs)]
+    (folder / "jobs.json").write_text(json.dumps(named))
+    collections = dict.fromkeys(("PYTHONPATH", "ANSIBLE_COLLECTIONS_PATH"), str(ROOT / ".collections"))
+    subprocess.run(
+        ["ansible-playbook", "-i", "inventories/ichains", f"--extra-vars=folder={folder}", "episodes.yml"],
+        cwd=project, env=os.environ | default_environment() | collections, stdin=subprocess.DEVNULL,
+        timeout=PLAYBOOK_TIMEOUT_S, check=True,
+    )  # fmt: skip
+    return [Outcome.model_validate_json((folder / f"{each['name']}.json").read_text()) for each in named]
+
+
+def test_a_correct_system_passes_a_chain_of_kills_and_partitions(project, tmp_path):
+    outcomes = run(
+        project, tmp_path,
+        job(CUT, chain=4, promise="eventual"), job(KILL | {"nodes": ["n1"]}, keys=3),
+        job(KILL | {"nodes": ["n2"]}, promise="eventual", rate=80), job(CUT), job(), job(chain=1), job(),
+    )  # fmt: skip
+    assert [(each.failures, each.was_answered) for each in outcomes] == [({}, True)] * 7
+    assert [each.follows for each in outcomes] == ["", "e0", "e1", "e2", "", "", ""]
+    _own, earlier = Results.read(tmp_path / "e3").checks
+    assert (earlier.verdict, earlier.detail.keys > 15) == ("pass", True)
+
+
+def test_the_loss_of_only_old_data_fails_the_episode_and_is_judged_the_same_later(project, tmp_path):
+    options = {"defects": "forgets"}
+    outcomes = run(project, tmp_path, *[job(CUT, options=options)] * 3)
+    assert [(each.follows, list(each.failures)) for each in outcomes] == [
+        ("", []),
+        ("e0", ["lost"]),
+        ("", []),
+    ]
+    assert "written in the earlier episode e0" in outcomes[1].failures["lost"]
+    assert "of earlier episodes were lost" in call(project, "report", str(tmp_path / "e1"), status=10)
+
+
+def test_what_happens_to_a_server_between_two_episodes_counts(project, tmp_path):
+    outcomes = run(
+        project, tmp_path,
+        job(), job(before="systemctl kill -s SEGV tally"), job(), job(before="systemctl stop tally"), job(),
+    )  # fmt: skip
+    assert [(each.follows, list(each.failures), each.void) for each in outcomes] == [
+        ("", [], ""), ("e0", [SERVER_CRASHED], ""), ("", [], ""), ("e2", [], UNHEALTHY), ("", [], ""),
+    ]  # fmt: skip
+    assert "before this episode" in outcomes[1].failures[SERVER_CRASHED]
+    assert outcomes[3].reason.startswith("After e2, without a reset: ")
