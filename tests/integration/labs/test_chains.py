@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Episodes follow each other without a reset, and nothing that happens to old data or between them is missed."""
+"""A chain of episodes misses neither the loss of old data nor what happens between two of them."""
 
 from __future__ import annotations
 
@@ -43,8 +43,8 @@ def project(tmp_path_factory):
 def job(*conditions, chain=20, options=None, before=None, **workload):
     """Return an episode; `before` is a command that n2 runs before it."""
     scenario = {
-        "name": "chained", "system": "tally", "duration": "4s", "options": options or {}, "recovery_wait": "10s",
-        "workload": {"type": "set", "rate": 40, "minimum_operations": 10, "final_read_timeout": "8s", **workload},
+        "name": "chained", "system": "tally", "duration": "4s", "options": options or {},
+        "workload": {"type": "set", "rate": 40, "minimum_operations": 10, **workload}, "recovery_wait": "10s",
         "conditions": conditions, "success_criteria": {"data_consistency": 1.0, "log_errors": 0},
     }  # fmt: skip
     about = before and [sys.executable, "-m", command.__name__, "ssh", "-i", "ichains", "n2", before]

@@ -33,6 +33,7 @@ def give_up():
 EPISODES = {
     "passes": Outcome,
     "is unhealthy": lambda: Outcome(void=UNHEALTHY),
+    "is unhealthy in a chain": lambda: Outcome(void=UNHEALTHY, follows="passes"),
     "raises": lambda: 1 / 0,
     "is killed": lambda: os.kill(os.getpid(), signal.SIGKILL),
     "freezes": lambda: os.kill(os.getpid(), signal.SIGSTOP),
@@ -106,6 +107,11 @@ def test_a_lab_that_stays_broken_ends_the_work_and_is_still_closed(tmp_path, epi
     with pytest.raises(LabUnusable) as error:
         Script(tmp_path, *[episode] * 5).run()
     assert error.value.status == status and (tmp_path / "1").exists()
+
+
+def test_an_unhealthy_start_counts_against_a_lab_only_after_a_reset(tmp_path):
+    script = Script(tmp_path, "is unhealthy in a chain", "is unhealthy", "is unhealthy", "passes")
+    assert script.run().causes == [UNHEALTHY] * 3 + [""]
 
 
 def test_a_lab_that_hangs_in_an_episode_is_replaced(tmp_path, monkeypatch):
