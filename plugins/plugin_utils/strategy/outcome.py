@@ -13,6 +13,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.checks import as_sentence
 from ..judge.comeback import may_not_have_ended
+from ..judge.earlier_keys import SUFFIX
 from ..judge.load_proof import overloaded
 from ..judge.machine import starvation
 from ..records.anomaly_kinds import KINDS, UNNAMED
@@ -51,6 +52,8 @@ class Outcome(BaseModel):
     """Whether a part of the recovery, such as a replica's reads, could not be checked."""
     exits: int = 0
     """How often servers exited without a fault as the cause, and without failing the episode."""
+    follows: str = ""
+    """The name of the episode just before it in the same chain; empty after a reset."""
 
     @property
     def hung(self) -> bool:
@@ -84,9 +87,10 @@ def unstarted(state: RunState) -> Outcome | None:
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
     """Return the outcome of a judged episode."""
     failures, also = dict[str, str](), dict[str, str]()
-    groups = [_anomalies(check, len(results.checks) > 1) for check in results.checks]
+    named = sum(not check.name.endswith(SUFFIX) for check in results.checks) > 1
+    groups = [_anomalies(check, named) for check in results.checks]
     for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
-        failures[gravest] = printable(sentence, 400)
+        failures.setdefault(gravest, printable(sentence, 400))
         also |= {
             kind: printable(f"Seen together with {title_of(gravest)}. {own}", 400) for kind, own in others
         }
@@ -106,7 +110,9 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
 
 def _anomalies(check: JudgedCheck, named: bool) -> list[tuple[str, str]]:
     kinds = (check.kinds or [UNNAMED]) if check.verdict == "fail" else []
-    return [(f"{kind} of {check.name}" if named else kind, check.reason) for kind in kinds]
+    return [
+        (f"{kind} of {check.name.removesuffix(SUFFIX)}" if named else kind, check.reason) for kind in kinds
+    ]
 
 
 def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:

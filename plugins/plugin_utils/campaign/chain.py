@@ -1,0 +1,77 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide which episodes follow each other without a reset. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.workload import workload_class
+from ..judge.comeback import may_not_have_ended
+from ..judge.load_proof import shortened
+from ..records.earlier_keys import EarlierKeys
+from ..records.ledger_entry import number
+from ..records.plan import Plan
+from ..records.results import Results
+from ..records.run_records import RunRecords
+from ..strategy.outcome import Outcome
+from .earlier_keys import written_keys
+
+
+@dataclass(frozen=True)
+class Chain:
+    """The episodes since a reset: the plan of the `last` one, and how many more may follow."""
+
+    last: Plan
+    left: int
+    earlier: Sequence[EarlierKeys]
+    judged_until_ns: dict[str, int]
+    """By node, the wall time until which its logs and exits were judged."""
+
+    def admits(self, plan: Plan) -> bool:
+        """Whether a plan finds the system deployed as it needs it."""
+        last = self.last
+        return (plan.scenario.system, plan.role_variables) == (last.scenario.system, last.role_variables)
+
+
+def can_be_chained(plan: Plan, cluster: ClusterView) -> bool:
+    """Whether the system and all workloads of a plan say that they need no empty start."""
+    return plan.scenario.system in cluster.chaining and all(
+        not part.locustfile and workload_class(part.workload, part.system).can_be_chained
+        for part in plan.load
+    )
+
+
+def extended(
+    chain: Chain | None, most: int, outcome: Outcome, results: Results, records: RunRecords
+) -> Chain | None:
+    """Return a chain with one more episode, or a new one of `most` episodes; None if it has ended."""
+    plan, left = records.plan, (chain.left if chain else most) - 1
+    if not (plan and left) or _ends_chain(plan, outcome, results, records):
+        return None
+    earlier = [*(chain.earlier if chain else ()), *written_keys(plan, records)]
+    until_s = {
+        entry["node"]: min(max(number(entry.get("until_s"), 0.0), 0.0), records.run["wall_s"])
+        for entry in records.ledger
+        if entry.get("event") == "exits" and entry.get("node") in plan.members
+    }
+    start_ns = records.run["start_wall_ns"]
+    return Chain(plan, left, earlier, {node: start_ns + int(at_s * 1e9) for node, at_s in until_s.items()})
+
+
+def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunRecords) -> bool:
+    """Whether an episode may have left something for which the next one would get the blame."""
+    if records.problems or results.aborted or shortened(plan, records):
+        return True
+    return bool(
+        outcome.failures
+        or outcome.unanswered
+        or any(check.anomalies or check.detail.undecided for check in results.checks)
+        or results.down
+        or any(one.verdict == "unknown" for one in results.exits)
+        or any(entry.get("event") == "error" for entry in records.ledger)
+        or any(map(may_not_have_ended, results.faults))
+        or any(fault.kind.corrupts_data(fault.params) for fault in plan.faults)
+    )
