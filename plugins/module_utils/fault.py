@@ -37,6 +37,7 @@ class ClusterView:
     - `exit_rules`: what the `system.yml` of each system says about exits.
     - `described`: the `system.yml` of each system that has a ready-made client.
     - `promises`: by system, the promise that its `system.yml` names for a workload.
+    - `sized`: by system, the workloads for which `workload.value_size` takes effect.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
     - `groups`: the inventory's groups, with their nodes.
@@ -77,6 +78,7 @@ class ClusterView:
     secrets: Collection[str] = ()
     exit_rules: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     promises: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    sized: Mapping[str, Collection[str]] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:

@@ -23,6 +23,7 @@ reset:
   - in_order: systemctl start --no-block etcd.service # members that start together split the first vote
 ports: {client: 2379, peer: 2380}
 workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
+sized_workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
 states: [leader, revision, term, lag]
 options:
   heartbeat_interval:

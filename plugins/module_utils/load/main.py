@@ -21,6 +21,7 @@ from ..workload import Workload, workload_class
 from .clients import load_client, numbering
 from .convergence import Convergence
 from .engine import Engine
+from .filler import with_sized_clients
 from .final import NOTHING, FinalRead
 from .pacing import wall_to_mono_ns
 from .recorder import Recorder, summary
@@ -43,7 +44,7 @@ def run_load(program: dict[str, Any], start_wall_ns: int, out_dir: str, adapter:
     recorder = Recorder(out_dir, program["generator"], start_wall_ns, sorted(workload.refusals))
     try:
         allow_all_open_files()
-        run = _Run(program, workload, start_wall_ns, Path(out_dir), recorder, adapter)
+        run = _Run(with_sized_clients(program), workload, start_wall_ns, Path(out_dir), recorder, adapter)
         if hasattr(run.module, "event_loop_policy"):
             asyncio.set_event_loop_policy(run.module.event_loop_policy())
         return asyncio.run(run.go())

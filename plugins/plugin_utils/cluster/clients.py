@@ -19,7 +19,7 @@ from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of, word
 from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
 
-PLACEHOLDERS = ("$key", "$value", "$1", "$2", "$3", "$$")
+PLACEHOLDERS = ("$key", "$value", "$filler", "$1", "$2", "$3", "$$")
 # In a saved plan, the keys of a mapping are text.
 StatusKey = Annotated[Status, BeforeValidator(lambda given: int(given) if str(given).isdecimal() else given)]
 Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isinstance(given, str) else given)]
@@ -51,9 +51,17 @@ class Operation(HandWritten):
         """The key without which the operation cannot return a value; empty if it can."""
         return ""
 
+    @property
+    def stores_filler(self) -> bool:
+        """Whether it sends the filler of `workload.value_size`."""
+        return "$filler" in self._used_placeholders()
+
+    def _used_placeholders(self) -> list[str]:
+        return re.findall(r"\$(?:\$|\w+)", self.model_dump_json())
+
     @model_validator(mode="after")
     def _placeholders(self) -> Operation:
-        for name in re.findall(r"\$(?:\$|\w+)", self.model_dump_json()):
+        for name in self._used_placeholders():
             if name not in PLACEHOLDERS:
                 raise ValueError(not_allowed(name, PLACEHOLDERS))
         return self
@@ -113,6 +121,11 @@ class Message(Operation):
 
     action: Literal["publish", "get", "declare", "version"]
     queue: str = "$key"
+
+    @property
+    def stores_filler(self) -> bool:
+        """Whether it publishes: the filler follows the value in the message."""
+        return self.action == "publish"
 
 
 class Client(HandWritten):

@@ -19,7 +19,7 @@ from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads
+from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, Workload, add_role, all_workloads
 from ..images.containers import Containers
 from ..images.reading import Compose
 from ..images.service import Container
@@ -101,6 +101,7 @@ class System(HandWritten):
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
     promises: dict[WorkloadName, str] = Field(default={})
+    sized_workloads: list[WorkloadName] = Field(default=[])
     states: list[str] = Field(default=[])
     metrics: Metrics | None = None
     options: dict[Name, Option] = Field(default={})
@@ -138,6 +139,20 @@ class System(HandWritten):
                 all_workloads()[name].promising(promise)
             except LookupError as error:
                 raise ValueError(f"promises.{name}: {error}") from None
+        return self
+
+    @model_validator(mode="after")
+    def _known_sized_workloads(self) -> System:
+        for name in self.sized_workloads:
+            if self.client and self.client.described:
+                raise ValueError(
+                    f"sized_workloads: given with a client of the type {self.client.type}; allowed: with a "
+                    "program or a client.py. Write $filler in the operations instead"
+                )
+            if name not in self.workloads:
+                raise ValueError(
+                    f"sized_workloads: {not_allowed(name, self.workloads)}, the system's workloads"
+                )
         return self
 
     @model_validator(mode="after")
@@ -222,6 +237,14 @@ class System(HandWritten):
             raise Mistakes(problems)
         return client
 
+    def sized_with(self, options: Mapping[str, Any]) -> list[str]:
+        """Return the workloads whose writes all store a filler, given valid client options."""
+        if not (self.client and self.client.described):
+            return self.sized_workloads
+        client = self.client_with(options) if options else self.client
+        filling = {f for f, operation in client.described.items() if operation.stores_filler}
+        return [name for name in self.workloads if filling and _writes(all_workloads()[name]) <= filling]
+
     def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
         if "client" not in self.ports:
             yield "ports.client: is required but missing; the client connects to it"
@@ -235,6 +258,11 @@ class System(HandWritten):
             for each in (each for each in workloads if f in each.mix):
                 for error in sorted(operation.errors - each.refusals):
                     yield f"client.operations.{f}: {not_allowed(error, each.refusals)}"
+
+
+def _writes(workload: type[Workload]) -> set[str]:
+    """Return the operations of a workload that store something."""
+    return set(workload.mix) - workload.read_only - ({workload.final_read} if workload.drains else set())
 
 
 CLUSTER_SYSTEMS: dict[str, System] = {}

@@ -51,6 +51,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         described={system: each for system, each in descriptions.items() if each.client},
         sends_to_leader=[system for system, each in descriptions.items() if each.send_to == "leader"],
         promises={system: each.promises for system, each in descriptions.items()},
+        sized={system: each.sized_with({}) for system, each in descriptions.items()},
         secrets=scenario_secrets(hostvars[name] for name in (*nodes, *observers)),
         warnings={system: description.warnings for system, description in descriptions.items()},
         ports={system: description.ports for system, description in descriptions.items()},

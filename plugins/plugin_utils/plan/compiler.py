@@ -21,6 +21,7 @@ from ..scenario.workload import ClientGroup
 from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .load import compile_load, default_criteria, load_problems
+from .value_size import value_size_problems
 
 
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
@@ -142,6 +143,10 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
                 yield f"workload.type: {not_allowed(each.type, cluster.workloads[scenario.system])}"
             else:
                 yield from dict.fromkeys(_missing_operations(scenario, each.shares, cluster))
+                if scenario.workload.value_size:
+                    groups = [group.options for group in scenario.workload.clients]
+                    for problem in value_size_problems(scenario.system, each.type, groups, cluster):
+                        yield f"workload.{problem}"
     if "log_errors" in scenario.success_criteria and not cluster.log_errors.get(scenario.system):
         yield f"success_criteria.log_errors: {scenario.system} has no log_errors in its system.yml"
     for name, wrong in wrong_options(scenario.options, cluster.options.get(scenario.system, {})):

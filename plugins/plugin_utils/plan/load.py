@@ -74,6 +74,7 @@ def compile_load(
                     "final_read_timeout_s": final_read_timeout_s(workload, cluster),
                     "clients": [{**group, "connections": next(connections)} for group in groups],
                     **_promise(each, endpoints),
+                    **({"value_size": workload.value_size} if workload.value_size else {}),
                 }
             )
     if scenario.locustfile:

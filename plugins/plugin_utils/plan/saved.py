@@ -24,6 +24,7 @@ from ..records.plan import Plan, PlannedLoad, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
 from .client_options import wrong_client_options
 from .compiler import plan_text
+from .value_size import value_size_problems
 
 _HERE = "as in the inventory"
 
@@ -153,12 +154,21 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             part.locustfile or part.workload in cluster.workloads.get(system, ())
         ):
             yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"
-        elif part.promise is not None:
-            yield from (f"load[{i}].{problem}" for problem in _promise(part, cluster))
+        else:
+            yield from (f"load[{i}].{problem}" for problem in _terms(part, cluster))
         for j, client in enumerate(part.clients):
             yield from _unknown(f"load[{i}].clients[{j}].endpoints", client.endpoints, cluster.nodes)
             for problem in wrong_client_options(client.options, system, cluster):
                 yield f"load[{i}].clients[{j}].options.{problem}"
+
+
+def _terms(part: PlannedLoad, cluster: ClusterView) -> Iterator[str]:
+    """Yield what is wrong with a generator's promise and value size."""
+    if part.promise is not None:
+        yield from _promise(part, cluster)
+    if part.value_size:
+        groups = [client.options for client in part.clients]
+        yield from value_size_problems(part.system, part.workload, groups, cluster)
 
 
 def _promise(part: PlannedLoad, cluster: ClusterView) -> Iterator[str]:

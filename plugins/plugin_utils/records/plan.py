@@ -13,6 +13,7 @@ from typing import Annotated, Any, Literal
 from pydantic import BeforeValidator, Field, ValidationError
 
 from ...module_utils.fault import Fault, fault_class, fault_kinds
+from ...module_utils.load.filler import MAX_VALUE_SIZE
 from ...module_utils.load.schedule import total
 from ...module_utils.values import text
 from ..inputs.fields import Figure, Query, Scalar, Strict
@@ -185,6 +186,7 @@ class PlannedLoad(Strict):
     promise: str | None = None
     replicas: dict[str, str] | None = None
     """The nodes that are read at the end until they agree, if the promise asks for that."""
+    value_size: Annotated[int, Field(ge=1, le=MAX_VALUE_SIZE)] | None = None
 
     @property
     def peak(self) -> float:

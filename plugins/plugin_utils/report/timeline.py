@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
-from ...module_utils.words import listed
+from ...module_utils.words import listed, size
 from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
 from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
@@ -51,6 +51,8 @@ def _head(plan: Plan, settings: Settings | None) -> Iterator[str]:
             f"load      {part.workload} on {part.system}: {load_words(part)} from {', '.join(hosts)}, "
             f"{timeout_words(part)}, clients: {', '.join(client.name for client in part.clients)}"
         )
+        if part.value_size:
+            yield f"values    {size(part.value_size)} in each write"
         yield from _left_out(part)
     yield from (f"clients   {printable(line)}" for line in settings_words(settings or {}))
 

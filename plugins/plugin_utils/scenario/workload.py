@@ -11,8 +11,9 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field, WithJsonSchema, model_validator
 
+from ...module_utils.load.filler import MAX_VALUE_SIZE
 from ...module_utils.quantities import PERCENT_PATTERN, percent
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.values import not_allowed, parse_bytes, quoted, schema_of
 from ...module_utils.workload import all_workloads
 from ..inputs.fields import SHARE_SCHEMA, Duration, Instant, WorkloadName, one_of, share
 from ..inputs.hand_written import HandWritten, as_declared
@@ -64,6 +65,16 @@ MOST, MOST_USERS = 20000, 10000
 Rate = Annotated[float, Field(ge=0, le=MOST)]
 Users = Annotated[int, Field(ge=0, le=MOST_USERS)]
 Weight = Annotated[float, Field(gt=0)]
+
+
+def _value_size(given: object) -> int:
+    size = parse_bytes(given)
+    if not 1 <= size <= MAX_VALUE_SIZE:
+        raise ValueError(f"given {quoted(given)}; allowed: from 1 byte to {MAX_VALUE_SIZE // 1024}K")
+    return size
+
+
+ValueSize = Annotated[int, BeforeValidator(_value_size), WithJsonSchema(schema_of(parse_bytes))]
 
 
 class ClientGroup(HandWritten):
@@ -138,6 +149,7 @@ class Workload(HandWritten):
     generators: Literal["observers", "nodes"] | Annotated[int, Field(ge=1, le=64)] = "observers"
     keys: Annotated[int, Field(ge=1, le=10000)] | None = None
     operations_per_key: Annotated[int, Field(ge=10, le=100000)] = 200
+    value_size: ValueSize | None = None
     operation_timeout: Duration = 1.0
     clients: Annotated[list[ClientGroup], Field(min_length=1)] = Field(
         default=[ClientGroup(to="each", weight=1.0), ClientGroup(to="any", weight=5.0)]

@@ -21,7 +21,12 @@ from typing import Any
 from ansible_collections.foundation.testbed.roles.etcd.files.client_errors import CERTAIN, error_of_message
 from ansible_collections.foundation.testbed.roles.etcd.files.client_objects import OBJECTS
 from ansible_collections.foundation.testbed.roles.etcd.files.client_records import RECORDS
-from ansible_collections.foundation.testbed.roles.etcd.files.client_steps import RANGE, Steps, encode
+from ansible_collections.foundation.testbed.roles.etcd.files.client_steps import (
+    RANGE,
+    Steps,
+    encode,
+    with_filler,
+)
 from ansible_collections.foundation.testbed.roles.etcd.files.client_transactions import TRANSACTIONS
 from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     Completion,
@@ -100,19 +105,20 @@ class Client(StickyClient):
     """A load client for several members.
 
     `options`: with `serializable_reads` (bool), members answer reads from their local data, which may be
-    stale.
+    stale. `value_size` is the length of the filler that each write stores.
     """
 
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: dict[str, Any]) -> None:
         super().__init__(endpoints, CLIENT_PORT, timeout_s)
         self._serializable = bool(options.get("serializable_reads", False))
+        self._value_size = options.get("value_size", 0)
 
     async def invoke(self, f: str, key: str, value: Any) -> Completion:
         """Send one operation to one member, once."""
         if f in OPERATIONS:
             return await self._carry_out(OPERATIONS[f](key, value), value)
         node = self.node
-        path, body = request_of(f, key, value, self._serializable)
+        path, body = with_filler(*request_of(f, key, value, self._serializable), self._value_size)
         try:
             status, text = await self.exchange(node, "POST", path, body)
             done = answer_of(f, value, status, text, node)
@@ -128,7 +134,7 @@ class Client(StickyClient):
         until_s = asyncio.get_running_loop().time() + self._timeout_s
         try:
             while True:
-                path, body = steps.send(answer)
+                path, body = with_filler(*steps.send(answer), self._value_size)
                 if self._serializable and path == RANGE:
                     body["serializable"] = True
                 answer = body_of(*await self.exchange(node, "POST", path, body, until_s=until_s))

@@ -8,10 +8,13 @@ from typing import Any
 
 import pika
 
+from ....plugins.module_utils.load.filler import filler
 from .client_described import Blocking, Data, Failed, arguments_of, as_text, filled, reason_of
 from .client_tls import tls_of
 
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
+FILLED = pika.BasicProperties(delivery_mode=2, type="filled")
+"""Marks a message whose value is followed by a space and a filler."""
 
 
 class Session:
@@ -32,6 +35,7 @@ class Session:
         self._channel = self._connection.channel()
         self._channel.confirm_delivery()
         self._arguments, self._declared = description["queue_arguments"], set[str]()
+        self._value_size = description["value_size"]
 
     def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Publish or get one message.
@@ -51,8 +55,18 @@ class Session:
                 raise Failed(reason_of(error)) from None
             self._declared.add(queue)
         if operation["action"] == "publish":
-            self._channel.basic_publish("", queue, as_text(value), PERSISTENT, mandatory=True)
-        return self._channel.basic_get(queue, auto_ack=True)[2] if operation["action"] == "get" else None
+            self._publish(queue, as_text(value))
+        return self._get(queue) if operation["action"] == "get" else None
+
+    def _publish(self, queue: str, text: str) -> None:
+        body, properties = (
+            (f"{text} {filler(self._value_size)}", FILLED) if self._value_size else (text, PERSISTENT)
+        )
+        self._channel.basic_publish("", queue, body, properties, mandatory=True)
+
+    def _get(self, queue: str) -> Any:
+        _method, properties, body = self._channel.basic_get(queue, auto_ack=True)
+        return body.rpartition(b" ")[0] if properties and properties.type == FILLED.type else body
 
     def close(self) -> None:
         """Close the connection."""

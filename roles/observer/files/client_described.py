@@ -18,9 +18,10 @@ from typing import Any, Callable, ClassVar
 from ....plugins.module_utils.load.client_settings import own_server, with_options
 from ....plugins.module_utils.load.client_variables import with_values, without_values
 from ....plugins.module_utils.load.clients import ThreadClient
+from ....plugins.module_utils.load.filler import VALUE_SIZE, filler
 from .client_connection import Completion, event_loop_policy, place_of
 
-PLACEHOLDER = re.compile(r"\$(\$|key|value|[1-3])")
+PLACEHOLDER = re.compile(r"\$(\$|key|value|filler|[1-3])")
 STATUS_TIMEOUT_S = 1.0
 STAND_INS = {"read": "health", "health": "read"}
 Data = dict[str, Any]
@@ -36,13 +37,16 @@ class Refused(Failed):
 
 class _Arguments(Data):
     def __missing__(self, name: str) -> Any:
+        if name == "filler":  # made on demand, as reads need none
+            return filler(self[VALUE_SIZE])
         raise Failed(f"system.yml uses ${name}, but the value has no such part")
 
 
-def arguments_of(key: str, value: Any) -> Data:
+def arguments_of(key: str, value: Any, value_size: int = 0) -> Data:
     """Return the value of each placeholder."""
     items = enumerate(value, 1) if isinstance(value, (list, tuple)) else ()
-    return _Arguments({"$": "$", "key": key, "value": value, **{str(place): item for place, item in items}})
+    parts = {str(place): item for place, item in items}
+    return _Arguments({"$": "$", "key": key, "value": value, VALUE_SIZE: value_size, **parts})
 
 
 def as_text(value: Any) -> str:
@@ -103,6 +107,7 @@ class Described:
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: Data) -> None:
         self.endpoints, self.nodes, self.timeout_s = endpoints, list(endpoints), timeout_s
         self.description = with_values(with_options(self.description, options, self.description["settable"]))
+        self.description[VALUE_SIZE] = options.get(VALUE_SIZE, 0)
 
     @property
     def node(self) -> str:

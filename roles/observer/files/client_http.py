@@ -153,7 +153,7 @@ class Client(Described):
 
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send the request, and interpret its answer."""
-        arguments = arguments_of(key, value)
+        arguments = arguments_of(key, value, self.description["value_size"])
         target = filled(operation["path"], arguments, lambda text: urllib.parse.quote(text, safe=""))
         request = operation["method"], target, filled(operation["body"], arguments)
         node = self.node

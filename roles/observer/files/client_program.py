@@ -13,6 +13,7 @@ import time
 from typing import Any
 
 from ....plugins.module_utils.load.client_settings import PROGRAM
+from ....plugins.module_utils.load.filler import filler
 from .client_connection import place_of
 from .client_described import Data, Described, Failed, Refused
 from .client_process import Process
@@ -72,6 +73,14 @@ class Client(Described):
         except (OSError, ValueError) as error:
             raise Failed(f"{PROGRAM} did not start: {error}") from None
 
+    def _filler(self, f: str) -> Data:
+        """Return the further field of a request that may write, if the scenario has a value size."""
+        size, reads = (
+            self.description["value_size"],
+            (*self.description["read_only"], *self.description["states"]),
+        )
+        return {"filler": filler(size)} if size and f not in ("health", "version", *reads) else {}
+
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send one line, and wait for its answer."""
         process, timeout_ms = self._process(self.node), round(OWN_SHARE * self.timeout_s * 1000)
@@ -79,7 +88,8 @@ class Client(Described):
             process.end("hung, and was killed")
         elif process.behind_s > self.timeout_s:  # a queue of old requests would outlast the fault
             raise Failed(f"{PROGRAM} is still busy with requests that have timed out")
-        asked = process.ask({"f": operation["f"], "key": key, "value": value, "timeout_ms": timeout_ms})
+        request = {"f": operation["f"], "key": key, "value": value, "timeout_ms": timeout_ms}
+        asked = process.ask(request | self._filler(operation["f"]))
         try:
             answer = await asyncio.wait_for(asyncio.wrap_future(asked), self.timeout_s)
         except asyncio.TimeoutError:

@@ -33,6 +33,7 @@ class Session:
 
     def __init__(self, description: Data, host: str, port: int, timeout_s: float) -> None:
         self._socket, self._reader = socket.create_connection((host, port), timeout_s), hiredis.Reader()
+        self._value_size = description["value_size"]
         if tls := tls_of(description):
             self._socket = tls.context.wrap_socket(self._socket, server_hostname=tls.server_name or host)
         if description["password"]:
@@ -40,7 +41,7 @@ class Session:
 
     def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send one command."""
-        answer = decoded(self._ask(filled(operation["command"], arguments_of(key, value))))
+        answer = decoded(self._ask(filled(operation["command"], arguments_of(key, value, self._value_size))))
         if operation["refusals"] and as_text(answer) in operation["refusals"]:
             raise Refused(operation["refusals"][as_text(answer)])
         return answer

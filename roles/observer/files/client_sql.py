@@ -78,7 +78,7 @@ class Session:
         }
         mysql, level = description["server"] == "mysql", f"ISOLATION LEVEL {description['isolation']}"
         self._connection = (_mysql if mysql else _postgresql)(login, tls_of(description), timeout_s)
-        self._cursor = self._connection.cursor()
+        self._cursor, self._value_size = self._connection.cursor(), description["value_size"]
         # A pool such as PgBouncer drops the settings of a session, but MySQL's BEGIN takes no level.
         self._begin = "BEGIN" if mysql else f"BEGIN {level}"
         if mysql:
@@ -121,7 +121,7 @@ class Session:
         return [*step[:-1], answer] if operation["returns"] else step
 
     def _statements(self, operation: Data, key: str, value: Any) -> Any:
-        arguments = arguments_of(key, value)
+        arguments = arguments_of(key, value, self._value_size)
         for sql in operation["sql"]:
             bound = PLACEHOLDER.sub(lambda match: "$" if match[1] == "$" else "%s", sql.replace("%", "%%"))
             values = [arguments[name] for name in PLACEHOLDER.findall(sql) if name != "$"]
