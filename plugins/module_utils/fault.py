@@ -38,6 +38,7 @@ class ClusterView:
     - `described`: the `system.yml` of each system that has a ready-made client.
     - `promises`: by system, the promise that its `system.yml` names for a workload.
     - `chaining`: the systems whose episodes may follow each other without a reset.
+    - `sized`: by system, the workloads for which `workload.value_size` takes effect.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
     - `groups`: the inventory's groups, with their nodes.
@@ -85,6 +86,7 @@ class ClusterView:
     allow_outages: bool = False
     volatile: Collection[str] = ()
     own_disks: Collection[str] = ()
+    sized: Mapping[str, Collection[str]] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:

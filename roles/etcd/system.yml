@@ -24,6 +24,7 @@ reset:
 chain_episodes: true
 ports: {client: 2379, peer: 2380}
 workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
+sized_workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
 states: [leader, revision, term, lag]
 options:
   heartbeat_interval:
