@@ -31,7 +31,7 @@ def with_every_system(count: int = 5) -> ClusterView:
         },
         provider=dict.fromkeys(nodes, "container"),
         groups={**{name: list(nodes) for name in systems}, "nodes": list(nodes)},
-        management=["10.77.0.1"], max_down=(count - 1) // 2,
+        own_disks=list(nodes), management=["10.77.0.1"], max_down=(count - 1) // 2,
     )  # fmt: skip
 
 

@@ -35,6 +35,7 @@ SEVEN = FaultPlan(
         Drawn(5000, 400, "pause", 0, ("n1",), 7),
     ),
 )
+RUN_S = 8
 cluster_of = cache(with_every_system)
 
 
@@ -74,7 +75,7 @@ def simulate(campaign, system, runs, labs=3):
     running, done = [], []
     while len(done) < runs:
         while len(running) < labs:
-            running.append(campaign.next_episode(running, runs - len(done)))
+            running.append(campaign.next_episode(running, RUN_S * (runs - len(done))))
         episode = running.pop(len(done) % 2 % labs)
         done.append(episode.model_copy(update={"outcome": system(episode), "at_s": 2.0 * len(done)}))
         campaign.record(done[-1])

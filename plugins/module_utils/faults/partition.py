@@ -16,7 +16,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, POWER, Context, Fault, Row, Targets
-from ..fault_variant import OFTEN, SOMETIMES, Variant
+from ..fault_variant import FAILOVER, OFTEN, SOMETIMES, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets.probe import DISCARD, Probe, pings
@@ -72,7 +72,7 @@ class Partition(Fault):
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
             "isolate", "{nodes} cut off", [{"shape": "alone"}], chance=OFTEN, hidden_by=[POWER],
-            fewest_members=2,
+            fewest_members=2, measures=FAILOVER,
         ),
         Variant(
             "split", "{nodes} cut off together", [{}], "isolate", OFTEN, hidden_by=[POWER], fewest_members=4,

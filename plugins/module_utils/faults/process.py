@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
-from ..fault_variant import OFTEN, Variant
+from ..fault_variant import FAILOVER, OFTEN, RESTART, Variant
 from ..linux import processes, service_units
 from ..linux.processes import Process
 from ..oci import inside
@@ -83,9 +83,13 @@ class ProcessFault(Fault):
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
     variants: ClassVar[Sequence[Variant]] = (
-        Variant("pause", "{nodes} paused", [{"action": "pause"}], chance=OFTEN, hidden_by=[UNIT]),
+        Variant(
+            "pause", "{nodes} paused", [{"action": "pause"}], chance=OFTEN, hidden_by=[UNIT],
+            measures=FAILOVER,
+        ),
         *Variant(
-            "kill", "{nodes} killed", [{"action": "kill", "hold": True}], "pause", OFTEN, hidden_by=[UNIT]
+            "kill", "{nodes} killed", [{"action": "kill", "hold": True}], "pause", OFTEN, hidden_by=[UNIT],
+            measures=RESTART,
         ).with_outages(),
         Variant(
             "terminate", "{nodes} terminated", [{"action": "terminate", "hold": True}], "pause", shortest_s=2,

@@ -14,8 +14,8 @@ from ..checkers.bounded import BoundsError, run_bounded
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
-from ..strategy.totals import Totals
 from ..strategy.limits import MOST
+from ..strategy.totals import Totals
 from .beginning import differences
 from .publish import publish, report_episode
 from .shard import Shard, find_shards, read_shard

@@ -11,9 +11,9 @@ from pydantic import BaseModel, TypeAdapter
 
 from ...module_utils.record_format import CAMPAIGN_FORMAT
 from ..strategy.fault_plan import LEADER, Drawn, FaultPlan, Load
-from ..strategy.trial import Episode, Purpose, Trial
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
+from ..strategy.trial import Episode, Purpose, Trial
 
 
 class StoredFault(BaseModel):
@@ -67,7 +67,9 @@ class StoredPlan(BaseModel):
     def drawn(self, space: Space) -> FaultPlan:
         """Return the plan for a campaign; raises LookupError if the space lacks one of its faults."""
         faults = tuple(fault.drawn(space) for fault in self.faults)
-        return FaultPlan(self.duration_ms, faults, self.default_timers, TypeAdapter(Load).validate_python(self.load))
+        return FaultPlan(
+            self.duration_ms, faults, self.default_timers, TypeAdapter(Load).validate_python(self.load)
+        )
 
 
 class StoredEpisode(BaseModel):

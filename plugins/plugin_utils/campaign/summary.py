@@ -22,17 +22,17 @@ from ..inputs.validation import InputError, problems_of
 from ..records.results import Verdict
 from ..records.run_records import write_json
 from ..strategy.campaign import Campaign
-from ..strategy.totals import Totals
-from ..strategy.loads import load_words
-from ..strategy.timing import Timing
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.finding import Finding
 from ..strategy.hangs import Hang
 from ..strategy.limits import MOST, Amount, Count
+from ..strategy.loads import load_words
 from ..strategy.outcome import title_of
 from ..strategy.space import Space
 from ..strategy.statistics import ALPHA, Tally, chance_of_gap
+from ..strategy.timing import Timing
+from ..strategy.totals import Totals
 from ..version import VERSION
 from . import format_2
 

@@ -135,11 +135,12 @@ def remarks(summary: Summary) -> Iterator[str]:
         )
     if totals.passed and not summary.hangs:
         percent = math.ceil(1000 * rate_ruled_out(totals.chains)) / 10
+        units = "chains" if totals.continued else "plans"
         if totals.continued:
             yield f"The episodes formed {counted(totals.chains, 'chain')}, with a reset before each."
         yield (
-            f"With 95 % confidence, fewer than {percent:g} % of such {'chains' if totals.continued else 'plans'} "
-            "fail. That says nothing about void plans, other faults, longer ones, or another load."
+            f"With 95 % confidence, fewer than {percent:g} % of such {units} fail. That says nothing about "
+            "void plans, other faults, longer ones, or another load."
         )
         if untried := [*summary.untried, *(each for each in summary.workloads if not totals.workloads[each])]:
             yield f"Not in any judged episode: {', '.join(untried)}."

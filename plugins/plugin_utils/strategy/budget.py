@@ -17,7 +17,7 @@ from .trial import Episode, Trial
 MEASURING = 0.3
 """The most of the budget that goes into measuring."""
 SEARCHING, SEARCHING_BESIDE_LOG = 0.35, 0.75
-"""The share of the time that searches while a finding is worked on, and while that is only a line in a log."""
+"""The share of the time that searches beside the work on a finding, or on a mere line in a log."""
 # The runs that are set aside to remove the faults of a finding, and the fewest that give it a rate.
 REMOVING_RUNS, RATING_RUNS = 20, 5
 # The runs that take as long as one deployment of the system.
@@ -58,8 +58,10 @@ class Budget:
         """Return whether searching has had less than its share, counting the trials that are running."""
         return self._owed_s + sum(_owed_s(each, self.cost_s(each.plan)) for each in running) > 0
 
-    def next_trial(self, findings: Collection[Finding], running: Counter[Trial], left_s: float) -> Trial | None:
-        """Return the most useful trial of any finding; shrinking ends only if a certificate needs the time."""
+    def next_trial(
+        self, findings: Collection[Finding], running: Counter[Trial], left_s: float
+    ) -> Trial | None:
+        """Return the most useful trial of a finding. Shrinking ends early if certificates need the time."""
         waiting = sorted((each for each in findings if any(each.wanted())), key=_urgency)
         left_s *= 1 - min((_searching_share(each.kind) for each in waiting), default=SEARCHING)
         unrated = [each for each in waiting if each.shrinker and each.certified().runs < RATING_RUNS]
@@ -72,7 +74,10 @@ class Budget:
                 is_first = each.shrinker.is_removing and not each.certified().runs
                 if is_ending if is_first else spare_s < 0:
                     each.certify(each.shrinker.plan)
-        order = [*unrated * is_ending, *waiting]  # a rate for every finding is worth more than the rest of one
+        order = [
+            *unrated * is_ending,
+            *waiting,
+        ]  # a rate for every finding is worth more than the rest of one
         return next((trial for each in order for trial, runs in each.wanted() if running[trial] < runs), None)
 
     def _needed_s(self, finding: Finding) -> float:

@@ -150,7 +150,9 @@ class Campaign:
     def _follow_hang(self, chain: list[Episode]) -> None:
         """Note a new hang or the repeat of one; the first that is confirmed becomes the finding."""
         episode, outcome = chain[-1], chain[-1].outcome
-        hung = next((each for each in self.hangs.values() if episode.plan in (each.plan, each.repeated)), None)
+        hung = next(
+            (each for each in self.hangs.values() if episode.plan in (each.plan, each.repeated)), None
+        )
         if NO_ANSWER in self.findings or NO_ANSWER in self.seen_again:
             return
         if hung is None:

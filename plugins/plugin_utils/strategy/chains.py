@@ -41,7 +41,7 @@ class Chains:
 
 
 def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:
-    """Return plans that each replay the end of a chain, with their numbers of episodes, the shortest first."""
+    """Return the plans that replay the end of a chain, and their numbers of episodes; shortest first."""
     counts = sorted({min(count, len(chain)) for count in REPLAYED} - {1})
     plans = {_replay([each.plan for each in chain[-count:]], space): count for count in counts}
     return {plan: count for plan, count in plans.items() if space.fits(plan)}

@@ -46,9 +46,7 @@ def _all_choices() -> Iterator[Choice]:
 def _asked(search: Search) -> list[Choice]:
     """Return the choices in the scenario's `faults`; a variant that is named is drawn often."""
     choices = []
-    for place, given in sorted(
-        enumerate(search.faults), key=lambda item: item[1] not in fault_kinds()
-    ):
+    for place, given in sorted(enumerate(search.faults), key=lambda item: item[1] not in fault_kinds()):
         key = f"search.faults[{place}]"
         if not isinstance(given, str):
             choices.append(Choice(given["type"], _exact(given, place + 1), key))

@@ -20,7 +20,7 @@ from .steps import alone, by_role
 CONFIRMING_RUNS = 10
 # The most runs of a guess that has not failed, and of a replayed chain.
 GUESSING_RUNS, REPLAYING_RUNS = 1, 3
-# A plan is confirmed if it fails so often; a chain is replayed after so many runs of its last plan have passed.
+# So many failures confirm a plan. A chain is replayed once its last plan has passed so often.
 ENOUGH_FAILURES, PASSES_BEFORE_REPLAY = 3, 3
 # The most failed plans that wait to be confirmed, and the most that are ever tried.
 WAITING_PLANS, MOST_PLANS = 3, 12
@@ -65,8 +65,13 @@ class Confirming:
     @property
     def is_confirmed(self) -> bool:
         """Whether the `best` plan has failed often enough, or at all and no more runs are due."""
-        failures, tried = self.tallies[self.best].failed, [each for each in self.witnesses if not self._runs_left(each)]
-        return failures >= ENOUGH_FAILURES or bool(failures and (len(tried) >= WAITING_PLANS or not any(self.wanted())))
+        failures, tried = (
+            self.tallies[self.best].failed,
+            [each for each in self.witnesses if not self._runs_left(each)],
+        )
+        return failures >= ENOUGH_FAILURES or bool(
+            failures and (len(tried) >= WAITING_PLANS or not any(self.wanted()))
+        )
 
     @property
     def total(self) -> Tally:

@@ -75,26 +75,35 @@ class _Round:
     def _is_useful(self, plan: FaultPlan) -> bool:
         """Whether a plan fits, repeats no active fault, and starts none once its outage has begun."""
         space, faults = self._space, plan.faults
-        is_planned = [space.choices[each.variant].variant.is_outage for each in faults]
+        may_end_in_outage = (
+            self._may_add_up or len(faults) == 1 or space.choices[faults[-1].variant].variant.is_outage
+        )
         return (
             faults[0].at_ms >= self._from_ms
-            and not any(is_planned[:-1])
             and not any(_repeats(space, one, other) for one, other in permutations(faults, 2))
             and space.fits(plan)
-            and not space.is_outage(plan.having(faults[:-1]) if self._may_add_up or is_planned[-1] else plan)
-        ) or (len(faults) == 1 and faults[0].at_ms >= self._from_ms and space.fits(plan))
+            and not space.is_outage(plan.having(faults[:-1]) if may_end_in_outage else plan)
+        )
 
     def _fault(self, plan: FaultPlan, name: str, band: Band) -> Drawn:
         space, dice, room_ms = self._space, self._dice, self._duration_ms - self._from_ms
         least_ms = min(max(band.least_ms, space.shortest_ms(name, self._load)), space.longest_ms(name))
         for_ms = _log_uniform(dice, least_ms, max(least_ms, min(band.most_ms, space.longest_ms(name))))
-        nodes = tuple(sorted(dice.sample(space.members, space.choices[name].variant.count(len(space.members)))))
+        nodes = tuple(
+            sorted(dice.sample(space.members, space.choices[name].variant.count(len(space.members))))
+        )
         gap_ms = _log_uniform(dice, SHORTEST_GAP_MS, room_ms // 3)
         at_ms = self._from_ms + min(gap_ms, LEAST_WINDOW_MS)
         if plan.faults:
             last = plan.faults[-1]
             during_ms, anywhere_ms = dice.randint(last.at_ms, last.end_ms), dice.randrange(plan.duration_ms)
-            starts_ms = [last.end_ms + gap_ms, last.end_ms - gap_ms, last.at_ms + gap_ms, during_ms, anywhere_ms]
+            starts_ms = [
+                last.end_ms + gap_ms,
+                last.end_ms - gap_ms,
+                last.at_ms + gap_ms,
+                during_ms,
+                anywhere_ms,
+            ]
             at_ms = dice.choices(starts_ms, [4, 2, 1, 1, 1])[0]
             if len(last.nodes) == len(nodes) and dice.random() < AT_SAME_NODE:
                 nodes = last.nodes
@@ -105,7 +114,12 @@ def _repeats(space: Space, active: Drawn, other: Drawn) -> bool:
     """Whether a fault starts while one of its type is active on the same nodes, and adds nothing new."""
     is_alike = space.choices[active.variant].type == space.choices[other.variant].type
     is_covered = active.variant == other.variant or other.end_ms <= active.end_ms
-    return is_alike and is_covered and active.nodes == other.nodes and active.at_ms <= other.at_ms < active.end_ms
+    return (
+        is_alike
+        and is_covered
+        and active.nodes == other.nodes
+        and active.at_ms <= other.at_ms < active.end_ms
+    )
 
 
 def _aimed_by_role(space: Space, plan: FaultPlan, dice: random.Random) -> FaultPlan:

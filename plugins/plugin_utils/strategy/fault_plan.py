@@ -12,7 +12,7 @@ LEADER: tuple[str, ...] = ()
 
 
 class Drawn(NamedTuple):
-    """One fault; its `number` stays the same while the plan is shrunk. A `burst` of load may start with it."""
+    """One fault; its `number` stays the same while the plan is shrunk. With `burst`, the load rises."""
 
     at_ms: int
     for_ms: int
@@ -53,13 +53,17 @@ class Load(NamedTuple):
         return {key: value for key, value in self._asdict().items() if value}
 
 
+USUAL = Load()
+"""The load of the scenario."""
+
+
 class FaultPlan(NamedTuple):
     """Faults in the order of their starts; with `default_timers`, the scenario's own timers are left out."""
 
     duration_ms: int
     faults: tuple[Drawn, ...] = ()
     default_timers: bool = False
-    load: Load = Load()
+    load: Load = USUAL
 
     @property
     def end_ms(self) -> int:

@@ -69,7 +69,10 @@ class Finding:
         """The plans that are or may become its `plan`, and have failed."""
         if self.shrinker:
             return [self.plan, *self.shrinker.failing]
-        return [*self.confirming.witnesses, *(plan for plan, each in self.confirming.tallies.items() if each.failed)]
+        return [
+            *self.confirming.witnesses,
+            *(plan for plan, each in self.confirming.tallies.items() if each.failed),
+        ]
 
     def certified(self, without: int = 0) -> Tally:
         """Return the certificate's runs of the plan, or of the plan without a fault."""
@@ -90,7 +93,7 @@ class Finding:
 
     @property
     def certifying_runs(self) -> tuple[int, int]:
-        """The runs of the certificate's plan, and those without each fault; they do not depend on their results."""
+        """The runs of the certificate, with all faults and without each; their results change neither."""
         rate = self.shrinker.rate if self.shrinker else 1.0
         return next((runs, without) for least, runs, without in CERTIFYING_RUNS if rate >= least)
 
@@ -134,7 +137,9 @@ class Finding:
         if self.shrinker is None:
             yield from ((Trial("confirm", plan, self.kind), runs) for plan, runs in self.confirming.wanted())
         elif not self.is_certifying:
-            yield from ((Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items())
+            yield from (
+                (Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items()
+            )
         else:
             yield from self._certificate()
 

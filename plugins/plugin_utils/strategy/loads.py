@@ -1,22 +1,22 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Vary the load of a subject that leaves it open: the workload, its keys, the size of values, bursts. Pure."""
+"""Vary a load that the user has left open: the workload, its keys, the size of values, bursts. Pure."""
 
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.words import counted, listed, size
 from ...module_utils.workload import all_workloads
-from .fault_plan import FaultPlan, Load
+from .fault_plan import USUAL, FaultPlan, Load
 from .subject import Subject
 
 # By their shares: the usual load, few keys, many keys, users who contend for each new key, larger values.
 SHAPES = {
-    Load(): 0.38,
+    USUAL: 0.38,
     Load(keys=2, operations_per_key=40): 0.12,
     Load(keys=100): 0.1,
     Load(users=8, keys=1, operations_per_key=10): 0.2,
@@ -33,7 +33,7 @@ BURST_FACTOR, BURST_MS = 5, 6000
 def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Load:
     """Return a load in which everything takes effect, and which keeps whatever the scenario has set."""
     if not subject.draws_load:
-        return Load()
+        return USUAL
     names, system = subject.workloads, subject.parsed.system
     name = dice.choice(names)
     kept = {*subject.keys["workload"], *all_workloads()[name].ignores} - {"rate"}

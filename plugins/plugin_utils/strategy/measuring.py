@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The first episodes of a search, which time a failover and a restart. They are judged like any other. Pure."""
+"""The first episodes of a search, which time a failover and a restart, and are judged as usual. Pure."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ class Measuring:
 
     def record(self, plan: FaultPlan, outcome: Outcome) -> None:
         """Take the outcome of one of its plans."""
-        what, timing = self._space.choices[plan.faults[0].variant].variant.measures, outcome.timing or Timing()
+        what, timing = (
+            self._space.choices[plan.faults[0].variant].variant.measures,
+            outcome.timing or Timing(),
+        )
         seconds = self._seconds(timing, what)
         if seconds is None and outcome.void and not outcome.hung:
             self._void[plan] += 1

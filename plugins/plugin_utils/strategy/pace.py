@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lengths of faults and of the load around them: from what was measured, or from `search.episode`. Pure."""
+"""The lengths of faults and of the load around them: from measurements, or from `search.episode`. Pure."""
 
 from __future__ import annotations
 

@@ -55,8 +55,10 @@ class Shrinker:
 
     @property
     def rate(self) -> float:
-        """An estimate of the failure rate, from the latest plans that were taken; too high for a certificate."""
-        failed, runs = (sum(getattr(each, count) for each in self._taken[-3:]) for count in ("failed", "runs"))
+        """The failure rate of the latest plans that were taken; too high for a certificate."""
+        failed, runs = (
+            sum(getattr(each, count) for each in self._taken[-3:]) for count in ("failed", "runs")
+        )
         return Tally(failed, runs).estimate
 
     @property
@@ -75,7 +77,7 @@ class Shrinker:
         self._advance()
 
     def suggest(self, plan: FaultPlan) -> None:
-        """Try another plan that has failed in this way, if it has fewer faults or its own plan seldom fails."""
+        """Try another failing plan, if it has fewer faults or the best plan so far seldom fails."""
         is_rare = self.rate < RELIABLE
         is_of_use = is_rare or (self.is_removing and len(plan.faults) < len(self.plan.faults))
         if is_of_use and len(self._suggested) < MOST_SUGGESTED:

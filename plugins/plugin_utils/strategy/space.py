@@ -17,7 +17,7 @@ from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
 from .choices import choices_for
-from .fault_plan import LEADER, Drawn, FaultPlan, Load
+from .fault_plan import LEADER, USUAL, Drawn, FaultPlan, Load
 from .loads import workload_of
 from .pace import AFTER_MS, BEFORE_MS, MOST_PATIENCE_S, Pace, fixed_pace, measured_pace
 from .subject import Subject
@@ -122,11 +122,13 @@ class Space:
         needed_ms = max(SHORT_MS, round(plan.end_ms + self.pace.after_ms + 50, -2))
         return plan._replace(duration_ms=self.pace.episode_ms or needed_ms)
 
-    def shortest_ms(self, name: str, load: Load = Load()) -> int:
+    def shortest_ms(self, name: str, load: Load = USUAL) -> int:
         """Return the least length at which a variant can be proved under a load."""
         rate = min(load.rate or self.subject.rate, self.cluster.max_rate)
         waiting_s = TIMEOUTS_PER_FAULT * self.subject.parsed.workload.operation_timeout * bool(load.users)
-        return round(1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate, waiting_s))
+        return round(
+            1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate, waiting_s)
+        )
 
     def longest_ms(self, name: str) -> int:
         """Return the greatest length of a variant that the scenario allows."""

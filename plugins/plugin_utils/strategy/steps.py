@@ -95,7 +95,9 @@ def milder(plan: FaultPlan, space: Space) -> Steps:
     if plan.load != (usual := Load(plan.load.type)):
         yield "load", plan._replace(load=usual)
     halved = plan._replace(duration_ms=max(SHORT_MS, round(plan.duration_ms // 2, -2)))
-    if (shorter := _without_idle_time(plan, space) if plan.faults else halved).duration_ms < 0.8 * plan.duration_ms:
+    if (
+        shorter := _without_idle_time(plan, space) if plan.faults else halved
+    ).duration_ms < 0.8 * plan.duration_ms:
         yield "idle", shorter
     for fault in plan.faults:
         if weaker := _weaker(fault, space):

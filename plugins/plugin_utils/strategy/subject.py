@@ -71,7 +71,7 @@ class Subject:
         seed: int,
         patience_s: int = 0,
     ) -> dict[str, Any]:
-        """Return the scenario of one episode; `patience_s` raises the time limits that the user has not set."""
+        """Return the scenario of one episode; `patience_s` raises time limits that the user left open."""
         planned = (workload.get("rate", self.rate) if self.draws_load else self.rate) * duration_ms / 1000
         enough = max(1, min(ENOUGH_OPERATIONS, int(ENOUGH_SHARE * planned)))
         workload = {**workload, "minimum_operations": enough}
@@ -79,7 +79,10 @@ class Subject:
         keys = {**self.keys, "workload": workload}
         if patience_s > PATIENCE_S:
             keys.setdefault("recovery_wait", f"{patience_s}s")
-            if "final_read_timeout" not in all_workloads()[workload.get("type", self.parsed.workload.type)].ignores:
+            if (
+                "final_read_timeout"
+                not in all_workloads()[workload.get("type", self.parsed.workload.type)].ignores
+            ):
                 workload.setdefault("final_read_timeout", f"{patience_s}s")
         return keys | own
 
@@ -127,7 +130,7 @@ def _load_note(workloads: Sequence[str], parsed: Scenario, cluster: ClusterView)
 
 
 def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], Source, list[str]]:
-    """Return the name, the content and the source of a scenario, and all workloads if only a system is named."""
+    """Return the name, the content and the source of a scenario, and the workloads of a named system."""
     try:
         path = find_scenario(given)
     except InputError as error:
@@ -140,7 +143,12 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
         promise = cluster.promises.get(system, {}).get(first)
         workload = {"type": first, **({"promise": promise} if promise else {})}
         others = [name for name in cluster.workloads[system][1:] if _can_send(system, name, cluster)]
-        return system, {"name": system, "system": system, "workload": workload}, Source(system), [first, *others]
+        return (
+            system,
+            {"name": system, "system": system, "workload": workload},
+            Source(system),
+            [first, *others],
+        )
     data, source = read_source(path, path.name)
     if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):
         raise InputError(
@@ -151,7 +159,9 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
 
 def _can_send(system: str, workload: str, cluster: ClusterView) -> bool:
     """Whether the system's client has the operations of a workload's default mix."""
-    return system not in cluster.operations or set(all_workloads()[workload].mix) <= set(cluster.operations[system])
+    return system not in cluster.operations or set(all_workloads()[workload].mix) <= set(
+        cluster.operations[system]
+    )
 
 
 def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -85,7 +85,9 @@ def _held_up_s(records: RunRecords, fault: PlannedFault) -> float | None:
         since_s = each.invoke_ns / NS - fault.start_s
         is_held_up = not each.answered or _end_s(each) - each.invoke_ns / NS > SLOW_S
         if each.node and is_held_up and 0 < since_s < fault.for_s:
-            last_s[each.node] = max(last_s[each.node], _end_s(each) - fault.start_s if each.answered else since_s)
+            last_s[each.node] = max(
+                last_s[each.node], _end_s(each) - fault.start_s if each.answered else since_s
+            )
     others_s = sorted(last_s.values())[:-1]
     return others_s[-1] if others_s and others_s[-1] < SETTLED_SHARE * fault.for_s else None
 
@@ -101,7 +103,9 @@ def _restart_s(records: RunRecords, answered: list[Operation], fault: PlannedFau
 
 def _samples(records: RunRecords, state: str) -> Iterator[tuple[float, str]]:
     """Yield when which node was in a state."""
-    return ((number(each.get("t_s"), 0.0), str(each.get("node"))) for each in records.samples if each.get(state))
+    return (
+        (number(each.get("t_s"), 0.0), str(each.get("node"))) for each in records.samples if each.get(state)
+    )
 
 
 def _end_s(operation: Operation) -> float:

@@ -9,13 +9,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
     words,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign, Episode
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
     Drawn,
     FaultPlan,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.finding import Trial
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     NO_ANSWER,
     Outcome,
@@ -23,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcom
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.statistics import (
     Tally,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SEVEN,
     cut_then_kill,
