@@ -15,8 +15,8 @@ from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
 from ..plugin_utils.run.agent_archive import role_checksums
 from ..plugin_utils.run.campaign_action import CampaignAction
-from ..plugin_utils.strategy.campaign import Campaign
 from ..plugin_utils.strategy.coverage import MOST_MIN_EPISODES
+from ..plugin_utils.strategy.draw import draw_plan
 from ..plugin_utils.strategy.fault_plan import FaultPlan
 from ..plugin_utils.strategy.space import Space
 from ..plugin_utils.strategy.subject import read_subject
@@ -39,8 +39,8 @@ class ActionModule(CampaignAction):
         for warning in space.subject.warnings:
             self.user.output.warning(warning)
         if self._task.check_mode:
-            campaign = Campaign(space, (summary.shards[0], summary.of_shards))
-            first = scenario_without_secrets(scenario_text(campaign.scenario(campaign.next_episode([], 0))))
+            seed = summary.seed + summary.shards[0]
+            first = scenario_without_secrets(scenario_text(space.scenario(draw_plan(space, seed), seed)))
             self.live.say("\n".join([*notes_of(space), minimum_words(space, summary), "An episode:", first]))
             return {"changed": False}
         self.confirm_erasing()

@@ -51,11 +51,11 @@ class Variant:
     def with_outages(self) -> tuple[Variant, Variant, Variant]:
         """Return this variant of one node, and the same for a majority and for all members."""
         majority = replace(
-            self, name=f"{self.name}-majority", weaker=self.name, chance=SOMETIMES, fewest_members=3,
+            self, name=f"{self.name}-majority", weaker=self.name, chance=RARELY, fewest_members=3,
             count=lambda members: members // 2 + 1, measures="", is_outage=True,
         )  # fmt: skip
         every = replace(
-            majority, name=f"{self.name}-all", weaker=majority.name, fewest_members=2,
+            majority, name=f"{self.name}-all", weaker=majority.name, chance=SOMETIMES, fewest_members=2,
             count=lambda members: members,
         )  # fmt: skip
         return self, majority, every

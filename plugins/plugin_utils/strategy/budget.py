@@ -71,7 +71,9 @@ class Budget:
             if each.stage == "certified" and spare_s > MARGIN**2 * self._needed_s(each):
                 each.shrink()
             elif each.shrinker and each.stage == "shrinking":
-                is_first = each.shrinker.is_removing and not each.certified().runs
+                is_first = (
+                    each.shrinker.is_removing and len(each.plan.faults) > 1 and not each.certified().runs
+                )
                 if is_ending if is_first else spare_s < 0:
                     each.certify(each.shrinker.plan)
         order = [
@@ -82,13 +84,13 @@ class Budget:
 
     def _needed_s(self, finding: Finding) -> float:
         """Estimate the time until a finding is certified, if its faults are not made milder."""
-        runs, runs_without = finding.certifying_runs
+        size = finding.size
         if finding.stage == "certifying":
             count = sum(runs for _trial, runs in finding.wanted())
         elif finding.shrinker and not finding.shrinker.is_removing:
-            count = runs + runs_without * len(finding.plan.faults)
+            count = size.runs + size.without * len(finding.plan.faults)
         else:
-            count = REMOVING_RUNS + runs + runs_without
+            count = REMOVING_RUNS + size.runs + size.without
         return (count + DEPLOYING_RUNS * bool(finding.at_default_timers)) * self.cost_s(finding.plan)
 
 

@@ -16,7 +16,7 @@ from .budget import Budget
 from .chains import Chains, replays
 from .confirming import CONFIRMING_RUNS
 from .coverage import FREE_EPISODES, MOST_ATTEMPTS
-from .draw import draw_plan
+from .draw import common_variants, draw_plan, draw_single
 from .fault_plan import FaultPlan
 from .finding import Finding
 from .hangs import MOST_REPLAYED, Hang, HungPlan
@@ -42,7 +42,7 @@ class Campaign:
         self.hangs: dict[FaultPlan, HungPlan] = {}
         """Those that are neither confirmed nor explained."""
         self.explained_hangs = 0
-        self._attempts = Counter[str]()
+        self._attempts, self._singles = Counter[str](), set[str]()
 
     def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
         """Return the episode of the first stage that wants one; the labs have `left_s` together."""
@@ -50,9 +50,10 @@ class Campaign:
         trials = Counter(each.trial for each in running)
         return (
             self._repeat_a_hang(trials)
-            or self._measure(trials, left_s)
             or self._retry_inherited(trials)
+            or self._measure(trials, left_s)
             or self._work_on_findings(trials, left_s)
+            or self._try_a_single_fault(trials)
             or self._search(running)
         )
 
@@ -82,6 +83,15 @@ class Campaign:
         if trial and trial.purpose != "timers" and self._budget.owes_search(list(running.elements())):
             return None  # between runs at the default timers, a search would cost two deployments
         return self._episode(trial)
+
+    def _try_a_single_fault(self, running: Counter[Trial]) -> Episode | None:
+        """Once the system is measured, try each common fault alone: a failure then needs no shrinking."""
+        tried = self._singles | {each.plan.faults[0].variant for each in running if each.purpose == "single"}
+        name = next((each for each in common_variants(self.space) if each not in tried), "")
+        if not name or any(trial.purpose == "measure" for trial in running):
+            return None
+        seed = sub_seed(self.space.subject.parsed.seed, f"single/{name}/{self._round}")
+        return self._episode(Trial("single", draw_single(self.space, seed, name)))
 
     def _search(self, running: Sequence[Episode]) -> Episode:
         own, self._round = self._round, self._round + self._shards
@@ -124,6 +134,8 @@ class Campaign:
         self.skip(episode.number, episode.round)
         if trial.purpose == "measure":
             self.measuring.record(trial.plan, outcome)
+        if trial.purpose == "single":
+            self._singles.add(trial.plan.faults[0].variant)
         if trial.purpose == "retry":
             self._retried[trial] += 1
         if trial.searches:

@@ -29,10 +29,11 @@ OVERHEAD_MS = 10_000
 
 
 class Candidate(NamedTuple):
-    """A plan that gets so many `runs`; it comes from a `witness`, and replays so many `episodes`."""
+    """A plan that gets its `runs` once its `witness` has passed so often; it may replay `episodes`."""
 
     witness: FaultPlan
     runs: int
+    after_passes: int = 0
     episodes: int = 1
 
 
@@ -51,11 +52,12 @@ class Confirming:
         if len(waiting) >= WAITING_PLANS or len(self.witnesses) >= MOST_PLANS or plan in self.witnesses:
             return
         self.witnesses.append(plan)
-        guesses = (each for steps in (alone, by_role) for _change, each in steps(plan, self._space))
-        for guess in filter(self._space.fits, guesses):
-            self.candidates.setdefault(guess, Candidate(plan, GUESSING_RUNS))
+        for after_passes, steps in enumerate((alone, by_role)):
+            for guess in filter(self._space.fits, dict(steps(plan, self._space)).values()):
+                self.candidates.setdefault(guess, Candidate(plan, GUESSING_RUNS, after_passes))
         self.candidates[plan] = Candidate(plan, CONFIRMING_RUNS)
-        self.candidates |= {each: Candidate(plan, REPLAYING_RUNS, count) for each, count in replays.items()}
+        for replay, episodes in replays.items():
+            self.candidates[replay] = Candidate(plan, REPLAYING_RUNS, PASSES_BEFORE_REPLAY, episodes)
 
     @property
     def best(self) -> FaultPlan:
@@ -98,9 +100,10 @@ class Confirming:
     def _runs_left(self, plan: FaultPlan) -> int:
         tally = self.tallies[plan]
         most = CONFIRMING_RUNS if tally.failed else self.candidates[plan].runs
-        return 0 if tally.is_mostly_void or tally.void > most else max(most - tally.runs, 0)
+        return 0 if tally.is_mostly_void or tally.void >= most else max(most - tally.runs, 0)
 
     def _is_due(self, plan: FaultPlan) -> bool:
-        witness, _runs, episodes = self.candidates[plan]
-        alone = self.tallies[witness]
-        return episodes == 1 or (not alone.failed and alone.runs + alone.void >= PASSES_BEFORE_REPLAY)
+        candidate = self.candidates[plan]
+        own = self.tallies[candidate.witness]
+        has_passed = own.runs + own.void - own.failed >= candidate.after_passes
+        return has_passed and not (own.failed and candidate.episodes > 1)

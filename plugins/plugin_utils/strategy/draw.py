@@ -13,6 +13,7 @@ import math
 import random
 from itertools import permutations
 
+from ...module_utils.fault_variant import OFTEN
 from .fault_plan import LEADER, Drawn, FaultPlan, Load
 from .loads import draw_load, within_bytes
 from .pace import AFTER_MS, Band
@@ -24,7 +25,7 @@ TRIES = 12
 # The share of the faults that are aimed at the leader, and of those that hit the previous fault's node again.
 AT_LEADER, AT_SAME_NODE = 0.6, 0.15
 # The share of the plans in which single faults may add up to an outage, and of those with a burst of load.
-ADDING_UP, WITH_BURST = 0.25, 0.15
+ADDING_UP, WITH_BURST = 0.15, 0.15
 # The faults of a plan end within this many times its longest one, but have at least so many milliseconds.
 WINDOW, LEAST_WINDOW_MS = 1.5, 2500
 # Users who contend for keys need no faults to show a bug: they get time without any, and then only a few.
@@ -47,6 +48,28 @@ def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
             plan = _with_burst(space, _aimed_by_role(space, space.ended(plan), dice), dice)
             return within_bytes(plan, space.subject)
     return space.sample(only or dice.choice(list(space.choices)))  # there is hardly room for any other
+
+
+def common_variants(space: Space) -> list[str]:
+    """Return the variants that a search of a measured system first tries alone."""
+    variants = (each.variant for each in space.choices.values() if not space.pace.episode_ms)
+    return [
+        each.name
+        for each in sorted(variants, key=lambda each: not each.measures)
+        if each.chance >= OFTEN or each.is_outage
+    ]
+
+
+def draw_single(space: Space, seed: int, name: str) -> FaultPlan:
+    """Return a plan with one fault. If that leaves a majority, it hits the leader and outlasts a failover."""
+    dice, (fault,), pace = random.Random(seed), space.sample(name).faults, space.pace
+    band = pace.bands[0] if space.is_outage(space.sample(name)) else pace.beyond
+    for_ms = max(fault.for_ms, min((band.least_ms + band.most_ms) // 2, space.longest_ms(name)))
+    nodes = LEADER if space.can_hit_leader(name) else fault.nodes
+    fault = fault._replace(
+        at_ms=pace.before_ms + LEAST_WINDOW_MS, for_ms=for_ms, nodes=nodes, level=space.strongest(name)
+    )
+    return space.ended(FaultPlan(0, (fault,), load=Load(draw_load(space.subject, space.cluster, dice).type)))
 
 
 class _Round:

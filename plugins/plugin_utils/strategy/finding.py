@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from copy import deepcopy
+from typing import NamedTuple
 
 from .confirming import Confirming
 from .fault_plan import FaultPlan
@@ -15,9 +16,22 @@ from .space import Space
 from .statistics import Tally
 from .trial import Trial
 
-# By the least estimated rate: the runs of a plan, and those without each fault, that are likely to differ.
-CERTIFYING_RUNS = ((0.8, 10, 5), (0.45, 20, 10), (0.0, 40, 40))
 DEFAULT_TIMER_RUNS = 5
+
+
+class Size(NamedTuple):
+    """The `runs` of a certificate, and those `without` each fault.
+
+    They are likely to tell the two apart from a rate of `least_rate`, but not after more than `most_passes`.
+    """
+
+    runs: int
+    without: int
+    least_rate: float
+    most_passes: int
+
+
+SIZES = (Size(10, 5, 0.8, 3), Size(20, 10, 0.45, 12), Size(40, 40, 0.0, 40))
 
 
 class Finding:
@@ -36,6 +50,8 @@ class Finding:
         self.is_certifying = False
         self._certified: FaultPlan | None = None
         self._confirmed: FaultPlan | None = None
+        self._expected: dict[FaultPlan, float] = {}
+        """The estimated rate of each plan when its certificate began."""
 
     @property
     def plan(self) -> FaultPlan:
@@ -46,8 +62,8 @@ class Finding:
     def origin(self) -> tuple[FaultPlan, int]:
         """The plan that it was shrunk from, and how many episodes of a chain that replays."""
         plan = self._confirmed or self.plan
-        witness, _runs, episodes = self.confirming.candidates[plan]
-        return plan if episodes > 1 else witness, episodes
+        candidate = self.confirming.candidates[plan]
+        return plan if candidate.episodes > 1 else candidate.witness, candidate.episodes
 
     @property
     def is_shrunk(self) -> bool:
@@ -92,10 +108,18 @@ class Finding:
         return Trial("timers", self.plan.at_default_timers(self._space.stretch(self.plan)), self.kind)
 
     @property
-    def certifying_runs(self) -> tuple[int, int]:
-        """The runs of the certificate, with all faults and without each; their results change neither."""
-        rate = self.shrinker.rate if self.shrinker else 1.0
-        return next((runs, without) for least, runs, without in CERTIFYING_RUNS if rate >= least)
+    def rate(self) -> float:
+        """The estimated failure rate; 1 until a plan is confirmed."""
+        return self.shrinker.rate if self.shrinker else 1.0
+
+    @property
+    def size(self) -> Size:
+        """The size of its certificate."""
+        rate, tally = self._expected.get(self.plan, self.rate), self.certified()
+        passes = tally.runs - tally.failed
+        return next(
+            (each for each in SIZES if rate >= each.least_rate and passes <= each.most_passes), SIZES[-1]
+        )
 
     @property
     def stage(self) -> str:
@@ -120,7 +144,10 @@ class Finding:
         """Take the result of one of its trials; None if it was void."""
         if trial.purpose == "certify":  # a resumed campaign learns it only here
             self.certify(trial.plan)
-        if trial.purpose not in ("confirm", "shrink"):
+            self._expected.setdefault(trial.plan, self.rate)
+            self.tallies[trial].add(failed)
+            self._reconsider()
+        elif trial.purpose == "timers":
             self.tallies[trial].add(failed)
         elif self.shrinker:
             self.shrinker.record(trial.plan, failed)
@@ -131,6 +158,17 @@ class Finding:
                 self.shrinker = Shrinker(self._space, self._confirmed, deepcopy(self.confirming.tallies))
         if not self.is_certifying:
             self.shrink()
+
+    def _reconsider(self) -> None:
+        """Let the shrinker remove a fault without which a complete certificate failed about as often."""
+        if self.shrinker and not any(trial.purpose == "certify" for trial, _runs in self._certificate()):
+            least = max(self.certified().estimate / 2, 0.1)
+            tallies = {
+                self.plan.without(each.number): self.certified(each.number) for each in self.plan.faults
+            }
+            useless = {plan: tally for plan, tally in tallies.items() if tally.failed > least * tally.runs}
+            if useless and self.plan == self.shrinker.plan:
+                self.shrinker.reconsider(deepcopy({self.plan: self.certified(), **useless}))
 
     def wanted(self) -> Iterator[tuple[Trial, int]]:
         """Yield the trials that are of use now, each with a number of runs, the most useful first."""
@@ -145,9 +183,8 @@ class Finding:
 
     def _certificate(self) -> Iterator[tuple[Trial, int]]:
         """Yield the plan and each version without a fault in turn, so that a part already says something."""
-        runs, runs_without = self.certifying_runs
-        sizes = {0: runs} | {fault.number: runs_without for fault in self.plan.faults}
-        has_rate = self.certified().runs >= runs // 2
+        sizes = {0: self.size.runs} | {fault.number: self.size.without for fault in self.plan.faults}
+        has_rate = self.certified().runs >= self.size.runs // 2
         for without in sorted(sizes, key=lambda each: has_rate * self.certified(each).runs / sizes[each]):
             tally = self.certified(without)
             if tally.runs < sizes[without] and not tally.is_mostly_void:

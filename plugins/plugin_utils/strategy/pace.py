@@ -44,6 +44,11 @@ class Pace(NamedTuple):
     patience_s: int = PATIENCE_S
     episode_ms: int = 0
 
+    @property
+    def beyond(self) -> Band:
+        """The lengths that outlast a failover by a safe margin, if it was measured."""
+        return self.bands[-2:][0]
+
 
 def fixed_pace(episode_ms: int, longest_ms: int) -> Pace:
     """Return the pace of a scenario that sets `search.episode`."""

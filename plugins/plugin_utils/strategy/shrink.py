@@ -21,8 +21,8 @@ from .steps import Steps, alone, fewer, milder, surer
 HIGHEST_RATE = 0.85
 RELIABLE = 0.7
 """A plan that fails less often is made surer; only one that fails so often is made milder."""
-# The most other failing plans that are tried instead of the shrinker's own.
-MOST_SUGGESTED = 8
+# If a plan fails less often, so many other failing plans are tried in its place.
+RARE, MOST_SUGGESTED = 0.5, 4
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ class Pass:
 
 FEWER = Pass(fewer, lambda rate: SequentialTest(0.3 * rate, rate))
 # Removing comes twice: a fault may be needed only beside others, and a test may err.
-FEWER_AGAIN = Pass(fewer, lambda rate: SequentialTest(0.25 * rate, 0.8 * rate))
+FEWER_AGAIN = Pass(fewer, lambda rate: SequentialTest(0.15 * rate, 0.65 * rate))
 SURER = Pass(surer, lambda rate: SequentialTest(rate, min(0.95, rate + 0.5)) if rate < RELIABLE else None)
 MILDER = Pass(milder, lambda rate: SequentialTest(0.55, 0.95) if rate >= RELIABLE else None)
 PASSES = (SURER, FEWER, SURER, FEWER_AGAIN, MILDER)
@@ -48,7 +48,7 @@ class Shrinker:
         self.plan, self._space, self._taken = plan, space, [tallies[plan]]
         self._tallies = defaultdict(Tally, tallies)
         self._passes, self._rejected = list(PASSES), set[Hashable]()
-        self._suggested: list[FaultPlan] = []
+        self._suggested, self._suggestions = list[FaultPlan](), 0
         self.wanted: dict[FaultPlan, int] = {}
         """How many runs of each plan are of use now, the most useful first; empty when shrinking is done."""
         self._advance()
@@ -78,13 +78,20 @@ class Shrinker:
 
     def suggest(self, plan: FaultPlan) -> None:
         """Try another failing plan, if it has fewer faults or the best plan so far seldom fails."""
-        is_rare = self.rate < RELIABLE
+        is_rare = self.rate < RARE
         is_of_use = is_rare or (self.is_removing and len(plan.faults) < len(self.plan.faults))
-        if is_of_use and len(self._suggested) < MOST_SUGGESTED:
+        if is_of_use and self._suggestions < MOST_SUGGESTED:
+            self._suggestions += 1
             self._suggested.append(plan)
             if is_rare and self._passes[:1] != [SURER]:
                 self._passes.insert(0, SURER)
             self._advance()
+
+    def reconsider(self, tallies: Mapping[FaultPlan, Tally]) -> None:
+        """Try again to remove faults, with better runs of its plan and of some with one fault less."""
+        self._tallies |= tallies
+        self._taken, self._passes, self._rejected = [tallies[self.plan]], [FEWER_AGAIN, MILDER], set()
+        self._advance()
 
     def _steps(self, current: Pass) -> Steps:
         """Yield the steps of a pass; the name of a suggested plan is the plan itself."""

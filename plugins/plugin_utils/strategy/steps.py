@@ -25,14 +25,16 @@ MOST_LONGER = 1.5
 
 
 def alone(plan: FaultPlan, space: Space) -> Steps:
-    """Keep no fault, or just one; the longest come first, and each is also aimed at the leader."""
+    """Keep no fault, or just one, aimed at the leader where that is possible; the longest come first."""
     if plan.faults:
         yield "none", plan.having(())
-    for fault in sorted(plan.faults, key=lambda each: -each.for_ms)[:FEW_FAULTS]:
+    for fault in _longest(plan):
         single = _without_idle_time(plan.having([fault]), space)
-        yield from ((("alone", change), aimed) for change, aimed in by_role(single, space))
-        if len(plan.faults) > 1:
-            yield ("alone", fault.number), single
+        yield ("alone", fault.number), next((aimed for _change, aimed in by_role(single, space)), single)
+
+
+def _longest(plan: FaultPlan) -> list[Drawn]:
+    return sorted(plan.faults, key=lambda each: -each.for_ms)[:FEW_FAULTS]
 
 
 def fewer(plan: FaultPlan, space: Space) -> Steps:
@@ -42,9 +44,10 @@ def fewer(plan: FaultPlan, space: Space) -> Steps:
     if (count := len(plan.faults)) > FEW_FAULTS:
         halves = (plan.faults[count // 2 :], plan.faults[: count // 2])
         yield from ((half, _without_idle_time(plan.having(half), space)) for half in halves)
-    yield from (step for step in alone(plan, space) if len(step[1].faults) < count)
     for fault in sorted(plan.faults, key=lambda each: each.for_ms):
         yield fault.number, plan.without(fault.number)
+    if count > 2:
+        yield from ((("only", fault.number), plan.having([fault])) for fault in _longest(plan))
     for one, other in combinations(plan.faults, 2):
         if other.at_ms < one.end_ms + NEAR_MS and (joint := _joined(one, other, space)):
             yield (one.number, other.number), plan.without(other.number).with_fault(joint)
@@ -83,7 +86,7 @@ def surer(plan: FaultPlan, space: Space) -> Steps:
     """Make a plan fail more often: aim a fault at the leader, or double a fault or the load without any."""
     yield from by_role(plan, space)
     most_ms = MOST_LONGER * space.pace.bands[-1].most_ms
-    for fault in sorted(plan.faults, key=lambda each: -each.for_ms)[:2]:
+    for fault in _longest(plan)[:2]:
         if 2 * fault.for_ms <= most_ms:
             yield ("longer", fault.number), _resized(plan, fault, 2 * fault.for_ms)
     if not plan.faults and plan.duration_ms <= 10 * SHORT_MS:

@@ -11,8 +11,8 @@ from pydantic import BaseModel
 from .fault_plan import FaultPlan
 from .outcome import Outcome
 
-Purpose = Literal["measure", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
-"""`retry` is for the unfinished finding of another release, `repeat` for a hang."""
+Purpose = Literal["measure", "single", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
+"""`single` tries one common fault alone. `retry` is for another release's finding, `repeat` for a hang."""
 
 
 class Trial(NamedTuple):
@@ -26,7 +26,7 @@ class Trial(NamedTuple):
     @property
     def searches(self) -> bool:
         """Whether it looks for new failures, and so counts towards a pass."""
-        return self.purpose in ("measure", "search")
+        return self.purpose in ("measure", "single", "search")
 
 
 class Episode(BaseModel):

@@ -121,7 +121,8 @@ def test_resuming_needs_the_same_scenario_and_some_budget():
 
 def test_shards_share_out_the_episodes_of_one_campaign():
     def plans(shard, runs):
-        return [each.plan for each in simulate(Campaign(SPACE, shard), system_with(), runs, labs=1)]
+        campaign = Campaign(space_of(search={"episode": "4s"}), shard)
+        return [each.plan for each in simulate(campaign, system_with(), runs, labs=1)]
 
     whole = plans((1, 1), 8)
     assert (plans((1, 2), 4), plans((2, 2), 4)) == (whole[::2], whole[1::2])

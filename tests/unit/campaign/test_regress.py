@@ -122,7 +122,7 @@ def test_the_longer_and_later_versions_of_a_drawn_plan_are_valid(seed):
 def test_no_version_has_a_fault_beyond_the_longest_that_the_finding_allows():
     space = space_of()
     pause = {"type": "process", "action": "pause", "nodes": ["n1"], "at": "500ms", "for": "1s"}
-    scenario = space.subject.scenario(3000, [pause], 1) | {"search": {"longest_fault": "2s"}}
+    scenario = space.subject.scenario(3000, {"rate": 150}, [pause], 1) | {"search": {"longest_fault": "2s"}}
     refusals = [each.refusal for each in nearby_plans(scenario, space.cluster)]
     assert refusals == ["", "a fault of 4 s exceeds search.longest_fault", ""]
 

@@ -26,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial 
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SEVEN,
     cut_then_kill,
+    simulate,
     space_of,
     summary_of,
     system_with,
@@ -53,7 +54,7 @@ def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
 def test_seven_faults_shrink_to_the_two_that_matter_and_these_get_short():
     finding, _episodes = worked_out(system_with(lost=cut_then_kill))
     assert [(each.words, each.for_s) for each in finding.faults] == [("n1 cut off", 0.8), ("n2 killed", 0.2)]
-    assert finding.is_shrunk and finding.duration_s == 3 and all(map(finding.needs, finding.faults))
+    assert finding.is_shrunk and finding.duration_s < 4 and all(map(finding.needs, finding.faults))
 
 
 @pytest.mark.parametrize("seed", range(5))
@@ -79,7 +80,7 @@ def test_data_loss_is_shrunk_before_the_stale_reads_that_come_with_it():
     trials = [Trial("search", SEVEN), *(Trial("confirm", SEVEN, kind) for kind in [*both.failures] * 3)]
     for trial in trials:
         campaign.record(Episode(number=1, trial=trial, seed=1, outcome=both))
-    assert campaign.next_episode([], 1000).trial.kind == "lost"
+    assert next(filter(None, (each.trial.kind for each in simulate(campaign, system_with(), 30)))) == "lost"
 
 
 def test_a_fault_gets_as_weak_as_the_failure_allows():
@@ -96,10 +97,10 @@ def test_a_node_that_mattered_only_as_the_leader_is_named_by_its_role():
     assert finding.faults[0].words == "the leader paused"
 
 
-def test_a_fault_is_needed_only_if_the_intervals_do_not_overlap():
+def test_a_fault_is_needed_only_if_fishers_test_says_so():
     finding, _episodes = worked_out(system_with(lost=cut_then_kill))
     finding.rate, fault = Tally(17, 20), finding.faults[0]
-    assert [finding.needs(fault.model_copy(update={"without": Tally(k, 20)})) for k in (7, 8)] == [
+    assert [finding.needs(fault.model_copy(update={"without": Tally(k, 20)})) for k in (10, 11)] == [
         True,
         False,
     ]
@@ -113,7 +114,7 @@ def test_what_does_not_come_back_is_listed_as_seen_once():
 
 def test_void_runs_count_for_nothing_and_do_not_go_on_forever():
     finding, episodes = worked_out(lambda _episode: Outcome(void="unproved fault"))
-    assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4)
+    assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4 + 1 + 7 + 5)
 
 
 def test_a_system_that_stops_answering_is_a_finding_only_if_it_does_so_again():
@@ -129,7 +130,8 @@ def test_a_finding_with_short_timers_is_tried_more_slowly_at_the_defaults():
     space = space_of(options={"election_timeout": "500ms", "snapshot_count": 100})
     finding, episodes = worked_out(system_with(lost=cut_then_kill), space=space)
     scenario = Campaign(space).scenario(episodes[-1])
-    assert (scenario["options"], scenario["duration"]) == ({"snapshot_count": 100}, "6s")
+    assert scenario["options"] == {"snapshot_count": 100}
+    assert scenario["duration"] == f"{2 * finding.duration_s:g}s"
     assert (finding.default_timers, finding.stretch) == (Tally(1, 1), 2)
 
 

@@ -66,7 +66,7 @@ def test_plans_have_overlaps_short_and_long_gaps_and_both_kinds_of_targets():
 @pytest.mark.parametrize("name", VARIANTS)
 def test_every_level_of_every_variant_compiles_and_has_words(name):
     provider = dict.fromkeys(cluster_of(5).nodes, "vm" if "clock" in name else "container")
-    space = space_of(5, {"provider": provider}, search={"faults": name})
+    space = space_of(5, {"provider": provider, "allow_outages": True}, search={"faults": name})
     plan = space.sample(name)
     assert VARIANTS.count(name) == 1 and space.choices[name].variant.weaker in ["", *VARIANTS]
     for fault in (plan.faults[0]._replace(level=level) for level in range(space.strongest(name) + 1)):
@@ -148,7 +148,7 @@ def test_the_name_of_a_system_is_enough():
         ),
         ({"search": {"faults": [{"type": "link", "delay": "x"}]}}, "search.faults[0].delay: given 'x'"),
         ({"search": {"longest_fault": "10ms"}}, "search: no plan fits"),
-        ({"search": {"longest_fault": "1m"}}, "allowed: at most the episode, 12 s"),
+        ({"search": {"longest_fault": "1m", "episode": "12s"}}, "allowed: at most the episode, 12 s"),
         ({"search": {"episode": "2h"}}, "search.episode: given 7200s; allowed: from 1s to 1h"),
         ({"workload": {"rate": 0}}, "workload.rate: given 0"),
         ({"workload": {"engine": "locust", "users": 3}}, "workload.engine: given 'locust'"),

@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The campaigns, shards and findings of every release open, merge, regress and resume.
 
-`campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0, and
-`format-3.tar.xz` by 27741fa5, release 0.9.0. The findings of the latter have no certificate yet.
+`campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0;
+`format-3.tar.xz` by 27741fa5, release 0.9.0; `format-4.tar.xz` by 5bec9cf5, release 0.10.0. Only the shards
+of the first have certified findings.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from ansible_collections.foundation.testbed.tests.support.simulated_campaign imp
 from ansible_collections.foundation.testbed.tests.support.stored_campaigns import ARCHIVES, resume, unpack
 
 FAILING, PASSING = "minikv_early_commit", "minikv"
-HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant == "cut" for fault in plan.faults))
+HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant in ("cut", "isolate") for fault in plan.faults))
 with_certificate = pytest.mark.parametrize("_stored", ARCHIVES[:1], indirect=True, ids=["format-2.tar.xz"])
 
 
