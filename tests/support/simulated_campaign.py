@@ -20,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 
 SCENARIO = {"name": "s", "system": "etcd", "workload": {"rate": 150}}
@@ -66,7 +67,8 @@ def system_with(seed=0, **rates):
     return lambda episode: Outcome(
         failures={
             kind: f"It was {kind}." for kind, rate in rates.items() if dice.random() < rate(episode.plan)
-        }
+        },
+        timing=Timing(answers_s=0.2, failover_s=0.7, restart_s=0.3),
     )
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from copy import copy
 from typing import Any
 
 from ..inputs.seeds import sub_seed
@@ -31,8 +32,8 @@ class Campaign:
     """Shard `k` of `n` draws the rounds `k`, `k + n`, and so on."""
 
     def __init__(self, space: Space, shard: tuple[int, int] = (1, 1), certified: Collection[str] = ()):
-        self.space, self.totals = space, Totals()
-        self.measuring, self._budget, self._chains = Measuring(space), Budget(), Chains()
+        self.space, self.totals = copy(space), Totals()  # measuring changes the space
+        self.measuring, self._budget, self._chains = Measuring(self.space), Budget(), Chains()
         self.findings: dict[str, Finding] = {}
         self._number, (self._round, self._shards) = 0, shard
         self.seen_again = dict.fromkeys(certified, 0)
