@@ -11,6 +11,7 @@ reset:
   - kill
   - find /var/lib/galera -mindepth 1 -delete
   - in_order: sh -e /etc/mysql/first-start.sh
+recovery_step: sh /etc/mysql/recover.sh
 workloads: [register, list_append, set]
 states: [leader]
 options:
@@ -19,6 +20,13 @@ options:
     variable: galera_settings
     type: word
     words: [default, strictest]
+  flush_log_at_commit:
+    about: innodb_flush_log_at_trx_commit; 1 syncs the log at each commit, 2 only writes it, 0 does neither
+    variable: galera_flush_log_at_commit
+    type: number
+    default: 1
+    minimum: 0
+    maximum: 2
 client:
   type: sql
   server: mysql

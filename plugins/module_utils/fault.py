@@ -47,6 +47,7 @@ class ClusterView:
     - `scrape_interval_s`: time between two scrapes of the nodes' metrics.
     - `allow_outages`: a search may take more nodes down than `max_down`.
     - `volatile`: the systems that keep no data while a majority of their nodes is down.
+    - `with_recovery_step`: the systems whose `system.yml` has one.
     - `own_disks`: the containers that have a disk of their own, or will be created with one.
     """
 
@@ -82,6 +83,7 @@ class ClusterView:
     promises: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     allow_outages: bool = False
     volatile: Collection[str] = ()
+    with_recovery_step: Collection[str] = ()
     own_disks: Collection[str] = ()
 
     @property
@@ -181,6 +183,8 @@ class Fault:
     variants: ClassVar[Sequence[Variant]] = ()
     # Whether its effect survives a reboot of the node.
     survives_reboot: ClassVar[bool] = False
+    # Whether a node that boots applies it again before any server starts; needs `lead_s` and `lapses`.
+    restored_at_boot: ClassVar[bool] = False
     # After the fault ends, a probe checks that the node has recovered. `probe_needs` is what that probe
     # relies on, `disables` what this fault takes away from the probes of other faults: NODE, NETWORK or UNIT;
     # also POWER if it switches the node off.

@@ -14,7 +14,14 @@
   loop:
     - /etc/mysql/mariadb.conf.d/99-testbed.cnf
     - /etc/mysql/first-start.sh
+    - /etc/mysql/recover.sh
   register: galera_files
+
+- name: Install the operator's step after an outage
+  ansible.builtin.copy:
+    src: recover.py
+    dest: /etc/mysql/recover.py
+    mode: "0644"
 
 - name: Found the cluster, or join it
   ansible.builtin.command:

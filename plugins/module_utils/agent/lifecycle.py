@@ -33,6 +33,8 @@ SHORT_S = 1.0
 # Each evidence entry in the ledger sums up some observations. An entry is due at least every 2 s, even if the
 # plan samples its nodes less often: a fault without evidence for 4 s counts as not held.
 OBSERVATIONS_PER_ENTRY, LONGEST_ENTRY_S = 4, 2.0
+# Seconds between two checks whether a node that has booted has its network.
+NETWORK_LOOK_S = 0.05
 # Attempts to revert a failed fault, and the seconds between them.
 TRIES, TRY_AGAIN_S = 3, 1.0
 
@@ -75,10 +77,10 @@ class FaultRun:
         self.start_s, self.end_s = float(program["start_s"]), float(program["end_s"])
         self.write = functools.partial(ledger.write, fault=self.fault_id, kind=self.kind)
 
-    async def live(self) -> None:
+    async def live(self, after_boot: bool = False) -> None:
         """Go through all steps; on an error, write it to the ledger and revert the fault."""
         try:
-            await self._live()
+            await (self._take_over() if after_boot and self.is_restored else self._live())
         except Exception as error:
             self.write("error", message=f"{type(error).__name__}: {error}")
             await self._revert()
@@ -97,19 +99,38 @@ class FaultRun:
         """Record that a reboot of the node ended the fault, and what is left of it."""
         self.write("interrupted", traces=self._fault().traces())
 
+    def restore(self) -> None:
+        """At boot, hand the fault to the kernel if its type allows that and its end is still ahead."""
+        fault = self._fault()
+        if fault.restored_at_boot and fault.lapses and self.clock.now_s() < self.end_s:
+            self._journal(fault)
+            fault.apply()
+            self.write("restored")
+
+    @property
+    def is_restored(self) -> bool:
+        """Whether `restore` has applied the fault; ask before it lives."""
+        return any(entry["fault"] == self.fault_id for entry in self.journal.entries(self.run_id))
+
+    async def _take_over(self) -> None:
+        """Observe the rest of a restored fault, and end it."""
+        fault = self._fault()
+        self._say_checked(fault, [])
+        if self.clock.now_s() > self.start_s - EDGE_BEFORE_S:
+            while fault.feels and not fault.felt() and self.clock.now_s() < self.end_s:
+                await asyncio.sleep(NETWORK_LOOK_S)  # without a route, probes do not get to the rules
+            self.start_s = min(self.clock.now_s(), self.end_s)
+        self._say_loaded()
+        await self._edge(fault, "apply", self.start_s, wanted=True)
+        await self._end(fault, by_itself=not await self._hold(fault))
+
     async def _live(self) -> None:
         fault = self._fault()
         if "where" in self.program:
             await in_thread(system.warm_up, self.program["where"]["system"])
         await self.clock.until(self.start_s - max(fault.lead_s, CHECK_AHEAD_S))
         reasons = await in_thread(fault.capable, self.program["node"])
-        kinds: dict[str, Any] = {
-            "feels": fault.feels,
-            "lapses": fault.lapses,
-            "evidence_kind": fault.evidence_kind,
-            "short": self.program["for_s"] < SHORT_S,
-        }
-        self.write("check", able=not reasons, reasons=reasons, **kinds)
+        self._say_checked(fault, reasons)
         # The node is checked first, so that the fault starts as soon as the state is reached.
         if "when" in self.program and not await self._begin_on_state():
             return
@@ -176,6 +197,15 @@ class FaultRun:
     def _journal(self, fault: Fault) -> None:
         since_ns, until_ns = self.clock.wall_ns(self.start_s), self.clock.wall_ns(self.end_s)
         self.journal.add(self.run_id, self.fault_id, self.kind, fault.undo(), until_ns, since_ns)
+
+    def _say_checked(self, fault: Fault, reasons: list[str]) -> None:
+        kinds: dict[str, Any] = {
+            "feels": fault.feels,
+            "lapses": fault.lapses,
+            "evidence_kind": fault.evidence_kind,
+            "short": self.program["for_s"] < SHORT_S,
+        }
+        self.write("check", able=not reasons, reasons=reasons, **kinds)
 
     def _say_loaded(self) -> None:
         self.write(

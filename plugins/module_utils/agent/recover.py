@@ -14,10 +14,13 @@ from ..linux.files import Lines, read_json
 from ..paths import RUNS, run_dir
 from ..run_clock import RunClock
 from .exits import MARKS
-from .ledger import Ledger
+from .ledger import OVER, Ledger
 from .problems import Problems
 from .undo import UndoJournal
 from .unit import plan_end_s, unit_command
+
+# Seconds after a planned power fault in which a node that boots still finishes its run.
+BOOT_S = 60.0
 
 
 def read_program(folder: Path) -> dict[str, Any]:
@@ -53,7 +56,23 @@ def goes_on(folder: Path) -> bool:
     if not armed or (folder / "done.json").exists():
         return False
     program = read_program(folder)
-    return RunClock(program["start_wall_ns"]).now_s() < plan_end_s(program)
+    booted_s = program["power_back_s"] + BOOT_S if "power_back_s" in program else 0.0
+    return RunClock(program["start_wall_ns"]).now_s() < max(plan_end_s(program), booted_s)
+
+
+def restore_faults(folder: Path) -> None:
+    """Apply the faults that must be in place before any server starts; an error goes to the ledger."""
+    from .lifecycle import FaultRun  # slow import, only needed here
+
+    program = read_program(folder)
+    ledger = ledger_of(folder, program)
+    over = ledger.faults_with(OVER)
+    for planned in (each for each in program["faults"] if each["id"] not in over):
+        fault = FaultRun(program["run"], planned, ledger.clock, ledger, UndoJournal())
+        try:
+            fault.restore()
+        except (OSError, RuntimeError) as error:
+            fault.write("error", message=f"not restored at boot: {error}")
 
 
 def recover(runs: Path = RUNS) -> None:
@@ -74,5 +93,6 @@ def recover(runs: Path = RUNS) -> None:
     for folder in folders:
         with problems.of(folder.name):
             if goes_on(folder):
+                restore_faults(folder)
                 subprocess.run(unit_command(read_program(folder), resumed=True), check=True, timeout=20)
     problems.raise_any()

@@ -21,9 +21,10 @@ from ..linux.files import Lines, sync, write_json
 from ..record_format import FORMAT
 from ..run_clock import TOO_LATE, RunClock
 from . import enrolment, exits, system
+from .comeback import recover_from_outage
 from .helpers import Helpers, end
-from .ledger import STOPPED_EARLY, Ledger
-from .lifecycle import FaultRun
+from .ledger import OVER, STOPPED_EARLY, Ledger
+from .lifecycle import FaultRun, in_thread
 from .lock import read_lock
 from .staging import PROGRAM, await_program, read_staged
 from .undo import UndoJournal
@@ -58,7 +59,8 @@ def end_within(seconds: float) -> None:
 class Agent:
     """One node's part of a run. `program` is what the controller staged in `program.json`.
 
-    `resumed` means that the node rebooted during the run: only faults that have not started yet are applied.
+    `resumed` means that the node rebooted during the run: it goes on with the faults that its boot has
+    restored, and with those that have not started yet.
     """
 
     def __init__(
@@ -117,11 +119,11 @@ class Agent:
         return True
 
     def _after_a_boot(self, faults: list[FaultRun]) -> list[FaultRun]:
-        """Record which faults the reboot interrupted; returns those that have not started yet."""
+        """Record which faults the reboot interrupted; returns those that go on."""
         now_s = self.clock.now_s()
         self.ledger.write("resumed")
-        begun = [fault for fault in faults if fault.start_s <= now_s]
-        over = self.ledger.faults_with(("gone", "idle", "error"))
+        begun = [fault for fault in faults if fault.start_s <= now_s and not fault.is_restored]
+        over = self.ledger.faults_with(OVER)
         for fault in begun:
             if fault.fault_id not in over:
                 fault.cut_short()
@@ -146,7 +148,7 @@ class Agent:
             self._sample(),
             self._sample_cpu(),
             self.clock.until(self.program["duration_s"]),
-            *(fault.live() for fault in faults),
+            self._disturb(faults),
             *(self._generate(load) for load in self.program["load"] if not self.resumed),
         ]
         stop = asyncio.Event()
@@ -166,6 +168,19 @@ class Agent:
             await everything
         syncing.cancel()
         return stop.is_set()
+
+    async def _disturb(self, faults: list[FaultRun]) -> None:
+        """Carry out the faults, then help the server if they included an outage."""
+        await asyncio.gather(*map(self._live_fault, faults))
+        if "after_outage" in self.program:
+            await recover_from_outage(self.ledger, **self.program["after_outage"])
+
+    async def _live_fault(self, fault: FaultRun) -> None:
+        """Carry out a fault; a power cut soon after it must not lose its proof."""
+        await fault.live(self.resumed)
+        if "power_back_s" in self.program:
+            with contextlib.suppress(OSError):
+                await in_thread(sync, self.ledger.path)
 
     @staticmethod
     def _stop_soon(stop: asyncio.Event) -> None:

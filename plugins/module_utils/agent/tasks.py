@@ -27,7 +27,7 @@ from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault
 from .claim import NodeBusy, claimed
-from .comeback import await_comeback
+from .comeback import await_comeback, time_for_step_s
 from .enrolment import NotEnrolled, require
 from .exits import record_exits
 from .fingerprint import fingerprint
@@ -274,7 +274,8 @@ def collect(
     folder = run_dir(run)
     if not folder.is_dir():
         raise TaskFailed(f"this node has no records of the run {run}: {folder} does not exist")
-    finished = records.finished(folder, 0 if check else FINISHED_TIMEOUT_S)
+    recovery_s = time_for_step_s(comeback["wait_s"]) if comeback and comeback["step"] else 0.0
+    finished = records.finished(folder, 0 if check else FINISHED_TIMEOUT_S + recovery_s)
     if not check:
         if comeback and finished:
             await_comeback(folder, **comeback)

@@ -18,6 +18,8 @@ from .staging import PROGRAM, STAGED
 SLACK_S = 120
 # Seconds to revert everything, including large files; the agent itself ends much sooner.
 TAKE_BACK_S = 300
+# Seconds for the operator's `recovery_step`.
+STEP_TIMEOUT_S = 120.0
 NICE = -10
 # In the folder of a run with a forked agent: the file that it locks, and its mark that no fault is left.
 ALIVE, CLEAN = "alive", "clean"
@@ -29,6 +31,8 @@ def plan_end_s(program: dict[str, Any]) -> float:
     ends = [fault["end_s"] for fault in program["faults"]]
     probes = [part["recovery"] for part in program["load"] if "recovery" in part]
     ends += [each["from_s"] + each["wait_s"] for each in probes]
+    if outage := program.get("after_outage"):
+        ends.append(outage["from_s"] + outage["wait_s"] + STEP_TIMEOUT_S)
     overtime_s = max([each["overtime_s"] for each in probes], default=0.0)
     return float(max([program["duration_s"] + final_read_s, *ends]) + overtime_s)
 

@@ -66,6 +66,7 @@ class Partition(Fault):
         ),
     }
     whole_jitter: ClassVar[bool] = True  # so that a seed keeps giving the same plan
+    restored_at_boot: ClassVar[bool] = True
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
     # The nodes that a variant is aimed at prove it, so they must keep their power; all others may lose it.

@@ -5,14 +5,19 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import ipaddress
 import json
 import shutil
 import socket
+import struct
 from pathlib import Path
 from typing import Any, Optional
 
 from .command import LabError, run, wait_until
+
+# The ioctl that sets the flags of a link (netdevice(7)).
+SIOCSIFFLAGS = 0x8914
 
 
 def bridge_name(testbed_id: str) -> str:
@@ -84,6 +89,12 @@ def remove_port(index: int, patience_s: float = 5.0) -> None:
     if not wait_until(gone, patience_s):
         with contextlib.suppress(LabError):  # it may disappear at this moment
             run(["ip", "link", "delete", str(_name_of(index))])
+
+
+def silence_port(index: int) -> None:
+    """Set the link of a running node down. Unlike a command, this returns as soon as it has taken effect."""
+    with contextlib.suppress(OSError), socket.socket() as handle:  # it may disappear at this moment
+        fcntl.ioctl(handle, SIOCSIFFLAGS, struct.pack("16s24x", socket.if_indextoname(index).encode()))
 
 
 def cut_port(index: int) -> None:

@@ -23,6 +23,7 @@ import shutil
 import sys
 import threading
 import time
+from collections import Counter
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Callable, Optional
@@ -69,10 +70,13 @@ class Program:
 
     def work(self) -> None:
         """Run all faults in parallel."""
-        threads = [
-            threading.Thread(target=KINDS[fault["type"]](self.folder, self.job, fault).live, daemon=True)
+        node_counts = Counter(fault["id"] for fault in self.job["faults"])
+        together = {name: threading.Barrier(count) for name, count in node_counts.items()}
+        faults = [
+            KINDS[fault["type"]](self.folder, self.job, fault, together[fault["id"]])
             for fault in self.job["faults"]
         ]
+        threads = [threading.Thread(target=fault.live, daemon=True) for fault in faults]
         for thread in threads:
             thread.start()
         while any(thread.is_alive() for thread in threads):

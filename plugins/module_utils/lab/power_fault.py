@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import threading
 import time
 from pathlib import Path
 from typing import Any, Callable, ClassVar, Optional
@@ -19,6 +20,8 @@ from .witness import Witness
 SHUTDOWN_S = 30.0
 # Seconds from a node's ssh greeting until it reports its boot id, multiplied by its switch's patience.
 LET_IN_S = 6.0
+# Seconds for which a node's cut waits for those of the other nodes.
+TOGETHER_S = 1.0
 # Actions that the node carries out itself.
 OWN_ACT: dict[str, Callable[[Switch], None]] = {
     "reboot": lambda switch: switch.reboot(),
@@ -66,7 +69,7 @@ class PowerFault(ProviderFault[Switch]):
             return self._applied(entry, began_ns, killed=self._have_it_go_down(switch, entry))
         if self._loses:
             return self._applied(entry, began_ns, **self._cut_and_lose(switch))
-        return self._applied(entry, began_ns, killed=switch.cut())
+        return self._applied(entry, began_ns, killed=switch.cut_together(self._await_others, False))
 
     def _have_it_go_down(self, switch: Switch, entry: Record) -> Optional[int]:
         """Make the node go down by itself; returns how many of this machine's processes ended."""
@@ -81,10 +84,15 @@ class PowerFault(ProviderFault[Switch]):
         witness = _witness(switch, self.entry_path)
         with switch.cutting():
             if switch.running():
-                witness.write()
-            with switch.losing_unsynced():
-                killed = switch.cut()
+                with contextlib.suppress(OSError):  # a predecessor has stopped the disk; `read` tells
+                    witness.write()
+            killed = switch.cut_together(self._await_others, True)
             return {"killed": killed, "disk": witness.read() if witness.needs_no_node else None}
+
+    def _await_others(self) -> None:
+        """Wait until the fault's other nodes are ready for the cut too, but not for one that hangs."""
+        with contextlib.suppress(threading.BrokenBarrierError):
+            self.together.wait(TOGETHER_S)
 
     def _keep(self, switch: Switch, entry: Record) -> None:
         """Keep the node switched on until it answers, unless it should be off."""

@@ -14,6 +14,7 @@ import json
 import time
 from collections.abc import Iterator
 from pathlib import Path
+from threading import Barrier
 from typing import Any, ClassVar, Generic, Optional, TypeVar, cast
 
 from ..agent.ledger import Ledger
@@ -106,8 +107,10 @@ class ProviderFault(Generic[AnySwitch]):
 
     kind: ClassVar[str]
 
-    def __init__(self, folder: Path, job: Record, fault: Record):
+    def __init__(self, folder: Path, job: Record, fault: Record, together: Optional[Barrier] = None):
         self.folder, self.fault = folder, fault
+        self.together = together or Barrier(1)
+        """Shared by all nodes of the fault."""
         self.paths = LabPaths(Path(job["state_dir"]), job["testbed_id"])
         self.clock = RunClock(job["start_wall_ns"])
         records = Path(job["records"]) / f"power-{fault['node']}"

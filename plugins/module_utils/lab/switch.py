@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
-from typing import Any, ClassVar, Optional
+from typing import Any, Callable, ClassVar, Optional
 
 from .command import LabError
 from .paths import LabPaths
@@ -65,6 +65,11 @@ class Switch:
         """Cut the power at once; returns how many processes that ended, or None if unknown."""
         raise NotImplementedError
 
+    def cut_together(self, await_others: Callable[[], None], lose_unsynced: bool) -> Optional[int]:
+        """Like `cut`, but call `await_others` at the last moment; `lose_unsynced` discards unsynced data."""
+        await_others()
+        return self.cut()
+
     def on(self, note: Record) -> None:
         """Switch the power on; does nothing if it is on."""
         raise NotImplementedError
@@ -80,11 +85,6 @@ class Switch:
     def witness(self, name: str) -> Witness:
         """Return the test files on the node's disk that show whether a cut lost data not fsynced."""
         raise NotImplementedError
-
-    @contextlib.contextmanager
-    def losing_unsynced(self) -> Iterator[None]:
-        """Discard data not fsynced after the cut in this block, if the cut alone does not."""
-        yield
 
     @contextlib.contextmanager
     def exclusively(self) -> Iterator[None]:

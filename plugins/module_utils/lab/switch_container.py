@@ -12,7 +12,7 @@ import signal
 from collections.abc import Iterator
 from dataclasses import asdict
 from pathlib import Path
-from typing import Any, ClassVar, Optional
+from typing import Any, Callable, ClassVar, Optional
 
 from . import bridge, disk
 from .cgroup import Hierarchy, Limits, parse_hierarchies
@@ -95,18 +95,6 @@ class ContainerSwitch(Switch):
         return DiskWitness(self.node.paths.disk / name)
 
     @contextlib.contextmanager
-    def losing_unsynced(self) -> Iterator[None]:
-        """Keep the node's mounts until its disk is shut down: unmounting an overlay would flush the disk."""
-        with contextlib.ExitStack() as held:
-            with contextlib.suppress(OSError):
-                if init := self._init():
-                    held.enter_context(Path(f"/proc/{init}/ns/mnt").open("rb"))
-            yield
-            if os.path.ismount(self.node.paths.disk):
-                disk.shut_down(self.node.paths)
-        self.node.mount_anew()
-
-    @contextlib.contextmanager
     def exclusively(self) -> Iterator[None]:
         """Make a provision or destroy of the lab wait, as these start and stop nodes too."""
         with Lab(self.lab).locked():
@@ -120,15 +108,29 @@ class ContainerSwitch(Switch):
             yield
 
     def cut(self) -> int:
-        """Cut the power; returns how many processes that ended.
+        """Cut the power; returns how many processes that ended."""
+        return self.cut_together(lambda: None, lose_unsynced=False)
 
-        The node's link is removed first, so that its connections are not closed: peers must hear nothing.
+    def cut_together(self, await_others: Callable[[], None], lose_unsynced: bool) -> int:
+        """Stop the node's link, then its disk, then its processes; returns how many of these ended.
+
+        Peers must hear nothing, neither of closed connections nor of a failed disk. The disk follows at once,
+        so that a sync in flight does not finish. What a server logs about that is lost with the disk.
         """
-        link = self.node._let_network_die()
+        link, count = self.node._let_network_die(), len(self.node.pids())
+        stops_disk = lose_unsynced and os.path.ismount(self.node.paths.disk)
+        await_others()
         if link is not None:
-            bridge.cut_port(link)
-        count = len(self.node.pids())
-        self.node.kill()
+            bridge.silence_port(link)
+        try:
+            if stops_disk:
+                disk.shut_down(self.node.paths)
+        finally:
+            if link is not None:
+                bridge.cut_port(link)
+            self.node.kill()
+        if lose_unsynced:
+            self.node.mount_anew()
         return count
 
     def on(self, note: Record) -> None:

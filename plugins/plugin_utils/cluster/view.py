@@ -80,6 +80,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         scrape_interval_s=float(first.get("testbed_scrape_interval_s", 1.0)),
         allow_outages=bool(first.get("testbed_allow_outages")),
         volatile=[system for system, each in descriptions.items() if not each.durable],
+        with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],
     )
 

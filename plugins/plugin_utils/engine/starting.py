@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 
 from ...module_utils.lab.command import LabError
 from ..inputs.printable import printable
-from ..plan.programs import as_episode, program_of, provider_faults
+from ..plan.programs import after_outage, as_episode, program_of, provider_faults
 from ..records.plan import Plan
 from ..records.run_state import Stopped
 from .admission import BEFORE_THE_START
@@ -75,6 +75,9 @@ def stage(run: Run, host: Host) -> Answer:
     """Give a host its part of the plan; that also arms the host if the start instant is already chosen."""
     state = run.state
     program = program_of(run.plan, host.name, run.name, state.start_wall_ns, host.settings.systems)
+    program |= after_outage(
+        run.plan, host.name, host.settings.recovery_steps.get(run.plan.scenario.system, "")
+    )
     return host.ask("stage", {"program": as_episode(program, run.plan) if state.episode else program})
 
 

@@ -130,7 +130,9 @@ def _lacks_blocked(node: NodeActs, held: Sequence[Entry]) -> list[str]:
         lacks.append(f"a probe passed to a blocked peer by {passed:.1f} s")
     counts = [(number(entry.get("t_s"), 0.0), _blocked_so_far(entry)) for entry in held]
     grew_s = [
-        time_s for (_, before), (time_s, after) in pairwise([(node.start_s, 0.0), *counts]) if after > before
+        time_s
+        for (_, before), (time_s, after) in pairwise([(node.start_s, 0.0), *counts])
+        if after not in (before, 0)  # a boot resets the counters
     ]
     if not grew_s:
         lacks.append("it blocked no packet and no probe")
@@ -157,4 +159,8 @@ def _gap(node: NodeActs, times_s: Sequence[float]) -> tuple[float, float] | None
     """Return the first part of the planned window longer than GAP_S that contains none of these times."""
     # a slow action, such as a management controller's, can be observed only after it is done
     marks = [max(node.start_s, node.felt_s("apply") or node.start_s), *times_s, node.end_s]
-    return next(((a, b) for a, b in pairwise(marks) if b - a > GAP_S), None)
+    return next(((a, b) for a, b in pairwise(marks) if b - a - _off_s(node, a, b) > GAP_S), None)
+
+
+def _off_s(node: NodeActs, from_s: float, to_s: float) -> float:
+    return sum(max(0.0, min(to_s, back_s) - max(from_s, cut_s)) for cut_s, back_s in node.off)

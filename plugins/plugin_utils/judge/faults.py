@@ -4,8 +4,8 @@
 
 A fault is proved only if every node that took part observed its start, effect and end, has evidence without
 gaps, and was left clean. Otherwise the result names the node and what is missing. A node may take no part
-because of its system's state; if no node took part, the fault is not proved. Times are seconds since the
-start instant unless a name says otherwise.
+because of its system's state or a planned power cut; if no node took part, the fault is not proved.
+Times are seconds since the start instant unless a name says otherwise.
 """
 
 from __future__ import annotations
@@ -13,13 +13,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from ...module_utils.fault import UNIT
 from ...module_utils.run_clock import iso
 from ..records.ledger_entry import Entry, number, since
 from ..records.plan import Plan, PlannedFault
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
+from .boots import across_boots, cut_as_planned
 from .fault_proof import lacks_of
 from .fault_timing import late_ms, swaps
-from .node_acts import ACT_S, EDGE_S, NodeActs
+from .node_acts import EDGE_S, NodeActs
 
 
 def fault_results(plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None) -> list[JudgedFault]:
@@ -27,7 +29,7 @@ def fault_results(plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None
     acts_of = {fault.id: list(_acts(fault, ledger, start_wall_ns)) for fault in plan.faults}
     swapped = swaps(plan.faults, {name: _targets(acts) for name, acts in acts_of.items()})
     return [
-        fault_result(fault, _beside_others(fault, plan.faults, acts_of), start_wall_ns).model_copy(
+        fault_result(fault, _beside_others(fault, plan.faults, acts_of, ledger), start_wall_ns).model_copy(
             update={"out_of_order": swapped.get(fault.id, "")}
         )
         for fault in plan.faults
@@ -91,21 +93,30 @@ def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | Non
 
 
 def _beside_others(
-    fault: PlannedFault, faults: Sequence[PlannedFault], acts_of: Mapping[str, Sequence[NodeActs]]
+    fault: PlannedFault,
+    faults: Sequence[PlannedFault],
+    acts_of: Mapping[str, Sequence[NodeActs]],
+    ledger: Sequence[Entry],
 ) -> list[NodeActs]:
     """Return a fault's acts on its nodes, with the ways in which other faults of the plan affect them."""
     others = [other for other in faults if other.id != fault.id]
     needed = fault.kind.probe_needs
     boots = [acts for other in others if other.kind.boots(other.params) for acts in acts_of[other.id]]
     silencers = [acts for other in others if needed in other.kind.disables for acts in acts_of[other.id]]
+    own = across_boots(acts_of[fault.id], boots, ledger) if fault.kind.restored_at_boot else acts_of[fault.id]
+    # A server that needed the operator's step could not pass a probe before it.
+    steps = [
+        (0.0, number(entry.get("t_s"), 0.0)) for entry in ledger if needed == UNIT and entry.get("in_run")
+    ]
     beside = [
         replace(
-            _cut_as_planned(node, boots),
-            others=tuple(
-                held_s for acts in silencers if acts.node in node.asked and (held_s := acts.held_s())
+            cut_as_planned(node, boots),
+            others=(
+                *(held_s for acts in silencers if acts.node in node.asked and (held_s := acts.held_s())),
+                *steps,
             ),
         )
-        for node in acts_of[fault.id]
+        for node in own
     ]
     alike = [acts for other in others if other.type == fault.type for acts in acts_of[other.id]]
     return [_ended_behind(node, alike) for node in beside]
@@ -126,24 +137,6 @@ def _ended_behind(node: NodeActs, alike: Sequence[NodeActs]) -> NodeActs:
     unsure_ms = round((number(masked.get("t_s"), node.end_s) - node.end_s) * 1000, 3)
     end = {**masked, "event": "revert", "resolution_ms": unsure_ms}
     return replace(node, entries=(*node.entries, end))
-
-
-def _cut_as_planned(node: NodeActs, boots: Sequence[NodeActs]) -> NodeActs:
-    """Return the acts, ended by the reboot if another fault of the plan rebooted the node."""
-    if node.first("interrupted") is None:
-        return node
-    for boot in boots:
-        felt_s, apply = boot.felt_s("apply"), boot.first("apply")
-        if boot.node != node.node or felt_s is None or apply is None:
-            continue
-        began_s = felt_s - number(apply.get("resolution_ms"), 0.0) / 1000.0
-        if node.start_s <= began_s <= node.end_s + ACT_S:
-            # The exact time is unknown, so this node does not count for the skew.
-            end = {**apply, "event": "revert", "resolution_ms": None}
-            return replace(
-                node, end_s=min(node.end_s, began_s), entries=(*node.entries, end), cut_as_planned=True
-            )
-    return node
 
 
 def _window(fault: PlannedFault, entries: Sequence[Entry], start_wall_ns: int | None) -> tuple[float, float]:

@@ -136,11 +136,15 @@ def shortened(plan: Plan, records: RunRecords) -> str:
 
 
 def fault_load_problems(faults: Iterable[JudgedFault], plan: Plan, columns: Columns) -> list[str]:
-    """Return one sentence for each fault during which the generators sent nothing."""
-    problems = []
+    """Return one sentence for each fault during which the generators sent nothing.
+
+    Users who wait in vain for a node that is down send nothing until their timeout; that counts as load.
+    """
+    problems, timeout_s = [], max((part.operation_timeout_s for part in plan.load), default=0.0)
     for fault in faults:
         from_s, to_s = fault.window(plan.fault(fault.id))
-        during = columns.sent & (columns.intended_s >= from_s) & (columns.intended_s <= to_s)
+        waits_s = np.where(columns.answered, 0.0, timeout_s * plan.fault(fault.id).takes_down)
+        during = columns.sent & (columns.intended_s + waits_s >= from_s) & (columns.intended_s <= to_s)
         if not during.any():
             problems.append(f"No operation was sent while fault {fault.id} was active.")
     return problems

@@ -41,6 +41,8 @@ class NodeActs:
     for_s: float = 0.0
     """The planned length."""
     lasts_until_reverted: bool = False
+    off: tuple[tuple[float, float], ...] = ()
+    """When a planned boot kept the node from recording evidence of a fault that the boot then restored."""
 
     def excused(self, at_s: float) -> bool:
         """Whether another fault explains why no probe passed between the end of this one and ``at_s``."""

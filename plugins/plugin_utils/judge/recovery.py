@@ -60,7 +60,7 @@ def judge_recovery(
 def _blame(
     plan: Plan, records: RunRecords, faults: Sequence[JudgedFault], waited_s: float, starvation: str
 ) -> tuple[Verdict, str]:
-    if any(entry.get("event") == "recovery_step" for entry in records.ledger):
+    if any(entry.get("event") == "recovery_step" and not entry.get("in_run") for entry in records.ledger):
         return "pass", " That was before the recovery_step, after which only the servers' health was checked."
     return blame(plan, faults, None, waited_s, starvation)
 

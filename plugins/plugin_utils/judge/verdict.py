@@ -37,6 +37,8 @@ from .recovery import judge_recovery
 from .unsettled import without_late_writes
 
 NOTHING_ANSWERED = "No operation was answered."
+# Seconds after the start before which a power cut may lose all samples of a node.
+FIRST_SYNC_S = 2.0
 
 
 def judge(
@@ -205,5 +207,6 @@ def _problems(plan: Plan, records: RunRecords, evidence: measures.Evidence, abor
 def _silent_nodes(plan: Plan, samples: Sequence[Mapping[str, Any]]) -> list[str]:
     """Return one sentence for each node under load that never reported its system's health."""
     loaded = {node for part in plan.load for client in part.clients for node in client.endpoints}
-    silent = loaded - {sample.get("node") for sample in samples}
+    cut_early = {node for fault in plan.faults if fault.start_s < FIRST_SYNC_S for node in fault.power}
+    silent = loaded - cut_early - {sample.get("node") for sample in samples}
     return [f"{node} recorded no health samples of its system." for node in sorted(silent)]

@@ -8,6 +8,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.agent.comeback import time_for_step_s
 from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_allowed
@@ -19,7 +20,7 @@ from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup
 from .client_options import operations_of, planned_options, wrong_client_options
-from .faults import compile_faults
+from .faults import compile_faults, has_outage
 from .load import compile_load, default_criteria, load_problems
 
 
@@ -34,6 +35,11 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
     for client in (client for part in load for client in part["clients"]):
         client["options"] = planned_options(client["options"], scenario.system, cluster)
+    needs_step = scenario.system in cluster.with_recovery_step and has_outage(
+        faults, scenario.system, cluster
+    )
+    for part in load if needs_step else ():
+        part["final_read_timeout_s"] += time_for_step_s(scenario.recovery_wait)
     criteria = dict(scenario.success_criteria or default_criteria(load))
     limit = scenario.workload.find_limit and scenario.workload.find_limit.criterion
     if limit:
@@ -77,6 +83,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         "logs": logs,
         **({"exits": rules} if (rules := cluster.exit_rules.get(scenario.system)) else {}),
         "recovery_wait_s": scenario.recovery_wait,
+        **({"recovery_step_in_run": True} if needs_step else {}),
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),

@@ -184,6 +184,14 @@ def _down_at(faults: Sequence[Entry], at_s: float) -> set[str]:
     return {name for fault in there for name in _taken(fault)}
 
 
+def has_outage(faults: Sequence[Entry], system: str, cluster: ClusterView) -> bool:
+    """Return whether at some time no majority of a system's members is up."""
+    members = set(cluster.members(system)) - cluster.jobs
+    others = set(cluster.nodes) - members
+    down = [fault for fault in faults if fault["takes_down"]]
+    return any(2 * len(_down_at(down, fault["start_s"]) - others) >= len(members) for fault in down)
+
+
 def at_most(allowed: int, down: Collection[str], key: str) -> None:
     """Raise ValueError if more nodes would be down at once than allowed."""
     if len(down) > allowed:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 from typing import Any
 
@@ -36,20 +37,37 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
             if part.host == host
         ],
     }
+    if ends_s := [fault.end_s for fault in plan.faults if host in fault.power]:
+        program["power_back_s"] = max(ends_s)
     if host == plan.observers[0].name:
         program.update(monitor=as_written(plan.monitor), provider_faults=provider_faults(plan))
     return program
+
+
+def after_outage(plan: Plan, host: str, step: str) -> Program:
+    """Return when and how a member helps its server after an outage; empty if it does not."""
+    if not (plan.recovery_step_in_run and step and host in plan.members):
+        return {}
+    recovery = {
+        "from_s": max((fault.end_s for fault in plan.faults), default=0.0),
+        "system": plan.scenario.system,
+        "units": plan.logs.units,
+        "wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
+        "step": shlex.split(step),
+    }
+    return {"after_outage": recovery}
 
 
 def _recovery(plan: Plan, part: PlannedLoad) -> Program:
     """Return the probes of the recovery, which the first generator of each workload sends."""
     if not plan.faults or part.index or part.locustfile or not part.peak:
         return {}
+    step_s = part.final_read_timeout_s if plan.recovery_step_in_run else 0.0
     probes = {
         "nodes": plan.monitor.endpoints,
         "first_fault_s": min(fault.start_s for fault in plan.faults),
         "from_s": max(plan.duration_s, *(fault.end_s for fault in plan.faults)),
-        "wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
+        "wait_s": max(min(plan.recovery_wait_s, LONGEST_WAIT_S), step_s),
         "overtime_s": overtime_s(part.operation_timeout_s),
     }
     return {"recovery": probes}

@@ -271,6 +271,8 @@ class Plan(Strict):
     criteria: Annotated[list[PlannedCriterion], Field(min_length=1)]
     steady_state: list[PlannedSteadyState]
     recovery_wait_s: Seconds
+    recovery_step_in_run: bool = False
+    """Whether the faults include an outage, after which the final read waits for the operator's step."""
     recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S
     excuse_starvation: bool = True
     expect: str = ""

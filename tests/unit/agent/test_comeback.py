@@ -4,15 +4,17 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import sys
 import time
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import comeback
-from ansible_collections.foundation.testbed.plugins.module_utils.agent.ledger import STOPPED_EARLY
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.ledger import STOPPED_EARLY, Ledger
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.files import Lines
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.service_units import UnitState
+from ansible_collections.foundation.testbed.plugins.module_utils.run_clock import RunClock
 
 
 def unit(active="active", sub="running", invocation="a"):
@@ -78,3 +80,28 @@ def test_a_run_that_was_stopped_does_not_wait(events, tmp_path):
 )
 def test_a_unit_has_exited_if_it_failed_or_was_restarted(before, now, exited):
     assert comeback.has_exited(before, now) is exited
+
+
+@pytest.mark.parametrize(
+    ("state", "healthy_at", "wait_s", "steps"),
+    [
+        ("failed", 99, 600.0, 1),
+        ("activating", 99, 0.0, 1),
+        ("activating", 2, 600.0, 0),
+        ("failed", 0, 0.0, 0),
+    ],
+)
+def test_after_an_outage_the_step_runs_once_waiting_is_of_no_use(
+    tmp_path, monkeypatch, state, healthy_at, wait_s, steps
+):
+    looks = iter(range(99))
+    monkeypatch.setattr(comeback.systems, "status", lambda _name: {"healthy": next(looks) >= healthy_at})
+    monkeypatch.setattr(comeback.service_units, "show", lambda _units: [unit(state)])
+    ledger = Ledger(tmp_path / "ledger.jsonl", "n1", RunClock(time.time_ns()))
+    asyncio.run(comeback.recover_from_outage(ledger, 0.0, "db", ["db.service"], wait_s, ["true"]))
+    assert [entry["in_run"] for entry in Lines(ledger.path).records()] == [True] * steps
+
+
+def test_a_step_that_ran_after_an_outage_is_not_repeated(events, tmp_path):
+    Lines(tmp_path / "ledger.jsonl").append({"event": "recovery_step", "t_s": 10.5, "in_run": True})
+    assert [entry["event"] for entry in events(["true"])] == ["recovery_step", "unhealthy"]
