@@ -237,6 +237,8 @@ class Node:
         command = self.boot_command()
         if self.group.takes_supervisor:
             command = ["sh", "-c", f'while "$@"; [ $? -eq {REBOOTED} ]; do :; done', "node", *command]
+        if (niceness := os.nice(0)) < 0:  # that of a power program
+            command = ["nice", f"--adjustment={-niceness}", *command]
         with self.paths.console.open("ab") as console:
             try:
                 subprocess.Popen(

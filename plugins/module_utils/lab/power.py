@@ -28,6 +28,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Callable, Optional
 
+from ..agent.unit import NICE
 from ..linux.files import write_json
 from ..record_format import FORMAT, UnknownFormat, require_known_format
 from .cgroup import systemd_is_init
@@ -53,10 +54,12 @@ KINDS: dict[str, type[ProviderFault[Any]]] = {kind.kind: kind for kind in (Power
 # Seconds for a program to start, and to stop when told to.
 START_S, STOP_S = 60.0, 60.0
 # The lock is held until both the keeper and the process that it started are dead.
-KEEP = """# Starts the power program again until its job is done.
+# Where the kernel schedules by session, a process's own priority counts only within that.
+KEEP = f"""# Starts the power program again until its job is done.
 cd /
 exec < /dev/null >> "$1/log" 2>&1 9> "$1/$3"
 flock 9
+echo {NICE} 2> /dev/null > /proc/self/autogroup
 while [ -e "$1/job.json" ] && ! "$2" "$1/power.pyz" "$1"; do sleep 1; done
 """
 
@@ -116,11 +119,16 @@ def start(lab: LabPaths, job: Record, switches: Mapping[str, Record], archive: b
 
 
 def _apart(job: Record, name: str) -> list[str]:
-    """Return the command prefix that starts a process outside this session and its process tree."""
-    if not systemd_is_init() or os.geteuid() != 0:
+    """Return the command prefix that starts a process outside this session and its process tree.
+
+    It gets the priority of the agents, or busy nodes would delay their own power cut.
+    """
+    if os.geteuid() != 0:
         return ["setsid", "--fork"]
+    if not systemd_is_init():
+        return ["nice", f"--adjustment={NICE}", "setsid", "--fork"]
     unit = f"--unit=foundation-testbed-power-{job['testbed_id']}-{job['run']}-{name}"
-    kept = ["--property=KillMode=process", "--property=OOMPolicy=continue"]
+    kept = ["--property=KillMode=process", "--property=OOMPolicy=continue", f"--nice={NICE}"]
     return ["systemd-run", "--quiet", "--collect", unit, *kept, "--"]
 
 

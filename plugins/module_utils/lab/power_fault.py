@@ -56,6 +56,9 @@ class PowerFault(ProviderFault[Switch]):
         reasons = switch.refuses(self.fault["action"], self._loses)
         if reasons:
             raise LabError("; ".join(reasons))
+        if self._loses:
+            with contextlib.suppress(OSError):  # another fault has stopped the disk; `write` tries again
+                _witness(switch, self.entry_path).prepare()
         return {
             "killed": None,
             "answered_s": None,
@@ -68,7 +71,7 @@ class PowerFault(ProviderFault[Switch]):
         if self.fault["action"] in OWN_ACT:
             return self._applied(entry, began_ns, killed=self._have_it_go_down(switch, entry))
         if self._loses:
-            return self._applied(entry, began_ns, **self._cut_and_lose(switch))
+            return self._cut_and_lose(switch, entry, began_ns)
         return self._applied(entry, began_ns, killed=switch.cut_together(self._await_others, False))
 
     def _have_it_go_down(self, switch: Switch, entry: Record) -> Optional[int]:
@@ -80,14 +83,20 @@ class PowerFault(ProviderFault[Switch]):
             raise LabError(f"{switch.name} did not go down within {patience_s:g} s")
         return len(old - switch.processes()) if old else None
 
-    def _cut_and_lose(self, switch: Switch) -> Record:
+    def _cut_and_lose(self, switch: Switch, entry: Record, began_ns: int) -> Record:
         witness = _witness(switch, self.entry_path)
         with switch.cutting():
             if switch.running():
                 with contextlib.suppress(OSError):  # a predecessor has stopped the disk; `read` tells
                     witness.write()
-            killed = switch.cut_together(self._await_others, True)
-            return {"killed": killed, "disk": witness.read() if witness.needs_no_node else None}
+            entry = self._applied(entry, began_ns, killed=switch.cut_together(self._await_others, True))
+            if self._off and witness.needs_no_node:  # the disk may take the rest of a short fault
+                self._look(switch, entry)
+                self.write("evidence", **self._seen(switch, entry))
+            switch.recover_disk()
+            entry["disk"] = witness.read() if witness.needs_no_node else None
+            write_json(self.entry_path, entry)
+            return entry
 
     def _await_others(self) -> None:
         """Wait until the fault's other nodes are ready for the cut too, but not for one that hangs."""

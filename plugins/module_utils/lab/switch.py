@@ -70,6 +70,9 @@ class Switch:
         await_others()
         return self.cut()
 
+    def recover_disk(self) -> None:
+        """After a cut that lost unsynced data, make the node's disk readable again."""
+
     def on(self, note: Record) -> None:
         """Switch the power on; does nothing if it is on."""
         raise NotImplementedError

@@ -129,9 +129,11 @@ class ContainerSwitch(Switch):
             if link is not None:
                 bridge.cut_port(link)
             self.node.kill()
-        if lose_unsynced:
-            self.node.mount_anew()
         return count
+
+    def recover_disk(self) -> None:
+        """Mount the disk that was shut down again."""
+        self.node.mount_anew()
 
     def on(self, note: Record) -> None:
         """Switch the power on; does nothing if it is on."""

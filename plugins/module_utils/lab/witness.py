@@ -17,6 +17,9 @@ class Witness:
     # Whether it can be read while the node is off.
     needs_no_node: ClassVar[bool] = False
 
+    def prepare(self) -> None:
+        """Do the slow part of `write` ahead of the cut, if there is one."""
+
     def write(self) -> None:
         """Write both files right before the cut. Raises LabError."""
         raise NotImplementedError
@@ -38,20 +41,23 @@ class DiskWitness(Witness):
     def __init__(self, path: Path):
         self.synced, self.unsynced = path.with_suffix(".synced"), path.with_suffix(".unsynced")
 
-    def write(self) -> None:
-        """Write both files right before the cut."""
-        for path in (self.synced, self.unsynced):
-            with path.open("wb") as file:
-                file.write(CONTENT)
-                file.flush()
-                if path == self.synced:
-                    os.fsync(file.fileno())
-        # sync the name of the synced file too; the other file's data is not allocated on the disk yet
+    def prepare(self) -> None:
+        """Write the synced file: right before the cut, its sync would delay that and save the node's data."""
+        with self.synced.open("wb") as file:
+            file.write(CONTENT)
+            file.flush()
+            os.fsync(file.fileno())
         folder = os.open(self.synced.parent, os.O_RDONLY)
         try:
             os.fsync(folder)
         finally:
             os.close(folder)
+
+    def write(self) -> None:
+        """Write what is missing of both files right before the cut."""
+        if _content(self.synced) != CONTENT:
+            self.prepare()
+        self.unsynced.write_bytes(CONTENT)
 
     def read(self) -> Optional[dict[str, bool]]:
         """Return the state of both files; the disk is mounted even if the node is off."""

@@ -34,7 +34,7 @@ def test_the_disk_stops_right_after_the_link_and_before_any_process_ends(tmp_pat
     monkeypatch.setattr(Node, "_let_network_die", lambda _node: 7)
     monkeypatch.setattr(Node, "pids", lambda _node: {1, 2})
     monkeypatch.setattr("os.path.ismount", lambda _path: True)
-    acts = {"silence_port": bridge, "shut_down": disk, "cut_port": bridge, "kill": Node, "mount_anew": Node}
+    acts = {"silence_port": bridge, "shut_down": disk, "cut_port": bridge, "kill": Node}
     for name, owner in acts.items():
         monkeypatch.setattr(owner, name, lambda _what, name=name: steps.append(name))
     switch = ContainerSwitch(LabPaths(state_dir=tmp_path, testbed_id="t"), "n1")
