@@ -10,6 +10,7 @@ config_paths: [/opt/foundation, /etc/foundation.json, /etc/systemd/system/founda
 log_errors: [Traceback]
 self_contained: true
 reset: [systemctl restart foundation.service]
+chain_episodes: true
 ports: {client: 4100}
 workloads: [registry, events]
 states: [mode, revision]

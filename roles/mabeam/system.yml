@@ -10,6 +10,7 @@ config_paths: [/opt/mabeam, /etc/mabeam.json, /etc/systemd/system/mabeam.service
 log_errors: [Traceback]
 self_contained: true
 reset: [systemctl restart mabeam.service]
+chain_episodes: true
 ports: {client: 4200}
 workloads: [agents, auctions, consensus]
 states: [leader, mode, revision]

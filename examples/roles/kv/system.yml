@@ -11,7 +11,7 @@ reset: # FILL IN: how to start again without any data
   - kill
   - find /var/lib/kv -mindepth 1 -delete
   - systemctl start kv.service
-chain_episodes: true # a search need not reset after a pass; remove this if your client relies on an empty start
+chain_episodes: true # a search resets less often; remove this if your client relies on an empty start
 log_errors: [panic, fatal, corrupt] # FILL IN: regular expressions for log lines that fail a run
 workloads: [register] # FILL IN: what your system promises; docs/workloads.md lists the operations of each
 client:

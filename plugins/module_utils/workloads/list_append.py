@@ -37,7 +37,7 @@ class ListAppend(Workload):
     final_read = "txn"
     initial = dict.fromkeys(LISTS, ())
     can_be_chained = True
-    retention = Elements(written_steps, read_steps)
+    retention: ClassVar[Any] = Elements(written_steps, read_steps)
     criteria = {
         "transaction-isolation": "Groups of lists whose transactions were not isolated as the system "
         "promises. Unknown if no element was read."

@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from ...module_utils.workload import EVENTUAL, Workload, workload_class
 from ..checkers.anomaly import ended_at, who
 from ..checkers.findings import Finding, concluded, result_of
+from ..inputs.printable import printable
 from ..records.earlier_keys import EarlierKeys, EarlierReads, Lacking
 from ..records.history import Operation
 from ..records.results import JudgedCheck
@@ -33,6 +34,12 @@ def earlier_checks(records: RunRecords, starvation: str) -> list[JudgedCheck]:
         reads = None
     checks = [_check(sources, reads, starvation) for sources in by_workload.values()]
     return [check.model_copy(update={"reason": full_reason(check)}) for check in checks]
+
+
+def chain_notes(run: Mapping[str, object]) -> list[str]:
+    """Return a sentence if a run did not start from a reset, so that its scenario alone may not repeat it."""
+    follows = printable(run.get("follows") or "", 200)
+    return [f"This episode followed {follows} without a reset."] if follows else []
 
 
 def _readers(source: EarlierKeys) -> int:

@@ -27,7 +27,7 @@ from .comeback import down_servers, recovery_steps
 from .crashes import server_exits
 from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
-from .earlier_keys import earlier_checks
+from .earlier_keys import chain_notes, earlier_checks
 from .expectation import expected_notes, with_expectation
 from .faults import fault_results
 from .limit import load_steps
@@ -139,7 +139,7 @@ def decide(
         aborted=aborted, steady_state=steady, would_have_caught=records.would_have_caught or [],
         down=down, exits=exits, machine=machine,
         notes=[
-            *expected_notes(checks), *program_errors(records.operations),
+            *chain_notes(run), *expected_notes(checks), *program_errors(records.operations),
             *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
             *(one.reason for one in exits if one.verdict == "pass"),
             *(one.reason for one in recovery if one.verdict == "pass"),

@@ -28,6 +28,7 @@ compose:
   jobs: {jobs} # FILL IN: the services that run once and exit
 {more}  # images: {{"app:dev": "docker-archive:app.tar"}} # for images that are in no registry or local store
 ports: {{client: {port}}} # FILL IN: the port inside those containers
+chain_episodes: true # a search resets less often; remove this if your client relies on an empty start
 log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
 """
 CLUSTER = """---

@@ -28,6 +28,7 @@ class Events(Workload):
     mix = {"publish": 0.5, "poll": 0.5}
     read_only = frozenset({"poll"})
     returns_value = frozenset({"poll", "subscribe"})
+    can_be_chained = True
     criteria = {
         "event-delivery": "Topics with an event that was lost, duplicated, out of order or never published. "
         "Unknown if a subscriber has not read to the end."

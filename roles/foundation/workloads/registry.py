@@ -54,6 +54,7 @@ class Registry(Workload):
     returns_value = frozenset(mix)
     refusals = frozenset({"already_registered", "not_found"})
     final_read = "lookup"
+    can_be_chained = True
     criteria = {"linearizable-registry": "Names whose history is not linearizable."}
     model = RegistryModel()
 

@@ -45,6 +45,7 @@ class Agents(Workload):
     returns_value = AGENT_READS | {"register", "beat"}
     refusals = frozenset({"closed", "superseded"})
     ignores = frozenset({"keys", "operations_per_key"})
+    can_be_chained = True
     criteria = {
         "agents-coordinated": "Groups that lost a step, were completed too early or opened again, "
         "allocations that exceed their pool or leave an agent without a share, and agents that disappeared. "

@@ -80,6 +80,7 @@ class Auctions(Workload):
     refusals = frozenset(
         {"already_exists", "closed", "too_low", "not_closed", "no_winner", "insufficient_funds", "not_found"}
     )
+    can_be_chained = True
     criteria = {
         "money-conserved": "Accounts whose balance does not match their deposit and payments, and `total` if "
         "money was created or destroyed. A payment without an answer may have been made or not. Unknown if "

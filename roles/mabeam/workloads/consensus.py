@@ -27,6 +27,7 @@ class Consensus(Workload):
     mix = {"propose": 0.2, "vote": 0.5, "read": 0.3}
     read_only = returns_value = frozenset({"read"})
     refusals = frozenset({"already_exists", "already_voted", "closed", "not_found"})
+    can_be_chained = True
     criteria = {
         "agreement-consensus": "Proposals completed twice, against the votes, or by a coordinator that "
         "had been replaced. Unknown if none was completed."

@@ -61,9 +61,10 @@ def test_other_options_need_a_reset(folder):
     assert chain.admits(chain.last) and not chain.admits(small_run.plan(role_variables={"etcd_beat": 1}))
 
 
-def test_the_system_and_every_workload_must_allow_chains():
+def test_the_system_and_every_workload_must_allow_chains(monkeypatch):
     cluster, plan = with_every_system(), small_run.plan()
-    allowing, mixed = replace(cluster, chaining=["etcd"]), small_run.plan(load=[{}, {"workload": "agents"}])
+    monkeypatch.setattr(workload_class("set", "etcd"), "can_be_chained", False)
+    allowing, mixed = replace(cluster, chaining=["etcd"]), small_run.plan(load=[{}, {"workload": "set"}])
     assert can_be_chained(plan, allowing) and not can_be_chained(plan, cluster)
     assert not can_be_chained(mixed, allowing)
 
