@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.remote_shell im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import collecting
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_state import RunState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_task, task_host
 
 RUN = "20260101T000000Z-etcd"
@@ -66,7 +67,7 @@ def collect(node, folder, monkeypatch, /, **answer):
     task = SimpleNamespace(args={"folder": str(folder)}, check_mode=False, async_val=0)
     action = ActionModule(task, node, None, None, None, None)
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
-    monkeypatch.setattr(Run, "start_wall_ns", 0)
+    monkeypatch.setattr(Run, "state", RunState(start_wall_ns=0))
     monkeypatch.setattr(collecting, "_comeback", lambda *_: {})
 
     def execute(command, in_data=None):
