@@ -12,6 +12,7 @@ reset:
   - find /var/lib/galera -mindepth 1 -delete
   - in_order: sh -e /etc/mysql/first-start.sh
 workloads: [register, list_append, set]
+promises: {register: linearizable writes, list_append: snapshot isolation, set: eventual} # each node applies commits later
 states: [leader]
 options:
   settings:
@@ -33,14 +34,18 @@ client:
     version: {sql: SELECT version(), returns: value, pattern: '([\d.]+)'}
     read: {sql: SELECT v FROM registers WHERE k = $key, returns: value}
     write:
-      sql: INSERT INTO registers VALUES ($key, $value) ON DUPLICATE KEY UPDATE v = $value
-    cas: {sql: UPDATE registers SET v = $2 WHERE k = $key AND v = $1, no_rows: mismatch}
-    add: {sql: ["INSERT INTO sets VALUES ($key, $value)"]}
+      sql: >-
+        INSERT INTO registers (k, v, filler) VALUES ($key, $value, $filler)
+        ON DUPLICATE KEY UPDATE v = $value, filler = VALUE(filler)
+    cas: {sql: "UPDATE registers SET v = $2, filler = $filler WHERE k = $key AND v = $1", no_rows: mismatch}
+    add: {sql: ["INSERT INTO sets (k, v, filler) VALUES ($key, $value, $filler)"]}
     elements: {sql: SELECT v FROM sets WHERE k = $key, returns: list}
     txn:
       steps:
         append:
-          sql: INSERT INTO lists VALUES ($key, $2, JSON_ARRAY($3)) ON DUPLICATE KEY UPDATE items = JSON_ARRAY_APPEND(items, '$$', $3)
+          sql: >-
+            INSERT INTO lists (k, name, items, filler) VALUES ($key, $2, JSON_ARRAY($3), $filler)
+            ON DUPLICATE KEY UPDATE items = JSON_ARRAY_APPEND(items, '$$', $3), filler = VALUE(filler)
         r:
           sql: SELECT v FROM lists, JSON_TABLE(items, '$$[*]' COLUMNS (v bigint PATH '$$')) AS item WHERE k = $key AND name = $2
           returns: list

@@ -12,6 +12,7 @@ reset:
   - find /var/lib/nats -mindepth 1 -delete
   - systemctl start nats-server.service
 workloads: [set]
+sized_workloads: [set]
 states: [leader]
 options:
   sync_interval:

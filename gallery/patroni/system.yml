@@ -12,6 +12,7 @@ reset:
   - find /var/lib/patroni /var/lib/etcd -mindepth 1 -delete
   - systemctl start etcd.service patroni.service
 workloads: [set]
+promises: {set: eventual} # an old primary may still answer reads
 states: [leader]
 send_to: leader
 options:
@@ -30,5 +31,5 @@ client:
     health: {sql: SELECT 1 FROM sets WHERE false}
     leader: {sql: SELECT NOT pg_is_in_recovery(), returns: value}
     version: {sql: SHOW server_version, returns: value, pattern: '(\S+)'}
-    add: {sql: ["INSERT INTO sets VALUES ($key, $value)"]}
+    add: {sql: ["INSERT INTO sets VALUES ($key, $value, $filler)"]}
     elements: {sql: SELECT v FROM sets WHERE k = $key, returns: list}

@@ -12,6 +12,7 @@ reset:
   - find /var/lib/postgres -mindepth 1 -delete
   - systemctl start postgres.service
 workloads: [list_append, set]
+promises: {list_append: serializable} # it says nothing about real time
 states: [leader]
 options:
   release:
@@ -28,10 +29,12 @@ client:
     health: {sql: SELECT 1 FROM sets WHERE false}
     leader: {sql: SELECT NOT pg_is_in_recovery(), returns: value}
     version: {sql: SHOW server_version, returns: value, pattern: '(\S+)'}
-    add: {sql: ["INSERT INTO sets VALUES ($key, $value)"]}
+    add: {sql: ["INSERT INTO sets VALUES ($key, $value, $filler)"]}
     elements: {sql: SELECT v FROM sets WHERE k = $key, returns: list}
     txn:
       steps:
         append:
-          sql: INSERT INTO lists VALUES ($key, $2, ARRAY[$3]) ON CONFLICT (k, name) DO UPDATE SET items = lists.items || excluded.items
+          sql: >-
+            INSERT INTO lists VALUES ($key, $2, ARRAY[$3], $filler)
+            ON CONFLICT (k, name) DO UPDATE SET items = lists.items || excluded.items, filler = excluded.filler
         r: {sql: SELECT unnest(items) FROM lists WHERE k = $key AND name = $2, returns: list}

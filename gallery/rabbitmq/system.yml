@@ -12,6 +12,7 @@ reset:
   - find /var/lib/rabbitmq/mnesia /var/log/rabbitmq -mindepth 1 -delete
   - in_order: systemctl start rabbitmq-server.service
 workloads: [queue] # no state `leader`: each queue has its own
+promises: {queue: at least once}
 client:
   type: amqp
   user: guest

@@ -12,6 +12,7 @@ reset:
   - find /var/lib/redis -mindepth 1 -delete
   - in_order: systemctl start redis-server.service redis-sentinel.service
 workloads: [set, counter]
+promises: {set: eventual, counter: eventual} # an old primary may still answer reads
 states: [leader]
 send_to: leader
 options:

@@ -13,6 +13,8 @@ reset:
   - rm -rf /var/lib/zookeeper/version-2
   - systemctl start zookeeper.service
 workloads: [register]
+sized_workloads: [register]
+promises: {register: linearizable writes} # a read comes from one node's own data
 states: [leader]
 client_options:
   sync:

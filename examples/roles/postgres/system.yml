@@ -12,6 +12,7 @@ reset:
   - systemctl start postgresql@15-main.service
   - psql --username=postgres --set=ON_ERROR_STOP=1 --file=/etc/postgresql/testbed.sql
 workloads: [register, bank, list_append]
+promises: {list_append: serializable}
 states: [leader]
 client:
   type: sql

@@ -9,6 +9,7 @@ reset:
   - find /var/lib/rabbitmq/mnesia -mindepth 1 -delete
   - systemctl start rabbitmq-server.service
 workloads: [queue]
+promises: {queue: at least once}
 client:
   type: amqp
   user: guest

@@ -37,3 +37,9 @@
     system: galera
     timeout_s: 120
   when: not ansible_check_mode
+
+- name: Add the column for fillers to the tables of an earlier release
+  ansible.builtin.command: mariadb testbed --execute "ALTER TABLE {{ item }} ADD COLUMN IF NOT EXISTS filler mediumtext INVISIBLE"
+  loop: [registers, sets, lists]
+  changed_when: true
+  when: galera_files is changed and galera_joined is not changed and testbed_address == galera_addresses[0]

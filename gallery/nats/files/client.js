@@ -65,8 +65,9 @@ const operations = {
     });
     if (!cluster.leader) throw new Error("the stream has no leader");
   },
-  async add(server, subject, value) {
-    await ask(server, subject, value);
+  // A filler is a message of its own, just ahead in the same stream, so that reading a set stays cheap.
+  async add(server, subject, value, filler) {
+    await Promise.all([filler && ask(server, "sets.filler", filler), ask(server, subject, value)]);
   },
   // Publishes a mark and reads up to it, so that a replica that lags cannot give a short answer.
   async elements(server, subject) {
@@ -83,14 +84,14 @@ const operations = {
   },
 };
 
-async function perform({ f, key, value, timeout_ms }) {
+async function perform({ f, key, value, filler, timeout_ms }) {
   let type = "fail"; // until something is sent
   const late = new Promise((_, reject) => setTimeout(reject, timeout_ms, new Error("timeout")));
   try {
     const server = await Promise.race([(connection ??= connect()), late]);
     const subject = `sets.${Buffer.from(key).toString("base64url")}`;
     type = "info";
-    return { type: "ok", value: await Promise.race([operations[f](server, subject, value), late]) };
+    return { type: "ok", value: await Promise.race([operations[f](server, subject, value, filler), late]) };
   } catch (error) {
     return { type, error: error.message };
   }

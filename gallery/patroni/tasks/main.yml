@@ -50,3 +50,14 @@
   retries: 60
   delay: 1
   when: inventory_hostname == groups['patroni'][0] and not ansible_check_mode
+
+- name: Add the column for fillers to the table of an earlier release
+  ansible.builtin.command: >-
+    {{ patroni_bin_dir }}/psql "host={{ patroni_addresses | join(',') }} user=postgres target_session_attrs=read-write"
+    --command "ALTER TABLE sets ADD IF NOT EXISTS filler text"
+  register: patroni_altered
+  changed_when: "'already exists' not in patroni_altered.stderr"
+  until: patroni_altered is succeeded
+  retries: 30
+  delay: 1
+  when: inventory_hostname == groups['patroni'][0] and not ansible_check_mode

@@ -33,3 +33,10 @@
     system: postgresql
     timeout_s: 120
   when: not ansible_check_mode
+
+- name: Add the column for fillers to the tables of an earlier release
+  ansible.builtin.command: >-
+    /usr/lib/postgresql/15/bin/psql --host=127.0.0.1 --username=postgres
+    --command "ALTER TABLE sets ADD IF NOT EXISTS filler text; ALTER TABLE lists ADD IF NOT EXISTS filler text"
+  register: postgresql_altered
+  changed_when: "'already exists' not in postgresql_altered.stderr"

@@ -13,6 +13,7 @@ import time
 from typing import Any
 from urllib.parse import quote
 
+from ansible_collections.foundation.testbed.plugins.module_utils.load.filler import filler
 from ansible_collections.foundation.testbed.roles.observer.files.client_connection import Completion, place_of
 from kazoo.client import KazooClient
 from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
@@ -33,6 +34,7 @@ class Client:
     def __init__(self, endpoints: dict[str, str], timeout_s: float, options: dict[str, Any]) -> None:
         self._endpoints, self._nodes, self._timeout_s = endpoints, list(endpoints), timeout_s
         self._sync, self._until_s, self._last_zxid = options.get("sync"), 0.0, 0
+        self._value_size = options.get("value_size", 0)
         self._session: Any = None
 
     @property
@@ -73,6 +75,9 @@ class Client:
         self._last_zxid = max(self._last_zxid, self._session.last_zxid)
         return answer
 
+    def _encoded(self, value: int) -> bytes:
+        return f"{value} {filler(self._value_size)}".strip().encode()
+
     def _read(self, path: str, _value: None) -> int | None:
         if self._sync:
             self._answer(self._session.sync_async(path))
@@ -82,9 +87,9 @@ class Client:
 
     def _write(self, path: str, value: int) -> None:
         try:
-            self._answer(self._session.set_async(path, b"%d" % value))
+            self._answer(self._session.set_async(path, self._encoded(value)))
         except NoNodeError:
-            self._answer(self._session.create_async(path, b"%d" % value))
+            self._answer(self._session.create_async(path, self._encoded(value)))
 
     def _cas(self, path: str, value: list[Any]) -> None:
         """Compare and set. The read may be stale, so a mismatch writes the same data again."""
@@ -93,7 +98,7 @@ class Client:
         except NoNodeError:
             data, stat = b"", None
         matches = _decoded(data) == value[0]
-        data = b"%d" % value[1] if matches else data
+        data = self._encoded(value[1]) if matches else data
         session = self._session
         self._answer(
             session.set_async(path, data, stat.version) if stat else session.create_async(path, data)
@@ -109,7 +114,7 @@ class Client:
 
 
 def _decoded(data: bytes) -> int | None:
-    return int(data) if data else None
+    return int(data.partition(b" ")[0]) if data else None
 
 
 def _about(address: str) -> str:
