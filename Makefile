@@ -30,7 +30,7 @@ NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo search gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search link-backends setup-run setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo search gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -126,6 +126,9 @@ bench-scale: setup-dev ## Measure and plot each step on 3 to 40 nodes, and extra
 
 bench-search: setup-dev ## Search for each planted bug of minikv, and 1,000 episodes of the correct store (takes hours; ONLY=old_acks)
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench.search
+
+bench-bugs: setup-dev ## Time the search for each published bug; resumes (takes hours; ONLY=nats BUDGET=20m ARGS='--labs 1')
+	PYTHONPATH=$(CURDIR)/.collections python -m ansible_collections.foundation.testbed.tests.bench.bugs $(ARGS)
 
 link-backends: setup-dev ## Run the link tests with netem and NFQUEUE on Debian's kernel, emulated (takes an hour)
 	PYTHONPATH=.collections python tests/support/debian_kernel.py bash -ec ' \

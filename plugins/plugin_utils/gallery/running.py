@@ -7,7 +7,8 @@ from __future__ import annotations
 import shutil
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from itertools import groupby
 from pathlib import Path
 
@@ -34,27 +35,25 @@ class Stopped(Exception):
     """A command has failed without a verdict."""
 
 
-def testbed(system: str, *arguments: str) -> int:
-    """Run the command on a system's lab, and return its status."""
-    (FOLDER / system).mkdir(parents=True, exist_ok=True)
-    words = [
-        sys.executable,
-        "-m",
-        command.__name__,
-        *arguments,
-        "-i",
-        str(GALLERY_DIR / system / "cluster.yml"),
-    ]
+@contextmanager
+def started(folder: Path, cluster: Path, *arguments: str) -> Iterator[subprocess.Popen[bytes]]:
+    """Start the command on a cluster, in a folder that gets its runs and its log, and wait for its end."""
+    folder.mkdir(parents=True, exist_ok=True)
+    words = [sys.executable, "-m", command.__name__, *arguments, "-i", str(cluster)]
     with (
-        (FOLDER / system / "log").open("a") as log,
-        subprocess.Popen(
-            words, cwd=FOLDER / system, stdin=subprocess.DEVNULL, stdout=log, stderr=log
-        ) as child,
+        (folder / "log").open("a") as log,
+        subprocess.Popen(words, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log) as child,
     ):
         try:
-            return child.wait()
+            yield child
         finally:
             child.wait()  # Ctrl-C has reached it too
+
+
+def testbed(system: str, *arguments: str) -> int:
+    """Run the command on a system's lab, and return its status."""
+    with started(FOLDER / system, GALLERY_DIR / system / "cluster.yml", *arguments) as child:
+        return child.wait()
 
 
 def so_far(finding: Finding, scenario: str) -> Certificate:

@@ -1,0 +1,168 @@
+---
+# The rows of `make bench-bugs`. A scenario names only options, a workload and a promise: the search decides the rest.
+# It has `clients` only if the bug needs a client option. `version` is the one searched, or else one that has the bug.
+
+- id: nats-lazy-fsync
+  link: https://jepsen.io/analyses/nats-2.12.1
+  version: "2.10.27"
+  cluster: nats
+  scenario: {workload: {type: set}}
+  kinds: [lost]
+  certify: true
+
+- id: MDEV-38974
+  link: https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2
+  version: "10.11.19"
+  cluster: galera
+  scenario: {options: {flush_log_at_commit: 0}, workload: {type: set, promise: eventual}}
+  kinds: [lost]
+
+- id: MDEV-38976
+  link: https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2
+  version: "10.11.19"
+  cluster: galera
+  scenario: {workload: {type: set, promise: eventual}}
+  kinds: [lost]
+  note: Reported for 12.1.2.
+
+- id: MDEV-38977
+  link: https://jira.mariadb.org/browse/MDEV-38977
+  version: "10.11.19"
+  cluster: galera
+  scenario:
+    options: {settings: strictest} # without innodb_snapshot_isolation, even one server loses updates
+    workload:
+      type: list_append
+      promise: snapshot isolation
+      clients: [{to: each, options: {isolation: repeatable read}}]
+  kinds: [lost update, G-single]
+  note: Reported for 12.1.2.
+
+- id: MDEV-38999
+  link: https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2
+  version: "10.11.19"
+  cluster: galera
+  scenario: {workload: {type: register, promise: linearizable}}
+  kinds: [stale]
+
+- id: redis-sentinel-2013
+  link: https://aphyr.com/posts/283-jepsen-redis
+  version: "7.0.15"
+  cluster: sentinel
+  scenario: {workload: {type: set}}
+  kinds: [lost]
+  certify: true
+
+- id: patroni-asynchronous
+  link: https://patroni.readthedocs.io/en/latest/replication_modes.html
+  version: "3.0.2"
+  cluster: patroni
+  scenario: {workload: {type: set}}
+  kinds: [lost]
+
+- id: patroni-2787
+  link: https://github.com/patroni/patroni/pull/2787
+  version: "3.0.2"
+  cluster: patroni
+  scenario: {options: {synchronous_mode: "on"}, workload: {type: set}} # or any failover could lose commits
+  kinds: [lost]
+  note: A loss is this bug only if the old primary took the lock back.
+
+- id: postgresql-12.3
+  link: https://jepsen.io/analyses/postgresql-12.3
+  version: "12.3"
+  cluster: postgresql
+  scenario: {options: {release: "12.3"}, workload: {type: list_append, promise: serializable}}
+  kinds: [G2]
+
+- id: ZOOKEEPER-1675
+  link: https://github.com/apache/zookeeper/pull/2069
+  version: "3.8.0"
+  cluster: zookeeper
+  scenario:
+    workload: {type: register, promise: linearizable, clients: [{to: each, options: {sync: true}}]}
+  kinds: [stale]
+
+- id: etcd-20418
+  link: https://github.com/etcd-io/etcd/issues/20418
+  version: "3.4.23"
+  cluster: etcd
+  scenario: {workload: {type: register}}
+  kinds: [stale]
+
+# Controls: they run for the whole budget, and each finding needs an explanation.
+- id: control-etcd
+  version: "3.4.23"
+  cluster: etcd
+  scenario: {workload: {type: set}}
+
+- id: control-nats-sync-always
+  version: "2.10.27"
+  cluster: nats
+  scenario: {options: {sync_interval: always}, workload: {type: set}}
+
+# Bugs that the search cannot reach, or cannot recognise.
+- id: nats-7567
+  link: https://github.com/nats-io/nats-server/issues/7567
+  version: "2.10.27"
+  needs: a check that tells it from nats-lazy-fsync, as both lose messages that were not synced
+
+- id: nats-7545
+  link: https://github.com/nats-io/nats-server/issues/7545
+  version: "2.12.1"
+  needs: operator actions, to remove a peer
+
+- id: etcd-14370
+  link: https://github.com/etcd-io/etcd/issues/14370
+  version: "3.4.16"
+  needs: another version, and a crash point between the answer and the write to the log
+
+- id: etcd-11456
+  link: https://github.com/etcd-io/etcd/issues/11456
+  version: "3.4.3"
+  needs: another version, and leases
+
+- id: etcd-18089
+  link: https://github.com/etcd-io/etcd/issues/18089
+  version: "3.4.23"
+  needs: watches, and operator actions, to compact
+
+- id: etcd-15271
+  link: https://github.com/etcd-io/etcd/issues/15271
+  version: "3.4.23"
+  needs: watches
+
+- id: etcd-18667
+  link: https://github.com/etcd-io/etcd/issues/18667
+  version: "3.4.23"
+  needs: operator actions, to compact, and transactions that read an old revision
+
+- id: etcd-10219
+  link: https://github.com/etcd-io/etcd/pull/11888
+  version: "3.4.7"
+  needs: another version, and a crash point while a snapshot is stored
+
+- id: etcd-16596
+  link: https://github.com/etcd-io/etcd/issues/16596
+  version: "3.4.25"
+  needs: torn writes, during the first start
+
+- id: etcd-11689
+  link: https://github.com/etcd-io/etcd/issues/11689
+  version: "3.2.21"
+  needs: two other versions, leases, and operator actions, to upgrade
+
+- id: etcd-cloudflare
+  link: https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/
+  version: "3.4.23"
+  needs: a check of progress during a fault
+
+- id: ZOOKEEPER-4394
+  link: https://github.com/apache/zookeeper/pull/2152
+  version: "3.8.0"
+  needs: a way to count any exception in the log as a finding
+
+- id: ZOOKEEPER-4744
+  link: https://issues.apache.org/jira/browse/ZOOKEEPER-4744
+  version: "3.7.1"
+  needs: torn writes

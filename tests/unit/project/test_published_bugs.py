@@ -1,0 +1,56 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The rows of `make bench-bugs` give the search no hint, and only their own kinds count as a sighting."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import KINDS
+from ansible_collections.foundation.testbed.tests.bench.bugs import Result, Row, all_rows, cells
+
+each_runnable = pytest.mark.parametrize(
+    "row", [row for row in all_rows() if not row.needs], ids=lambda row: row.id
+)
+
+
+@each_runnable
+def test_a_scenario_has_no_search_section_and_no_load_settings(row):
+    workload = row.scenario["workload"]
+    assert set(row.scenario) <= {"options", "workload"}
+    assert set(workload) <= {"type", "promise", "clients"}
+    assert all(set(group) == {"to", "options"} for group in workload.get("clients", ()))
+
+
+@each_runnable
+def test_a_row_names_a_workload_a_promise_and_kinds_that_exist(project, row):
+    workload = row.scenario["workload"]
+    assert workload["type"] in read_system(row.cluster).workloads
+    assert workload.get("promise") in (None, *all_workloads()[workload["type"]].promises)
+    assert set(row.kinds) <= set(KINDS) and bool(row.kinds) != row.id.startswith("control-")
+
+
+@pytest.mark.parametrize(
+    ("keys", "kind", "is_done", "ends"),
+    [
+        ({"kinds": ["lost"]}, "lost", False, True),
+        ({"kinds": ["lost"]}, "stale", True, False),
+        ({"kinds": ["lost"], "certify": True}, "lost", False, False),
+        ({"kinds": ["lost"], "certify": True}, "lost", True, True),
+        ({}, "lost", True, False),
+    ],
+)
+def test_a_search_is_interrupted_only_once_it_has_what_the_row_wants(keys, kind, is_done, ends):
+    summary = SimpleNamespace(findings=[SimpleNamespace(kind=kind, is_done=is_done)])
+    assert Row(id="a", version="1", **keys).has_enough(summary) == ends
+
+
+def test_the_table_lists_both_kinds_of_misses():
+    result = Result(
+        campaign="c", spent_s=1200, first_s=None, episodes=9, void=1, other_findings=[], certificate=""
+    )
+    assert cells(Row(id="a", version="1", kinds=["lost"]), result)[2] == "missed in 20 min"
+    assert cells(Row(id="a", version="1", needs="watches"), None)[2::4] == ["missed", "Needs watches."]
