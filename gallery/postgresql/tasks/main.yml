@@ -36,7 +36,7 @@
 
 - name: Add the column for fillers to the tables of an earlier release
   ansible.builtin.command: >-
-    /usr/lib/postgresql/15/bin/psql --host=127.0.0.1 --username=postgres
+    {{ postgresql_home }}/bin/psql --host=127.0.0.1 --username=postgres
     --command "ALTER TABLE sets ADD IF NOT EXISTS filler text; ALTER TABLE lists ADD IF NOT EXISTS filler text"
   register: postgresql_altered
   changed_when: "'already exists' not in postgresql_altered.stderr"
