@@ -11,8 +11,11 @@ reset:
   - kill
   - find /var/lib/galera -mindepth 1 -delete
   - in_order: sh -e /etc/mysql/first-start.sh
-workloads: [register, list_append, set]
-promises: {register: linearizable writes, list_append: snapshot isolation, set: eventual} # each node applies commits later
+workloads: [set, list_append, register]
+promises: # each node applies a commit some time after it is acknowledged
+  set: eventual
+  list_append: snapshot isolation
+  register: null # even a comparison may see an old value
 states: [leader]
 options:
   settings:

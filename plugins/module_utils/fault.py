@@ -36,7 +36,7 @@ class ClusterView:
       `operations` (of a ready-made client), `ports`, `log_errors` and `warnings`: by system.
     - `exit_rules`: what the `system.yml` of each system says about exits.
     - `described`: the `system.yml` of each system that has a ready-made client.
-    - `promises`: by system, the promise that its `system.yml` names for a workload.
+    - `promises`: by system, the promise that its `system.yml` names for a workload; None if it keeps none.
     - `sized`: by system, the workloads for which `workload.value_size` takes effect.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
     - `provider` and `switches` (names of power switches), and `containers` where there is one: by node.
@@ -77,7 +77,7 @@ class ClusterView:
     containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
     secrets: Collection[str] = ()
     exit_rules: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
-    promises: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    promises: Mapping[str, Mapping[str, Optional[str]]] = field(default_factory=dict)
     sized: Mapping[str, Collection[str]] = field(default_factory=dict)
 
     @property
@@ -93,6 +93,11 @@ class ClusterView:
         """Return the addresses of the members that clients talk to."""
         behind = {name for name, each in self.containers.items() if not each.serves}
         return {name: self.nodes[name] for name in self.members(system) if name not in behind}
+
+    def promised_workloads(self, system: str) -> list[str]:
+        """Return the workloads for which a system keeps a promise, so that a search may choose them."""
+        promises = self.promises.get(system, {})
+        return [name for name in self.workloads.get(system, ()) if promises.get(name, "") is not None]
 
     def units_on(self, node: str) -> list[str]:
         """Return the units that run a node's systems."""

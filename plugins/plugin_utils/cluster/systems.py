@@ -100,7 +100,7 @@ class System(HandWritten):
     recovery_step: Annotated[str, AfterValidator(_command)] = ""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
-    promises: dict[WorkloadName, str] = Field(default={})
+    promises: dict[WorkloadName, str | None] = Field(default={})
     sized_workloads: list[WorkloadName] = Field(default=[])
     states: list[str] = Field(default=[])
     metrics: Metrics | None = None

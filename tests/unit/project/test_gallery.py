@@ -45,6 +45,13 @@ def test_a_system_can_be_copied_under_another_name(project, system):
     assert len(scenarios) > 1 and warnings_of(Path("inventories/mine/cluster.yml"), scenarios) == []
 
 
+def test_a_workload_without_a_promise_is_not_offered_to_a_search(project):
+    assert cluster_view(read_inventory(applications=["galera"])).promised_workloads("galera") == [
+        "set",
+        "list_append",
+    ]
+
+
 def differences(one, other):
     if isinstance(one, dict) and isinstance(other, dict):
         keys = {*one, *other} - {"name", "expect", "success_criteria"}
