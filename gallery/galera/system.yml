@@ -13,7 +13,11 @@ reset:
   - in_order: sh -e /etc/mysql/first-start.sh
 chain_episodes: true
 recovery_step: sh /etc/mysql/recover.sh
-workloads: [register, list_append, set]
+workloads: [set, list_append, register]
+promises: # each node applies a commit some time after it is acknowledged
+  set: eventual
+  list_append: snapshot isolation
+  register: null # even a comparison may see an old value
 states: [leader]
 options:
   settings:
@@ -42,14 +46,18 @@ client:
     version: {sql: SELECT version(), returns: value, pattern: '([\d.]+)'}
     read: {sql: SELECT v FROM registers WHERE k = $key, returns: value}
     write:
-      sql: INSERT INTO registers VALUES ($key, $value) ON DUPLICATE KEY UPDATE v = $value
-    cas: {sql: UPDATE registers SET v = $2 WHERE k = $key AND v = $1, no_rows: mismatch}
-    add: {sql: ["INSERT INTO sets VALUES ($key, $value)"]}
+      sql: >-
+        INSERT INTO registers (k, v, filler) VALUES ($key, $value, $filler)
+        ON DUPLICATE KEY UPDATE v = $value, filler = VALUE(filler)
+    cas: {sql: "UPDATE registers SET v = $2, filler = $filler WHERE k = $key AND v = $1", no_rows: mismatch}
+    add: {sql: ["INSERT INTO sets (k, v, filler) VALUES ($key, $value, $filler)"]}
     elements: {sql: SELECT v FROM sets WHERE k = $key, returns: list}
     txn:
       steps:
         append:
-          sql: INSERT INTO lists VALUES ($key, $2, JSON_ARRAY($3)) ON DUPLICATE KEY UPDATE items = JSON_ARRAY_APPEND(items, '$$', $3)
+          sql: >-
+            INSERT INTO lists (k, name, items, filler) VALUES ($key, $2, JSON_ARRAY($3), $filler)
+            ON DUPLICATE KEY UPDATE items = JSON_ARRAY_APPEND(items, '$$', $3), filler = VALUE(filler)
         r:
           sql: SELECT v FROM lists, JSON_TABLE(items, '$$[*]' COLUMNS (v bigint PATH '$$')) AS item WHERE k = $key AND name = $2
           returns: list

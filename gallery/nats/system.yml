@@ -13,6 +13,7 @@ reset:
   - systemctl start nats-server.service
 chain_episodes: true
 workloads: [set]
+sized_workloads: [set]
 states: [leader]
 options:
   sync_interval:

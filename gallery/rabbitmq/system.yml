@@ -13,6 +13,7 @@ reset:
   - in_order: systemctl start rabbitmq-server.service
 chain_episodes: true
 workloads: [queue] # no state `leader`: each queue has its own
+promises: {queue: at least once}
 client:
   type: amqp
   user: guest

@@ -13,6 +13,7 @@ reset:
   - in_order: systemctl start redis-server.service redis-sentinel.service
 chain_episodes: true
 workloads: [set, counter]
+promises: {set: eventual, counter: eventual} # an old primary may still answer reads
 states: [leader]
 send_to: leader
 options:

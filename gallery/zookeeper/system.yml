@@ -14,6 +14,8 @@ reset:
   - systemctl start zookeeper.service
 chain_episodes: true
 workloads: [register]
+sized_workloads: [register]
+promises: {register: linearizable writes} # a read comes from one node's own data
 states: [leader]
 client_options:
   sync:

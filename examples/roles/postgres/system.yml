@@ -13,6 +13,7 @@ reset:
   - psql --username=postgres --set=ON_ERROR_STOP=1 --file=/etc/postgresql/testbed.sql
 chain_episodes: true
 workloads: [register, bank, list_append]
+promises: {list_append: serializable}
 states: [leader]
 client:
   type: sql

@@ -10,6 +10,7 @@ reset:
   - systemctl start rabbitmq-server.service
 chain_episodes: true
 workloads: [queue]
+promises: {queue: at least once}
 client:
   type: amqp
   user: guest
