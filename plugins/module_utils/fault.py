@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import functools
 import importlib
 import math
 import pkgutil
@@ -347,7 +348,12 @@ class Fault:
 
 def fault_kinds() -> list[str]:
     """Return all fault types: the modules in `module_utils/faults`."""
-    return sorted(info.name for info in pkgutil.iter_modules([FAULTS]) if not info.name.startswith("_"))
+    return sorted(_kinds_in(FAULTS))
+
+
+@functools.cache
+def _kinds_in(folder: str) -> frozenset[str]:
+    return frozenset(info.name for info in pkgutil.iter_modules([folder]) if not info.name.startswith("_"))
 
 
 def fault_class(kind: str) -> type[Fault]:

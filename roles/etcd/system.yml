@@ -20,7 +20,11 @@ self_contained: true
 reset:
   - kill
   - find /var/lib/etcd -mindepth 1 -delete
-  - in_order: systemctl start --no-block etcd.service # members that start together split the first vote
+  # A new member asks each peer whether it was a member before, and has no log until then. A peer that is
+  # doing the same listens but does not answer, which costs a second. So each waits for its log, up to 1 s.
+  - in_order: >-
+      sh -c 'systemctl start --no-block etcd.service && for try in $(seq 50);
+      do test -e /var/lib/etcd/*/member/wal && break; sleep 0.02; done'
 ports: {client: 2379, peer: 2380}
 workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
 states: [leader, revision, term, lag]

@@ -54,7 +54,7 @@ def await_comeback(folder: Path, system: str, units: list[str], wait_s: float, s
 def _trouble_after(wait_s: float, system: str, units: Sequence[str]) -> dict[str, Any]:
     """Return what is wrong with a server that stays unhealthy for this long; empty once it is healthy."""
     began_s, first = time.monotonic(), None
-    while not (health := systems.status(system)).get("healthy"):
+    while not (health := systems.status(system, short=True)).get("healthy"):
         states = service_units.show(units)
         first = first or states
         if time.monotonic() - began_s >= wait_s:

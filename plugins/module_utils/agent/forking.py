@@ -16,7 +16,8 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from ..linux import service_units
+from ..fault import fault_class
+from ..linux import processes, service_units
 from ..paths import AGENT_LOG, run_dir, unit_name
 from ..workload import workload_class
 from . import runner, system
@@ -29,14 +30,21 @@ from .undo import UndoJournal
 from .unit import ALIVE, CLEAN, NICE, start_unit
 
 CGROUPS = Path("/sys/fs/cgroup")
+_TRIED: set[str] = set()
+"""The fault types that the standing agent has checked, so that its forks know what the kernel accepts."""
 
 
 def preload(program: Program) -> None:
-    """Import the clients and workloads of a program into the standing agent."""
+    """Load the clients, workloads and fault types of a program into the standing agent."""
     for part in program["load"]:
         with contextlib.suppress(Exception):  # the generator reports errors, and needs no policy
             workload_class(part["workload"], part["system"])
             system.client_module(part["system"]).event_loop_policy()
+    for fault in program["faults"]:
+        if fault["type"] not in _TRIED:
+            _TRIED.add(fault["type"])
+            with contextlib.suppress(Exception):  # the episode's own check reports errors
+                fault_class(fault["type"]).capable(fault["node"])
 
 
 def start_forked(program: Program) -> None:
@@ -47,13 +55,15 @@ def start_forked(program: Program) -> None:
         alive = os.open(folder / ALIVE, os.O_CREAT | os.O_RDWR, 0o600)
         fcntl.flock(alive, fcntl.LOCK_EX)
         start_unit(program, forked=True)
-        _join(service_units.show([unit_name(program["run"])])[0].main_pid)
+        _join(unit_name(program["run"]))
     fork(partial(_be_agent, folder, program, alive))
     os.close(alive)
 
 
-def _join(pid: int) -> None:
-    """Move this process into the control groups of another one."""
+def _join(unit: str) -> None:
+    """Move this process into the control groups of a unit's main process."""
+    found = processes.of_units([unit])
+    pid = found[0].pid if found else service_units.show([unit])[0].main_pid
     try:
         own, wanted = (Path(f"/proc/{each}/cgroup").read_text(encoding="utf-8") for each in ("self", pid))
         for group in groups_to_join(own, wanted, (CGROUPS / "cgroup.procs").exists()):

@@ -25,9 +25,10 @@ def preflight(
     """Return the reasons not to run on this node, and the health and versions of its systems.
 
     `faults` are the plan's faults on this node: `{"id", "type", "node"}`. A system may take `patience_s`
-    to become healthy. Without `with_traces`, only the undo journal is searched for leftovers.
+    to become healthy. Without `with_traces`, only the undo journal is searched for leftovers, and the
+    health is short.
     """
-    health = {name: _healthy_soon(name, patience_s) for name in systems}
+    health = {name: _healthy_soon(name, patience_s, short=not with_traces) for name in systems}
     return {
         "blockers": [*_lock(), *_leftovers(with_traces), *_disk()],
         "incapable": [
@@ -59,9 +60,9 @@ def objections(kind: str, program: dict[str, Any]) -> list[str]:
     return [*cuts_management(fault.cuts_off(program), ssh_connection()), *fault.capable(program)]
 
 
-def _healthy_soon(name: str, patience_s: float) -> dict[str, Any]:
+def _healthy_soon(name: str, patience_s: float, short: bool) -> dict[str, Any]:
     deadline, pause_s = time.monotonic() + patience_s, 0.05
-    while not (answer := system.status(name))["healthy"] and time.monotonic() < deadline:
+    while not (answer := system.status(name, short))["healthy"] and time.monotonic() < deadline:
         time.sleep(pause_s := min(1.5 * pause_s, 0.25))
     return answer
 

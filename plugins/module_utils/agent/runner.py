@@ -181,11 +181,11 @@ class Agent:
         """Record the status of this node's system once per interval."""
         if not self.program["systems"]:
             return
-        loop = asyncio.get_running_loop()
+        loop, name = asyncio.get_running_loop(), self.program["systems"][0]
         at_s = max(0, self.clock.now_s() // self.sample_every_s) * self.sample_every_s + SAMPLE_OFFSET_S
         while at_s < self.program["duration_s"]:
             await self.clock.until(at_s)
-            answer = await loop.run_in_executor(None, system.status, self.program["systems"][0])
+            answer = await loop.run_in_executor(None, system.status, name, "episode" in self.program)
             self.samples.append({"node": self.program["node"], "t_s": at_s, **answer})
             at_s = round(at_s + self.sample_every_s, 3)
 

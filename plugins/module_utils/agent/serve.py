@@ -8,6 +8,8 @@ It applies no fault and holds no lease: a run has its own unit, which does not d
 
 from __future__ import annotations
 
+import contextlib
+import encodings.idna  # noqa: F401  # or each fork would import it for its first connection
 import gc
 import json
 import os
@@ -20,7 +22,7 @@ from typing import Any, BinaryIO, Optional
 from ..fault import fault_class, fault_kinds
 from ..linux.tools import add_system_tools
 from ..paths import CHECKSUM
-from . import resetting, system, tasks
+from . import monitoring, resetting, system, tasks
 from .heartbeat import beating, end_frozen
 
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.
@@ -34,6 +36,7 @@ def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:
     try:
         _serve(checksum, idle_s)
     finally:
+        monitoring.resume()
         resetting.finish()
 
 
@@ -58,11 +61,27 @@ def _serve(checksum: Path, idle_s: float) -> None:
 
 @beating()
 def _work_on(request: dict[str, Any], answers: BinaryIO) -> None:
-    if request["module"] in WITHOUT_FORK:
-        _send(answers, _answer(request))
-    else:
+    if needs_fork(request["module"], request["arguments"]):
         _import_ahead(request["arguments"])
         _answer_in_child(request, answers)
+    else:
+        _send(answers, _answer(request))
+    if _is_episode(request["arguments"]):
+        with contextlib.suppress(OSError):
+            monitoring.pause()
+
+
+def needs_fork(task: str, arguments: dict[str, Any]) -> bool:
+    """Whether a task may leave something in its process, as a system's client or a Locust file may. Pure."""
+    if task == "preflight":
+        return any(arguments.get(key) for key in ("systems", "faults", "locustfile"))
+    if task == "collect":
+        return bool(arguments.get("comeback"))
+    return task not in WITHOUT_FORK
+
+
+def _is_episode(arguments: dict[str, Any]) -> bool:
+    return bool(arguments.get("program", {}).get("episode"))
 
 
 def _read(checksum: Path) -> Optional[bytes]:
@@ -82,7 +101,7 @@ def _import_ahead(arguments: dict[str, Any]) -> None:
     """Import what a request needs, so that later ones find it imported."""
     for name in arguments.get("systems", ()):
         system.prepare(name)
-    if arguments.get("program", {}).get("episode"):
+    if _is_episode(arguments):
         from .forking import preload  # slow import, only needed here
 
         preload(arguments["program"])

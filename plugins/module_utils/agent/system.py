@@ -19,13 +19,14 @@ def client_module(system: str) -> Any:
     return importlib.import_module(f"ansible_collections.foundation.testbed.roles.{system}.files.client")
 
 
-def status(system: str) -> dict[str, Any]:
-    """Return the status of this node's member: `{healthy, leader, revision, error}`; never raises."""
+def status(system: str, short: bool = False) -> dict[str, Any]:
+    """Return the status of this node's member: `{healthy, leader, revision, error}`; never raises.
+
+    A `short` one may lack all states but `leader`.
+    """
     try:
         spec = spec_of(system)
-        answer = (
-            client_module(system).status() if not spec or spec["serves"] else {"healthy": True, "error": None}
-        )
+        answer = _ask(system, short) if not spec or spec["serves"] else {"healthy": True, "error": None}
         if trouble := spec and health.trouble(spec):
             answer = {**answer, "healthy": False, "error": trouble}
         return _without_secrets(answer)
@@ -36,6 +37,11 @@ def status(system: str) -> dict[str, Any]:
             "revision": None,
             "error": without_values(f"{type(error).__name__}: {error}"),
         }
+
+
+def _ask(system: str, short: bool) -> Any:
+    adapter = client_module(system)
+    return adapter.short_status() if short and hasattr(adapter, "short_status") else adapter.status()
 
 
 def _without_secrets(answer: Any) -> dict[str, Any]:

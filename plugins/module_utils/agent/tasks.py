@@ -22,7 +22,7 @@ from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, records, resetting, staging, system
+from . import format_1, lock, monitoring, records, resetting, staging, system
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault
@@ -56,7 +56,12 @@ def preflight(
     patience_s: float = 0.0,
     with_traces: bool = True,
 ) -> Answer:
-    """Check whether this node is ready for a run; old code is not asked about its health."""
+    """Check whether this node is ready for a run; old code is not asked about its health.
+
+    Only an episode comes without `with_traces`, and needs no monitoring.
+    """
+    if with_traces:
+        monitoring.resume()
     here = deployed.present()
     answer: Answer = {
         "outdated": deployed.outdated(here, wanted),
@@ -66,6 +71,8 @@ def preflight(
         return answer | checks.preflight([], [], 0.0)
     answer |= checks.preflight(systems, faults, patience_s, with_traces)
     answer["blockers"] += checks.missing_for_load(load_packages or [])
+    if queries:
+        monitoring.await_samples(prometheus)
     problems = {key: metrics.query_problem(prometheus, query) for key, query in queries.items()}
     answer["queries"] = {key: problem for key, problem in problems.items() if problem}
     answer["mistakes"] = locust.import_problems(locustfile) if locustfile else []
@@ -113,6 +120,8 @@ def keep_variables(check: bool, values: dict[str, str]) -> Answer:
 
 def last_up(check: bool, record: bool, inputs: str, systems: list[str]) -> Answer:
     """Compare this node and the controller's inputs with the end of the last `testbed up`, or record them."""
+    if not check:
+        monitoring.resume()
     checksum = f"{inputs} {fingerprint()}"
     if record and not check:
         deployed.record_up(checksum)
@@ -190,6 +199,8 @@ def progress(check: bool, run: str) -> Answer:
 
 def heal(check: bool, run: Optional[str] = None) -> Answer:
     """End runs and revert faults."""
+    if run is None and not check:
+        monitoring.resume()
     if run is None and format_1.in_charge():
         done = format_1.ask("to-heal" if check else "heal")
     else:

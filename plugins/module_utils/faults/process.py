@@ -18,7 +18,7 @@ from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import OFTEN, Variant
-from ..linux import processes, service_units
+from ..linux import processes, service_units, unit_exits
 from ..linux.processes import Process
 from ..oci import inside
 from ..values import Parameter, choice, flag, many, not_allowed
@@ -209,6 +209,8 @@ class ProcessFault(Fault):
             ]
         if program["action"] == "terminate" and inside.ignores_sigterm(program["units"]):
             return ["the container's first process has no handler for SIGTERM; give it `init: true`"]
+        if set(program["units"]) <= set(unit_exits.invocations()):  # they are running
+            return []
         states = service_units.show(program["units"])
         unknown = [
             name for name, state in zip(program["units"], states) if state.load not in ("loaded", "merged")

@@ -24,8 +24,13 @@ A node must not create device files for this machine's disks, or another node's.
 """
 INIT_GROUP = "init"
 """Group that takes the processes of a container's root group; Docker-in-Docker uses the same name."""
+LABS_GROUP = Path("foundation-testbed")
+CONTROLLER_GROUP = LABS_GROUP / "_controllers"
+"""Group of the controllers of running campaigns, beside those of the labs."""
 CPU_WEIGHT = 100
 """Default weight of a group in systemd and cgroup v2; 1,024 in v1."""
+WEIGHTS = {1: ("cpu.shares", 262_144), 2: ("cpu.weight", 10_000)}
+"""The file of a group's weight and its maximum, by version."""
 
 
 @dataclass(frozen=True)
@@ -124,7 +129,7 @@ class NodeGroup:
     """The control group `foundation-testbed/<testbed_id>/<node>` in every hierarchy in use."""
 
     def __init__(self, testbed_id: str, node: str):
-        self.below = Path("foundation-testbed") / testbed_id / node
+        self.below = LABS_GROUP / testbed_id / node
         self.hierarchies = _wanted_hierarchies()
 
     def folders(self) -> list[Path]:
@@ -166,22 +171,9 @@ class NodeGroup:
                     for name, value in files.items():
                         changed |= _write_if_other(hierarchy.mount_point / self.below / name, value)
             if "cpu" in hierarchy.controllers:
-                self._weigh_parents(hierarchy)
+                _weigh(hierarchy, self.below.parent)
+                weigh_labs(hierarchy)
         return changed
-
-    def _weigh_parents(self, hierarchy: Hierarchy) -> None:
-        """Set the weights of the lab's group and of the group of all labs to the sum of their nodes' weights.
-
-        Otherwise, all nodes together would get as much CPU time as one process of this machine.
-        """
-        name, most = ("cpu.shares", 262_144) if hierarchy.version == 1 else ("cpu.weight", 10_000)
-        for parent in list(self.below.parents)[:-1]:
-            folder = hierarchy.mount_point / parent
-            weight = 0
-            for path in folder.glob(f"*/{name}"):
-                with contextlib.suppress(OSError):  # another lab may be removed meanwhile
-                    weight += int(path.read_text(encoding="utf-8"))
-            (folder / name).write_text(str(min(weight, most)), encoding="utf-8")
 
     def _delegate(self, hierarchy: Hierarchy) -> None:
         """Enable the controllers from the root of a v2 hierarchy down to this group's parent."""
@@ -223,9 +215,45 @@ class NodeGroup:
         """Remove the group's folders, and its parents if they are empty."""
         for hierarchy in self.hierarchies:
             _remove_tree(hierarchy.mount_point / self.below)
-            for parent in list(self.below.parents)[:-1]:
-                with contextlib.suppress(OSError):
-                    (hierarchy.mount_point / parent).rmdir()
+            remove_unused(hierarchy, self.below.parent)
+
+
+def cpu_hierarchies() -> list[Hierarchy]:
+    """Return the hierarchy that shares out CPU time; none if the kernel has no such controller."""
+    return [hierarchy for hierarchy in _wanted_hierarchies() if "cpu" in hierarchy.controllers]
+
+
+def weigh_labs(hierarchy: Hierarchy) -> None:
+    """Weigh the group of all labs; the controllers may take a third of its CPU time when all are busy."""
+    weight = _weigh(hierarchy, LABS_GROUP)
+    with contextlib.suppress(FileNotFoundError):  # no campaign is running
+        _set_weight(hierarchy, CONTROLLER_GROUP, weight // 2)
+
+
+def _weigh(hierarchy: Hierarchy, group: Path) -> int:
+    """Give a group the sum of its nodes' weights, and return that.
+
+    Otherwise, all nodes together would get as much CPU time as one process of this machine.
+    """
+    weight = 0
+    for path in (hierarchy.mount_point / group).glob(f"[!_]*/{WEIGHTS[hierarchy.version][0]}"):
+        with contextlib.suppress(OSError):  # another lab may be removed meanwhile
+            weight += int(path.read_text(encoding="utf-8"))
+    return _set_weight(hierarchy, group, weight)
+
+
+def _set_weight(hierarchy: Hierarchy, group: Path, weight: int) -> int:
+    name, most = WEIGHTS[hierarchy.version]
+    weight = min(max(weight, 1), most)
+    (hierarchy.mount_point / group / name).write_text(str(weight), encoding="utf-8")
+    return weight
+
+
+def remove_unused(hierarchy: Hierarchy, *labs: Path) -> None:
+    """Remove the groups of these labs, of the controllers and of all labs, as far as they are empty."""
+    for group in (*labs, CONTROLLER_GROUP, LABS_GROUP):
+        with contextlib.suppress(OSError):
+            (hierarchy.mount_point / group).rmdir()
 
 
 def vacate_root(top: Path, timeout_s: float = 5.0) -> None:

@@ -1,22 +1,24 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Netlink messages for netfilter: binding to a queue, verdicts, and rules that nft cannot express."""
+"""Netlink messages for netfilter: binding to a queue, verdicts, tables, and rules that nft cannot express."""
 
 from __future__ import annotations
 
+import errno
 import os
 import socket
 import struct
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 NETLINK_NETFILTER = 12
 _REQUEST, _ACK, _CREATE, _APPEND = 0x1, 0x4, 0x400, 0x800
-_ERROR = 2
+_DUMP, _DUMP_DISTURBED = 0x300, 0x10
+_ERROR, _DONE = 2, 3
 _NESTED = 0x8000
 # Subsystems and their messages.
 _QUEUE, _NFTABLES, _COMPAT = 3 << 8, 10 << 8, 11 << 8
 PACKET, _VERDICT, _CONFIG = _QUEUE | 0, _QUEUE | 1, _QUEUE | 2
-_NEW_RULE, _BATCH_BEGIN, _BATCH_END = _NFTABLES | 6, 0x10, 0x11
+_GET_TABLE, _NEW_RULE, _BATCH_BEGIN, _BATCH_END = _NFTABLES | 1, _NFTABLES | 6, 0x10, 0x11
 _AF_INET = socket.AF_INET
 # Verdicts.
 DROP, ACCEPT = 0, 1
@@ -76,15 +78,32 @@ def open_socket() -> socket.socket:
 def ask(connection: socket.socket, messages: bytes) -> None:
     """Send messages and wait for the kernel's answer; raises OSError if it refuses."""
     connection.send(messages)
-    answer = connection.recv(65536)
+    list(answers_in(connection.recv(65536)))
+
+
+def answers_in(data: bytes) -> Iterator[tuple[int, bytes]]:
+    """Yield the type and the attributes of each message; raises OSError for one that reports an error."""
     at = 0
-    while at + 20 <= len(answer):
-        length, kind = struct.unpack_from("=IH", answer, at)
-        if kind == _ERROR:
-            (error,) = struct.unpack_from("=i", answer, at + 16)
-            if error:
-                raise OSError(-error, os.strerror(-error))
+    while at + 20 <= len(data):
+        length, kind, flags = struct.unpack_from("=IHH", data, at)
+        error = -struct.unpack_from("=i", data, at + 16)[0] if kind in (_ERROR, _DONE) else 0
+        if error := error or (errno.EAGAIN if flags & _DUMP_DISTURBED else 0):
+            raise OSError(error, os.strerror(error))
+        yield kind, data[at + 20 : at + length]
         at += (length + 3) & ~3
+
+
+def table_names(family: int) -> list[str]:
+    """Return the names of a family's nftables tables; raises OSError, also if they change meanwhile."""
+    names: list[str] = []
+    with open_socket() as connection:
+        connection.settimeout(1)
+        connection.send(message(_GET_TABLE, _REQUEST | _DUMP, b"", family))
+        while True:
+            for kind, body in answers_in(connection.recv(65536)):
+                if kind == _DONE:
+                    return names
+                names.append(attributes(body)[1].rstrip(b"\0").decode(errors="replace"))
 
 
 def bind_queue(connection: socket.socket, queue: int, copy_bytes: int, limit: int) -> None:

@@ -9,10 +9,14 @@ import shutil
 import subprocess
 from typing import Any
 
+from . import netlink
 from .table_name import TABLE_PREFIX
 
 SAMPLE = f"{TABLE_PREFIX}sample"
 """The table name in scripts that are only checked, never loaded."""
+FAMILIES = {"inet": 1, "ip": 2}
+"""The kernel's numbers for the families of faults' tables."""
+_ACCEPTED: set[str] = set()
 
 
 def nft(*arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
@@ -26,8 +30,10 @@ def refusals(script: str) -> list[str]:
     """Return why the kernel rejects a script, or an empty list; changes nothing."""
     if shutil.which("nft") is None:
         return ["nftables is not installed"]
-    done = nft("--check", "-f", "-", stdin=script)
-    return [] if done.returncode == 0 else [f"the kernel rejected the rules: {done.stderr.strip()}"]
+    if script not in _ACCEPTED and (done := nft("--check", "-f", "-", stdin=script)).returncode != 0:
+        return [f"the kernel rejected the rules: {done.stderr.strip()}"]
+    _ACCEPTED.add(script)
+    return []
 
 
 def load(script: str) -> None:
@@ -47,7 +53,10 @@ def listing(family: str, table: str) -> list[dict[str, Any]]:
 
 def tables(family: str) -> list[str]:
     """Return the names of this node's fault tables in a family."""
-    names = [part["table"]["name"] for part in _parts("list", "tables", family) if "table" in part]
+    try:
+        names = netlink.table_names(FAMILIES[family])
+    except OSError:  # nft is slower, but tries again
+        names = [part["table"]["name"] for part in _parts("list", "tables", family) if "table" in part]
     return [name for name in names if name.startswith(TABLE_PREFIX)]
 
 

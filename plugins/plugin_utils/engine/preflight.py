@@ -30,7 +30,7 @@ def preflight(run: Run, host: Host, before_reset: bool = False) -> Answer:
         run.state.episode
     ):  # the system has just been started, and the slow checks came before the first reset
         patience_s = max(questions["patience_s"], run.plan.recovery_wait_s)
-        questions |= {"patience_s": patience_s, "faults": [], "with_traces": False}
+        questions |= {"patience_s": patience_s, "faults": [], "load_packages": [], "with_traces": False}
     values = host.settings.client_values
     kept = host.ask("keep_variables", {"values": values}) if values else {}
     answer = host.ask("preflight", questions)

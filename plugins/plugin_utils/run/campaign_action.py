@@ -19,6 +19,7 @@ from typing import Any, ClassVar
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.lab.command import wait_until
+from ...module_utils.lab.controller_group import beside_labs
 from ...module_utils.lab.copies import MOST_LABS
 from ...module_utils.values import whole
 from ..campaign.episode import LabUnusable, ScenarioData
@@ -100,8 +101,10 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
     def labs(self, folder: Path, scenario: ScenarioData) -> Iterator[Labs]:
         """Yield the labs for episodes like this one; a folder that stays empty is removed."""
         open_lab = partial(opened_lab, self, self.variables, folder, scenario)
+        has_containers = "container" in self.cluster.provider.values()
+        share = beside_labs() if has_containers else contextlib.nullcontext()
         try:
-            with self._alone(), Labs(open_lab, scenario, *self._counts, self.live.say) as labs:
+            with self._alone(), share, Labs(open_lab, scenario, *self._counts, self.live.say) as labs:
                 yield labs
                 self.live.clear()
         except (InputError, LabUnusable):

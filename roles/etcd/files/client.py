@@ -190,6 +190,14 @@ def status(address: str = "127.0.0.1", timeout_s: float = 1.0) -> dict[str, Any]
     return answer
 
 
+def short_status(address: str = "127.0.0.1", timeout_s: float = 1.0) -> dict[str, Any]:
+    """Return `healthy`, `leader` and `error` of a member's status, without asking the other members."""
+    end = time.monotonic() + timeout_s
+    answer = leader_status(address, timeout_s)
+    error = answer["error"] or _health_problem(address, end - time.monotonic())
+    return {**answer, "healthy": error is None, "error": error}
+
+
 def leader_status(address: str = "127.0.0.1", timeout_s: float = 1.0) -> dict[str, Any]:
     """Return `leader` and `error` of a member's status, which need no other member."""
     try:
