@@ -1,105 +1,150 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Measure the episodes of a search on three etcd nodes, beside `reset` and `run` of the release 4614d57."""
+"""Measure the episodes of campaigns beside those of 5ee32e94, on etcd and on Galera.
+
+On etcd both trees run the same plans, which the earlier one draws. On Galera each runs its default search.
+The environment may set BUDGET (for each side), ONLY (etcd or galera) and LABS (by default, as many as fit).
+"""
 
 from __future__ import annotations
 
 import contextlib
+import json
 import os
-import statistics
+import subprocess
 import tempfile
-import threading
-import time
 from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.linux.cpu_time import machine_cpu
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.journal import (
-    EPISODES,
-    read_episodes,
-)
-from ansible_collections.foundation.testbed.tests.bench.overhead import (
-    EARLIER,
-    ROOT,
-    Release,
-    check_out_earlier,
-)
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup
+from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_duration
+from ansible_collections.foundation.testbed.tests.bench.overhead import HERE, ROOT, check_out_earlier
 
+EARLIER = "5ee32e94"
 TIMERS = {"etcd_pre_vote": True, "etcd_heartbeat_interval_ms": 20, "etcd_election_timeout_ms": 200}
 SCENARIO = {
     "name": "short", "system": "etcd", "duration": "3s", "workload": {"rate": 150},
     "conditions": [{"type": "partition", "at": "1s", "for": "1s", "shape": "alone", "nodes": ["n3"]}],
     "success_criteria": {"data_consistency": 1.0},
 }  # fmt: skip
-# The rate is measured from the time at which the search has created its labs.
-ROUNDS, BUDGET_S, SETTLED_S = 5, 480, 180
+# The exit statuses of a search that has worked: pass, fail and unknown.
+VERDICTS = (0, 10, 11)
+
+
+@dataclass(frozen=True)
+class Side:
+    """A checkout, and the folder of its lab."""
+
+    checkout: Path
+    folder: Path
+
+    def write(self, name: str, content: dict) -> Path:
+        """Write a YAML file into the folder."""
+        path = self.folder / f"{name}.yml"
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(yaml.safe_dump(content), encoding="utf-8")
+        return path
+
+    def play(self, playbook: str | Path, allowed: tuple[int, ...] = (0,), **variables: object) -> None:
+        """Run a playbook that must end with an allowed status."""
+        variables |= {f"testbed_{name}_dir": self.folder / name for name in ("runs", "findings")}
+        variables |= {"labs": os.environ["LABS"]} if os.environ.get("LABS") else {}
+        path = playbook if isinstance(playbook, Path) else f"playbooks/{playbook}.yml"
+        given = (f"--extra-vars={name}={value}" for name, value in variables.items())
+        collections = str(self.checkout / ".collections")
+        done = subprocess.run(
+            ["ansible-playbook", "-i", self.folder / "cluster.yml", path, *given],
+            env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": collections, "PYTHONPATH": collections},
+            cwd=self.checkout, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
+        )  # fmt: skip
+        if done.returncode not in allowed:
+            raise SystemExit(f"{playbook}: exit status {done.returncode}\n{done.stdout[-2000:]}{done.stderr}")
+
+    @contextlib.contextmanager
+    def running(self, cluster: Path) -> Iterator[None]:
+        """Keep three nodes of a cluster up."""
+        own = {"testbed_id": "episodes", "subnet": "10.92.80.0/24", "node_count": 3}
+        self.write("cluster", yaml.safe_load(cluster.read_text(encoding="utf-8")) | own)
+        try:
+            self.play("provision")
+            self.play("deploy")
+            yield
+        finally:
+            self.play("destroy")
 
 
 @contextlib.contextmanager
-def lab(checkout: Path, number: int, work: Path, **keys):
-    """Yield a release with three nodes of etcd with short timers."""
-    release = Release(checkout, number, work, nodes=3)
-    for name, content in {"group_vars/etcd": TIMERS, "short": SCENARIO | keys}.items():
-        (release.folder / f"{name}.yml").write_text(yaml.safe_dump(content), encoding="utf-8")
+def own_group() -> Iterator[Path]:
+    """Run this process and its children in a new group of cgroup v2, which counts their CPU time."""
+    hierarchies = cgroup.parse_hierarchies(Path("/proc/mounts").read_text(encoding="utf-8"))
+    tops = [each.mount_point for each in hierarchies if each.version == 2]
+    if not tops or cgroup.systemd_is_init():
+        raise SystemExit("episodes: this needs a machine without systemd that has cgroup v2 mounted")
+    home = Path("/proc/self/cgroup").read_text(encoding="utf-8").rpartition("0::/")[2].strip()
+    (group := tops[0] / "testbed-bench").mkdir(exist_ok=True)
+    (group / "cgroup.procs").write_text(str(os.getpid()), encoding="utf-8")
     try:
-        release.play("provision")
-        release.play("deploy")
-        yield release
+        yield group
     finally:
-        release.play("destroy")
+        for pid in cgroup.pids_below(group):
+            with contextlib.suppress(ProcessLookupError):
+                (tops[0] / home / "cgroup.procs").write_text(str(pid), encoding="utf-8")
+        group.rmdir()
 
 
-def experiment_s(release: Release) -> float:
-    """Return the seconds of one reset and one run."""
-    began_s = time.monotonic()
-    release.play("reset")
-    release.play("run")
-    return time.monotonic() - began_s
+def on_etcd(side: Side, budget_s: float) -> dict:
+    """Return the figures of the fixed plans."""
+    side.write("group_vars/etcd", TIMERS)
+    scenario = side.write("short", SCENARIO | {"search": {"episode": "3s"}})
+    files = {"plans": side.folder.parent / "plans.json", "figures": side.folder / "figures.json"}
+    with side.running(HERE / "inventory/cluster.yml"), own_group() as group:
+        side.play(
+            HERE / "same_plans/playbook.yml", scenario=scenario, budget_s=budget_s, group=group, **files
+        )
+    return json.loads(files["figures"].read_text(encoding="utf-8"))
 
 
-def measure_cpu(used_s: dict[str, float]) -> None:
-    """Store the CPU time of etcd, and that of the rest of this machine, in the settled part of the search."""
-    time.sleep(SETTLED_S)
-    before_s, end_s = machine_cpu()["busy_s"], time.monotonic() + BUDGET_S - SETTLED_S
-    others, ticks = set(), {}
-    while time.monotonic() < end_s:
-        pids = {path.name for path in Path("/proc").iterdir() if path.name.isdigit()}
-        others &= pids
-        for pid in pids - others:
-            with contextlib.suppress(OSError):
-                name, _, rest = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")
-                if "(etcd" in name:
-                    ticks[pid, rest.split()[19]] = sum(map(int, rest.split()[11:13]))
-                elif not name.endswith("(systemd"):  # which may be about to become etcd
-                    others.add(pid)
-        time.sleep(0.2)
-    used_s["etcd"] = sum(ticks.values()) / os.sysconf("SC_CLK_TCK")
-    used_s["rest"] = machine_cpu()["busy_s"] - before_s - used_s["etcd"] - time.thread_time()
+def on_galera(side: Side, budget_s: float) -> dict:
+    """Return the figures of a search that is given only the system."""
+    with side.running(side.checkout / "gallery/galera/cluster.yml"):
+        side.play("search", VERDICTS, scenario="galera", budget=f"{budget_s:g}s")
+    lines = next(side.folder.glob("runs/*/episodes.jsonl")).read_text(encoding="utf-8").splitlines()
+    outcomes = [json.loads(line).get("outcome", {}) for line in lines]
+    void = Counter(each["void"] for each in outcomes if each.get("void") and not each.get("failures"))
+    failed = sum(bool(each.get("failures")) for each in outcomes)
+    return {"judged": len(outcomes) - void.total(), "void": void, "failed": failed}
+
+
+def describe(figures: dict, budget_s: float) -> str:
+    """Return the figures of one side in words."""
+    judged, void = figures["judged"], sum(figures["void"].values())
+    words = [
+        f"{judged * 3600 / budget_s:.0f} judged an hour ({judged}, of which {figures['failed']} failed)",
+        f"void: {void / max(judged + void, 1):.1%} {dict(figures['void'])}",
+    ]
+    if "all_s" in figures and judged + void:
+        in_etcd_s, all_s = (figures[name] / (judged + void) for name in ("etcd_s", "all_s"))
+        words += [f"CPU time of an episode: {all_s - in_etcd_s:.2f} s outside etcd, {in_etcd_s:.2f} s in it"]
+        words += [f"labs at the end: {figures['labs']}"]
+    return "; ".join(words)
 
 
 def main() -> None:
-    """Run one release after the other, on a machine that does nothing else."""
+    """Run one tree after the other, on a machine that does nothing else."""
+    systems = {"etcd": on_etcd, "galera": on_galera}
+    only, budget_s = os.environ.get("ONLY"), parse_duration(os.environ.get("BUDGET") or "4m")
+    if only and only not in systems:
+        raise SystemExit(f"ONLY: given {only!r}; allowed: {', '.join(systems)}")
     with tempfile.TemporaryDirectory(prefix="testbed-bench-") as name:
-        work, used_s = Path(name), {}
-        with lab(check_out_earlier(work), 0, work) as release:
-            earlier = 3600 / statistics.median(experiment_s(release) for _ in range(ROUNDS))
-        with lab(ROOT, 1, work, search={"episode": "3s"}) as release:
-            (meter := threading.Thread(target=measure_cpu, args=(used_s,), daemon=True)).start()
-            release.play("search", f"budget={BUDGET_S}s", f"testbed_findings_dir={work}")
-            meter.join()
-        episodes = list(read_episodes(next(release.folder.glob(f"runs/*/{EPISODES}")).parent))
-    settled = [each for each in episodes if each.at_s > SETTLED_S]
-    for what, part, seconds in (
-        ("whole search", episodes, BUDGET_S),
-        ("settled", settled, BUDGET_S - SETTLED_S),
-    ):
-        void = Counter(each.outcome.void for each in part if each.outcome.void)
-        rate = (len(part) - void.total()) * 3600 / seconds
-        print(f"{what}: {rate:.0f} judged an hour; {EARLIER}: {earlier:.0f}; ratio {rate / earlier:.1f}")
-        print(f"  void: {void.total()} of {len(part)} {dict(void)}")
-    etcd_s, rest_s = (used_s[part] / len(settled) for part in ("etcd", "rest"))
-    print(
-        f"CPU time of an episode: {etcd_s:.2f} s in etcd, {rest_s:.2f} s on the rest of the machine",
-        flush=True,
-    )
+        trees = {EARLIER: check_out_earlier(Path(name), EARLIER), "this tree": ROOT}
+        for system in [only] if only else systems:
+            judged = []
+            for number, (tree, checkout) in enumerate(trees.items()):
+                figures = systems[system](Side(checkout, Path(name, system, str(number))), budget_s)
+                print(f"{system}, {tree}: {describe(figures, budget_s)}", flush=True)
+                judged.append(figures["judged"])
+            if judged[0]:
+                print(f"{system}: {judged[1] / judged[0]:.2f} times as many judged episodes", flush=True)

@@ -80,11 +80,11 @@ def report(what: str, earlier: list[tuple[float, float]], present: list[tuple[fl
         )
 
 
-def check_out_earlier(work: Path) -> Path:
-    """Return a new checkout of the earlier release in a folder."""
-    subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, work / EARLIER], check=True)
-    subprocess.run(["git", "-C", work / EARLIER, "checkout", "--quiet", EARLIER], check=True)
-    return work / EARLIER
+def check_out_earlier(work: Path, commit: str = EARLIER) -> Path:
+    """Return a new checkout of an earlier release in a folder."""
+    subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, work / commit], check=True)
+    subprocess.run(["git", "-C", work / commit, "checkout", "--quiet", commit], check=True)
+    return work / commit
 
 
 def main() -> None:

@@ -250,10 +250,19 @@ def _set_weight(hierarchy: Hierarchy, group: Path, weight: int) -> int:
 
 
 def remove_unused(hierarchy: Hierarchy, *labs: Path) -> None:
-    """Remove the groups of these labs, of the controllers and of all labs, as far as they are empty."""
-    for group in (*labs, CONTROLLER_GROUP, LABS_GROUP):
+    """Remove the groups of these labs, of the controllers and of all labs, as far as they are unused."""
+    top = hierarchy.mount_point
+    for group in labs:
         with contextlib.suppress(OSError):
-            (hierarchy.mount_point / group).rmdir()
+            (top / group).rmdir()
+    if not any(path.is_dir() for path in (top / LABS_GROUP).glob("[!_]*")):
+        outside = top / INIT_GROUP if (top / INIT_GROUP).is_dir() else top
+        for pid in pids_below(top / CONTROLLER_GROUP):  # ssh keeps its connections after a campaign
+            with contextlib.suppress(OSError):
+                (outside / "cgroup.procs").write_text(str(pid), encoding="utf-8")
+    for group in (CONTROLLER_GROUP, LABS_GROUP):
+        with contextlib.suppress(OSError):
+            (top / group).rmdir()
 
 
 def vacate_root(top: Path, timeout_s: float = 5.0) -> None:

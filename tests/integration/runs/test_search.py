@@ -7,7 +7,10 @@ from __future__ import annotations
 from dataclasses import astuple
 
 import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import monitoring
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import copy_of
+from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from ansible_collections.foundation.testbed.tests.support.terminal import answer_at_terminal
 from own_project import call
 from power_lab import paths_of
@@ -21,10 +24,17 @@ STALE = {
 }
 # At this rate, no fault is shorter than 80 s.
 LONG_PAUSE = {"workload": {"rate": 0.1}, "search": {"faults": ["pause"], "max_faults": 1, "episode": "82s"}}
+HOSTS = [*NODES, "observer1"]
 
 
 def paused(lab):
     return [node for node in NODES if lab.on(node, "ps -o state= -C etcd", check=False).strip() == "T"]
+
+
+def unmonitored(lab):
+    """Return the hosts whose exporter or Prometheus is paused."""
+    command = "ps -o state= -C prometheus,prometheus-node-exporter"
+    return [host for host in HOSTS if "T" in lab.on(host, command)]
 
 
 def test_a_search_finds_stale_reads_and_resumes_after_a_kill(whole, tmp_path):
@@ -33,8 +43,10 @@ def test_a_search_finds_stale_reads_and_resumes_after_a_kill(whole, tmp_path):
             lambda: any("stale" in each.get("outcome", {}).get("failures", ()) for each in search.episodes()),
             "a failure",
         )
+        assert unmonitored(whole) == HOSTS
         kill_tree(search.process)
     before = search.episodes()
+    wait_until(lambda: not unmonitored(whole), "the monitoring")
     wait_until(lambda: is_clean(whole), "the end of the last episode", 120)
 
     with Searching(whole, tmp_path, "resume=true", **STALE) as search:
@@ -43,6 +55,20 @@ def test_a_search_finds_stale_reads_and_resumes_after_a_kill(whole, tmp_path):
     assert search.episodes()[: len(before)] == before and "The search was interrupted" in search.output
     assert list(tmp_path.glob("*/records/stale-reads-*/report.html"))
     assert is_clean(whole) and whole.playbook("healthy").status == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("playbook", ["up", "heal", "run"])
+def test_monitoring_that_a_killed_agent_left_paused_is_resumed(whole, tmp_path, playbook):
+    pause = f"PYTHONPATH={AGENT} python3 -c 'import {monitoring.__name__} as m; m.pause()'"
+    for host in HOSTS:
+        whole.on(host, pause)
+    assert unmonitored(whole) == HOSTS
+    steady_state = [{"promql": "up == 1", "at_least": 1}]
+    scenario = {"name": "s", "system": "etcd", "duration": "3s", "workload": {"rate": 50}}
+    (tmp_path / "s.yml").write_text(yaml.safe_dump(scenario | {"steady_state": steady_state}))
+    assert whole.playbook(playbook, f"-escenario={tmp_path}/s.yml").status == 0
+    assert unmonitored(whole) == []
 
 
 @pytest.mark.safety

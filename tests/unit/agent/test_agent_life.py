@@ -90,7 +90,7 @@ def test_a_full_disk_ends_no_fault_and_loses_no_sample(tmp_path, program, monkey
             path.unlink(missing_ok=True)
 
     monkeypatch.setattr(runner, "SAMPLE_OFFSET_S", 0.05)
-    monkeypatch.setattr(runner.system, "status", lambda name: {"healthy": True})
+    monkeypatch.setattr(runner.system, "status", lambda name, short: {"healthy": True})
     monkeypatch.setattr(runner.time, "sleep", make_room)
     program |= {"systems": ["etcd"], "duration_s": 1}
     assert asyncio.run(runner.Agent(tmp_path, program).run()) == 0
@@ -101,7 +101,7 @@ def test_a_full_disk_ends_no_fault_and_loses_no_sample(tmp_path, program, monkey
 
 def test_a_system_is_asked_in_the_plans_interval(tmp_path, program, monkeypatch):
     monkeypatch.setattr(runner, "SAMPLE_OFFSET_S", 0.05)
-    monkeypatch.setattr(runner.system, "status", lambda name: {"healthy": True})
+    monkeypatch.setattr(runner.system, "status", lambda name, short: {"healthy": True})
     program |= {"systems": ["etcd"], "duration_s": 0.7, "sample_every_s": 0.3}
     assert asyncio.run(runner.Agent(tmp_path, program).run()) == 0
     samples = [json.loads(line) for line in (tmp_path / "samples.jsonl").read_text().splitlines()]

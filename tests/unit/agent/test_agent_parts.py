@@ -79,7 +79,7 @@ def test_an_enrolment_that_cannot_be_read_is_none(tmp_path, text):
 def test_a_node_with_leftovers_or_an_ill_system_is_not_fit(journal, kind, monkeypatch, tmp_path):
     monkeypatch.setattr(preflight, "STATE", tmp_path)
     ill = {"healthy": False, "leader": False, "revision": None, "error": "no leader"}
-    monkeypatch.setattr(preflight.system, "status", lambda name: ill)
+    monkeypatch.setattr(preflight.system, "status", lambda name, short: ill)
     monkeypatch.setattr(preflight.system, "version", lambda name: "1.2")
     journal.add("r", "a", "pretended", {"trace": "a"})
     answer = preflight.preflight(["etcd"], [{"id": "p", "type": "pretended", "node": {}}], 0.0)

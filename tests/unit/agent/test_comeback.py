@@ -22,7 +22,7 @@ def unit(active="active", sub="running", invocation="a"):
 @pytest.fixture
 def events(tmp_path, monkeypatch):
     """A function that waits for a server that is healthy once the file `up` exists; returns the ledger."""
-    health = lambda _name: {"healthy": (tmp_path / "up").exists(), "error": "refused"}  # noqa: E731
+    health = lambda _name, short: {"healthy": (tmp_path / "up").exists(), "error": "refused"}  # noqa: E731
     monkeypatch.setattr(comeback.systems, "status", health)
     monkeypatch.setattr(comeback.service_units, "show", lambda _units: [unit("failed", "failed")])
 

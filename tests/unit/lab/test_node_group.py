@@ -151,7 +151,7 @@ def test_all_nodes_together_weigh_as_much_as_each_by_itself(tmp_path, monkeypatc
         folder = tmp_path / group.below
         folder.mkdir(parents=True)
         for file in cgroup.limit_files(version, LIMITS)["cpu"]:
-            (folder / file).write_text("0")
+            (folder / file).write_text("1")
         group.set_limits(LIMITS)
     one = int((folder / name).read_text())
     top = tmp_path / "foundation-testbed"

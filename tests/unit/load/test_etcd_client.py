@@ -205,6 +205,14 @@ def test_lag_is_behind_the_highest_that_answers(cluster, revisions, lag, monkeyp
     assert time.monotonic() - began < 60, "members that do not answer have a shorter time-out"
 
 
+def test_a_short_status_agrees_with_the_full_one_and_asks_no_other_member(cluster):
+    first, second = cluster(7, 7)
+    short = etcd.short_status(first.address, 60.0)
+    assert short == {"healthy": True, "leader": True, "error": None} and second.asked == []
+    assert short.items() <= etcd.status(first.address, 60.0).items()
+    assert etcd.short_status("127.0.0.1:1") == {"healthy": False, "leader": False, "error": "refused"}
+
+
 def test_one_request_to_the_member_itself_says_whether_it_leads(cluster):
     first, second = cluster(7, 7)
     assert [etcd.leader_status(each.address, 60.0)["leader"] for each in (first, second)] == [True, False]
