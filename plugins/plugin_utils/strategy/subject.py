@@ -105,8 +105,9 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     replaced = [key for key in (*data, *data["workload"]) if key in (*REPLACED, *REPLACED_IN_WORKLOAD)]
     left_out = [key for key in whole.success_criteria if key not in criteria]
     left_out += [key for key in LEFT_OUT if key in data]
+    unfit = _unfit_words(parsed.system, cluster) if workloads else ""
     workloads = workloads or [parsed.workload.type] * (is_open and not parsed.workload.types)
-    notes = [_load_note(workloads, parsed, cluster)] * is_open
+    notes = [_load_note(workloads, parsed, cluster)] * is_open + [f"Not sent: {unfit}."] * bool(unfit)
     notes += [f"The search replaces the scenario's {listed(replaced)}."] * bool(replaced)
     notes += [f"Episodes are too short for {listed(left_out)}: left out."] * bool(left_out)
     notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
@@ -139,16 +140,13 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
             raise InputError(
                 [f"{error}; or a system of the cluster: {', '.join(cluster.workloads)}"]
             ) from None
-        first = cluster.workloads[system][0]
-        promise = cluster.promises.get(system, {}).get(first)
-        workload = {"type": first, **({"promise": promise} if promise else {})}
-        others = [name for name in cluster.workloads[system][1:] if _can_send(system, name, cluster)]
-        return (
-            system,
-            {"name": system, "system": system, "workload": workload},
-            Source(system),
-            [first, *others],
-        )
+        names = [name for name in cluster.workloads[system] if not _unfit(system, name, cluster)]
+        if not names:
+            problem = f"given {system}, but {_unfit_words(system, cluster)}; allowed: a scenario"
+            raise InputError([f"scenario: {problem}"]) from None
+        promise = cluster.promises.get(system, {}).get(names[0])
+        workload = {"type": names[0], **({"promise": promise} if promise else {})}
+        return system, {"name": system, "system": system, "workload": workload}, Source(system), names
     data, source = read_source(path, path.name)
     if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):
         raise InputError(
@@ -157,11 +155,18 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
     return path.stem, data, source, []
 
 
-def _can_send(system: str, workload: str, cluster: ClusterView) -> bool:
-    """Whether the system's client has the operations of a workload's default mix."""
-    return system not in cluster.operations or set(all_workloads()[workload].mix) <= set(
-        cluster.operations[system]
-    )
+def _unfit(system: str, workload: str, cluster: ClusterView) -> str:
+    """Return why a search of a named system cannot send one of its workloads; empty if it can."""
+    if cluster.promises.get(system, {}).get(workload, "") is None:
+        return "system.yml promises nothing"
+    mix = all_workloads()[workload].mix
+    missing = [name for name in mix if name not in cluster.operations.get(system, mix)]
+    return f"its client has no {listed(missing)}" if missing else ""
+
+
+def _unfit_words(system: str, cluster: ClusterView) -> str:
+    reasons = {name: _unfit(system, name, cluster) for name in cluster.workloads[system]}
+    return listed([f"for {name}, {reason}" for name, reason in reasons.items() if reason])
 
 
 def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:
