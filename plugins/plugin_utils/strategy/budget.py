@@ -16,7 +16,7 @@ from .trial import Episode, Trial
 
 MEASURING = 0.3
 """The most of the budget that goes into measuring."""
-SEARCHING, SEARCHING_BESIDE_LOG = 0.35, 0.75
+SEARCHING, SEARCHING_BESIDE_LOG = 0.38, 0.75
 """The share of the time that searches beside the work on a finding, or on a mere line in a log."""
 # The runs that are set aside to remove the faults of a finding, and the fewest that give it a rate.
 REMOVING_RUNS, RATING_RUNS = 20, 5
@@ -68,24 +68,21 @@ class Budget:
         is_ending = left_s < MARGIN * RATING_RUNS * sum(self.cost_s(each.plan) for each in unrated)
         spare_s = left_s - MARGIN * sum(map(self._needed_s, waiting))
         for each in findings:
-            if each.stage == "certified" and spare_s > MARGIN**2 * self._needed_s(each):
-                each.shrink()
-            elif each.shrinker and each.stage == "shrinking":
-                is_first = (
-                    each.shrinker.is_removing and len(each.plan.faults) > 1 and not each.certified().runs
-                )
-                if is_ending if is_first else spare_s < 0:
-                    each.certify(each.shrinker.plan)
+            if each.stage != "shrinking":
+                if each.can_improve and spare_s > MARGIN**2 * self._needed_s(each, as_shrinking=True):
+                    each.shrink()
+            elif is_ending if each.has_spare_faults else spare_s < 0:
+                each.stop_shrinking()
         order = [
             *unrated * is_ending,
             *waiting,
         ]  # a rate for every finding is worth more than the rest of one
         return next((trial for each in order for trial, runs in each.wanted() if running[trial] < runs), None)
 
-    def _needed_s(self, finding: Finding) -> float:
+    def _needed_s(self, finding: Finding, as_shrinking: bool = False) -> float:
         """Estimate the time until a finding is certified, if its faults are not made milder."""
         size = finding.size
-        if finding.stage == "certifying":
+        if finding.stage == "certifying" and not as_shrinking:
             count = sum(runs for _trial, runs in finding.wanted())
         elif finding.shrinker and not finding.shrinker.is_removing:
             count = size.runs + size.without * len(finding.plan.faults)
@@ -106,5 +103,5 @@ def _owed_s(trial: Trial, took_s: float) -> float:
 
 def _urgency(finding: Finding) -> tuple[bool, float, float]:
     """The gravest finding comes first, unless it is rare and so takes many runs; lines in logs come last."""
-    rate = min(finding.shrinker.rate, COMMON) if finding.shrinker else 1.0
+    rate = min(finding.rate, COMMON) if finding.shrinker else 1.0
     return finding.kind.startswith(LOG_ERROR), -rate, rank(finding.kind)

@@ -70,15 +70,30 @@ class Finding:
         """Whether its `plan` cannot be made simpler."""
         return bool(self.shrinker and not self.shrinker.wanted and self.plan == self.shrinker.plan)
 
-    def certify(self, plan: FaultPlan) -> None:
-        """Stop shrinking, and measure a plan."""
+    @property
+    def has_spare_faults(self) -> bool:
+        """Whether its plan may have useless faults, and has no rate yet."""
+        is_removing = bool(self.shrinker and self.shrinker.is_removing)
+        return is_removing and len(self.plan.faults) > 1 and not self.certified().runs
+
+    @property
+    def can_improve(self) -> bool:
+        """Whether more shrinking is worth more than the rest of its certificate."""
+        return bool(self.shrinker and (self.stage == "certified" or self.shrinker.is_removing))
+
+    def stop_shrinking(self) -> None:
+        """Certify the best plan so far."""
+        if self.shrinker:
+            self._certify(self.shrinker.plan)
+
+    def _certify(self, plan: FaultPlan) -> None:
         self.is_certifying, self._certified = True, plan
 
     def shrink(self) -> None:
         """Go on with shrinking if there is any left; the certificate so far stays until then."""
         self.is_certifying = False
         if self.shrinker and not self.shrinker.wanted:
-            self.certify(self.shrinker.plan)
+            self.stop_shrinking()
 
     @property
     def candidates(self) -> list[FaultPlan]:
@@ -142,11 +157,8 @@ class Finding:
 
     def record(self, trial: Trial, failed: bool | None) -> None:
         """Take the result of one of its trials; None if it was void."""
-        if trial.purpose == "certify":  # a resumed campaign learns it only here
-            self.certify(trial.plan)
-            self._expected.setdefault(trial.plan, self.rate)
-            self.tallies[trial].add(failed)
-            self._reconsider()
+        if trial.purpose == "certify":
+            self._count_certifying(trial, failed)
         elif trial.purpose == "timers":
             self.tallies[trial].add(failed)
         elif self.shrinker:
@@ -159,16 +171,20 @@ class Finding:
         if not self.is_certifying:
             self.shrink()
 
-    def _reconsider(self) -> None:
-        """Let the shrinker remove a fault without which a complete certificate failed about as often."""
-        if self.shrinker and not any(trial.purpose == "certify" for trial, _runs in self._certificate()):
-            least = max(self.certified().estimate / 2, 0.1)
-            tallies = {
-                self.plan.without(each.number): self.certified(each.number) for each in self.plan.faults
-            }
-            useless = {plan: tally for plan, tally in tallies.items() if tally.failed > least * tally.runs}
-            if useless and self.plan == self.shrinker.plan:
-                self.shrinker.reconsider(deepcopy({self.plan: self.certified(), **useless}))
+    def _count_certifying(self, trial: Trial, failed: bool | None) -> None:
+        """Count a run of a certificate, and tell the shrinker if the runs show that it was wrong."""
+        self._certify(trial.plan)  # a resumed campaign learns it only here
+        self._expected.setdefault(trial.plan, self.rate)
+        size = self.size
+        self.tallies[trial].add(failed)
+        is_complete = not any(each.purpose == "certify" for each, _runs in self._certificate())
+        least = max(self.certified().estimate / 2, 0.1)
+        tallies = {self.plan.without(each.number): self.certified(each.number) for each in self.plan.faults}
+        useless = {
+            plan: each for plan, each in tallies.items() if is_complete and each.failed > least * each.runs
+        }
+        if self.shrinker and self.plan == self.shrinker.plan and (useless or self.size != size):
+            self.shrinker.reconsider(deepcopy({self.plan: self.certified(), **useless}))
 
     def wanted(self) -> Iterator[tuple[Trial, int]]:
         """Yield the trials that are of use now, each with a number of runs, the most useful first."""

@@ -88,9 +88,9 @@ class Shrinker:
             self._advance()
 
     def reconsider(self, tallies: Mapping[FaultPlan, Tally]) -> None:
-        """Try again to remove faults, with better runs of its plan and of some with one fault less."""
+        """Take up shrinking again, with better runs of its plan and of some with one fault less."""
         self._tallies |= tallies
-        self._taken, self._passes, self._rejected = [tallies[self.plan]], [FEWER_AGAIN, MILDER], set()
+        self._taken, self._passes, self._rejected = [tallies[self.plan]], [SURER, FEWER_AGAIN, MILDER], set()
         self._advance()
 
     def _steps(self, current: Pass) -> Steps:

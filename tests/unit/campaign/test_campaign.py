@@ -178,3 +178,17 @@ def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(
     assert certificates(resumed)[0].rate.runs >= before > 0
     simulate(resumed, system, 300)
     assert certificates(resumed)[0].is_shrunk
+
+
+@pytest.mark.parametrize(("kind", "least", "most"), [("lost", 0.33, 0.5), ("log error panic", 0.7, 0.85)])
+def test_searching_keeps_its_share_of_the_time_while_a_finding_is_worked_on(kind, least, most):
+    _campaign, episodes = campaign_after(150, system_with(**{kind: having("isolate")}))
+    places = [place for place, each in enumerate(episodes) if each.trial.kind]
+    times = [(each.trial.searches, each.plan.duration_ms + 3000) for each in episodes[places[0] : places[-1]]]
+    assert least <= sum(ms for searches, ms in times if searches) / sum(ms for _searches, ms in times) <= most
+
+
+def test_a_line_in_a_log_waits_until_lost_data_is_certified():
+    system = system_with(**{"log error panic": having("isolate"), "lost": having("isolate")})
+    kinds = [each.trial.kind for each in simulate(Campaign(SPACE), system, 100, labs=1) if each.trial.kind]
+    assert kinds == sorted(kinds, reverse=True) and len(set(kinds)) == 2

@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     words,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.budget import Budget
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
@@ -44,8 +47,10 @@ def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
     while any(each.hang.needs_repeat for each in campaign.hangs.values()):
         episode = Episode(number=1, trial=Trial("repeat", plan), seed=1)
         campaign.record(episode.model_copy(update={"outcome": system(episode)}))
-    while kind in campaign.findings and (wanted := next(campaign.findings[kind].wanted(), None)):
-        episode = Episode(number=1, trial=wanted[0], seed=1)
+    while trial := Budget().next_trial(
+        [each for each in campaign.findings.values() if each.kind == kind], Counter(), 10**6
+    ):
+        episode = Episode(number=1, trial=trial, seed=1)
         episodes.append(episode.model_copy(update={"outcome": system(episode)}))
         campaign.record(episodes[-1])
     return next(iter(certificates(campaign)), None), episodes
@@ -142,3 +147,28 @@ def test_two_cuts_that_isolate_a_node_become_one_fault():
     cuts = (Drawn(300, 900, "cut", 0, ("n1", "n2"), 1), Drawn(500, 900, "cut", 0, ("n1", "n3"), 2))
     finding, _episodes = worked_out(system_with(lost=is_alone), FaultPlan(3000, cuts))
     assert [each.words for each in finding.faults] == ["n1 cut off"]
+
+
+def test_each_fault_runs_alone_before_the_whole_plan_does_and_the_certificate_comes_last():
+    _finding, episodes = worked_out(system_with(lost=cut_then_kill))
+    assert [len(each.plan.faults) for each in episodes[:9]] == [0, *[1] * 7, 7]
+    purposes = [each.trial.purpose for each in episodes]
+    assert purposes == sorted(purposes, key=["confirm", "shrink", "certify"].index)
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_the_version_that_fails_most_often_is_preferred_to_the_mildest(seed):
+    def rate(plan):
+        return max((min(each.for_ms / 2400, 1) for each in plan.faults), default=0)
+
+    finding, _episodes = worked_out(system_with(seed, lost=rate), SEVEN.having(SEVEN.faults[4:5]))
+    assert finding.faults[0].for_s >= 1.6 and finding.needs(finding.faults[0])
+
+
+def test_a_useless_fault_that_shrinking_has_kept_is_removed_after_its_certificate():
+    def system(episode):
+        is_unlucky = episode.trial.purpose == "shrink" and len(episode.plan.faults) < 3
+        return system_with(lost=lambda plan: cut_then_kill(plan) and not is_unlucky)(episode)
+
+    finding, _episodes = worked_out(system, SEVEN.having(SEVEN.faults[place] for place in (2, 4, 6)))
+    assert len(finding.faults) == 2 and finding.is_done

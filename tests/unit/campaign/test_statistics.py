@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.statistics import (
     SequentialTest,
     Tally,
+    chance_of_gap,
     rate_ruled_out,
     runs_to_see,
 )
@@ -52,3 +53,13 @@ def test_a_sequential_test_errs_in_fewer_than_one_of_twelve_decisions(rate, righ
             tally.add(dice.random() < rate)
         decisions.append(test.decide(tally))
     assert decisions.count(right) > 1100
+
+
+@given(st.integers(0, 12), st.integers(1, 12), st.integers(0, 12), st.integers(1, 12))
+def test_the_chance_of_a_gap_counts_the_ways_to_share_out_the_failures(
+    failed, passed, other_failed, other_passed
+):
+    runs, others, failures = failed + passed, other_failed + other_passed, failed + other_failed
+    ways = sum(math.comb(runs, k) * math.comb(others, failures - k) for k in range(failed, failures + 1))
+    chance = chance_of_gap(Tally(failed, runs), Tally(other_failed, others))
+    assert chance == pytest.approx(ways / math.comb(runs + others, failures))
