@@ -62,7 +62,7 @@ class Budget:
         self, findings: Collection[Finding], running: Counter[Trial], left_s: float
     ) -> Trial | None:
         """Return the most useful trial of a finding. Shrinking ends early if certificates need the time."""
-        waiting = sorted((each for each in findings if any(each.wanted())), key=_urgency)
+        waiting = [each for each in findings if any(each.wanted())]
         left_s *= 1 - min((_searching_share(each.kind) for each in waiting), default=SEARCHING)
         unrated = [each for each in waiting if each.shrinker and each.certified().runs < RATING_RUNS]
         is_ending = left_s < MARGIN * RATING_RUNS * sum(self.cost_s(each.plan) for each in unrated)
@@ -73,10 +73,8 @@ class Budget:
                     each.shrink()
             elif is_ending if each.has_spare_faults else spare_s < 0:
                 each.stop_shrinking()
-        order = [
-            *unrated * is_ending,
-            *waiting,
-        ]  # a rate for every finding is worth more than the rest of one
+        # In the end, a rate for every finding is worth more than the rest of one.
+        order = sorted(findings, key=lambda each: (not (is_ending and each in unrated), _urgency(each)))
         return next((trial for each in order for trial, runs in each.wanted() if running[trial] < runs), None)
 
     def _needed_s(self, finding: Finding, as_shrinking: bool = False) -> float:

@@ -20,8 +20,8 @@ FEW_FAULTS = 7
 LEAD_MS = 1500
 # A shorter plan is worth its runs if it has at most this share of the duration.
 WORTHWHILE = 0.7
-# Faults are made longer only up to so many times the longest that is drawn.
-MOST_LONGER = 1.5
+# A fault that seldom shows a failure is tried so many times as long.
+LONGER = 3
 
 
 def alone(plan: FaultPlan, space: Space) -> Steps:
@@ -83,12 +83,12 @@ def by_role(plan: FaultPlan, space: Space) -> Steps:
 
 
 def surer(plan: FaultPlan, space: Space) -> Steps:
-    """Make a plan fail more often: aim a fault at the leader, or double a fault or the load without any."""
+    """Make a plan fail more often: aim a fault at the leader, or lengthen a fault or the load without any."""
     yield from by_role(plan, space)
-    most_ms = MOST_LONGER * space.pace.bands[-1].most_ms
+    most_ms = space.pace.bands[-1].most_ms
     for fault in _longest(plan)[:2]:
-        if 2 * fault.for_ms <= most_ms:
-            yield ("longer", fault.number), _resized(plan, fault, 2 * fault.for_ms)
+        if (for_ms := min(LONGER * fault.for_ms, most_ms)) >= 1.5 * fault.for_ms:
+            yield ("longer", fault.number), _resized(plan, fault, for_ms)
     if not plan.faults and plan.duration_ms <= 10 * SHORT_MS:
         yield "longer", plan._replace(duration_ms=2 * plan.duration_ms)
 
