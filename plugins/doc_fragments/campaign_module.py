@@ -32,7 +32,7 @@ options:
     type: path
     required: true
 notes:
-  - Every episode erases the data of the cluster's systems.
+  - It erases the data of the cluster's systems.
   - At a terminal, the task asks before it erases existing hosts, unless C(testbed_allow_erase) is true.
 requirements:
   - pydantic

@@ -105,11 +105,6 @@ class ClusterView:
         behind = {name for name, each in self.containers.items() if not each.serves}
         return {name: self.nodes[name] for name in self.members(system) if name not in behind}
 
-    def promised_workloads(self, system: str) -> list[str]:
-        """Return the workloads for which a system keeps a promise, so that a search may choose them."""
-        promises = self.promises.get(system, {})
-        return [name for name in self.workloads.get(system, ()) if promises.get(name, "") is not None]
-
     def units_on(self, node: str) -> list[str]:
         """Return the units that run a node's systems."""
         return [unit for system in self.systems.get(node, ()) for unit in self.units.get(system, ())]

@@ -24,7 +24,7 @@ def require_reset(system: str) -> None:
     if not read_system(system).reset:
         raise InputError(
             [
-                f"system.yml of {system}: reset: is required but missing, as every episode starts without "
+                f"system.yml of {system}: reset: is required but missing, as episodes must start without "
                 "data; for example: [kill, 'find /var/lib/NAME -mindepth 1 -delete', 'systemctl start NAME']"
             ]
         )

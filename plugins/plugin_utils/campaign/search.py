@@ -74,9 +74,7 @@ class Search:
         summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
         summary.workloads, summary.measured = list(space.subject.workloads), self._campaign.measuring.words
         self._save()
-        start = (
-            f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. Every episode erases the data."
-        )
+        start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. This erases the data."
         self._live.say("\n".join([start, *words.notes(summary), minimum_words(space, summary)]))
 
     def _spent_s(self) -> float:

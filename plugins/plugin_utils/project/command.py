@@ -193,7 +193,7 @@ with_yes = click.option(
 def search(**given: Any) -> None:
     """Find the smallest fault plans that break a system. SCENARIO may also be a system's name.
 
-    Every episode erases the data of the cluster's systems.
+    It erases the data of the cluster's systems.
     """
     play("search", **given)
 

@@ -62,9 +62,11 @@ class Search(HandWritten):
     strength: Annotated[
         Literal["low", "medium", "high"], Field(description="Limit for delays, losses and the like.")
     ] = "high"
-    longest_fault: Duration | None = Field(default=None, description="By default half of the episode.")
+    longest_fault: Duration | None = Field(
+        default=None, description="By default as measured, or half of `episode`."
+    )
     episode: Duration | None = Field(
-        default=None, description="Duration of the load; by default 3, 6 or 12 s."
+        default=None, description="Duration of the load; by default as the measured system needs."
     )
 
     @model_validator(mode="after")

@@ -17,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.finding
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from click.testing import CliRunner
 
@@ -46,7 +47,7 @@ def test_a_system_can_be_copied_under_another_name(project, system):
 
 
 def test_a_workload_without_a_promise_is_not_offered_to_a_search(project):
-    assert cluster_view(read_inventory(applications=["galera"])).promised_workloads("galera") == [
+    assert read_subject("galera", cluster_view(read_inventory(applications=["galera"])), None).workloads == [
         "set",
         "list_append",
     ]
