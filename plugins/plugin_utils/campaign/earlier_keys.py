@@ -46,7 +46,7 @@ def sample(earlier: Sequence[EarlierKeys], seed: int) -> list[EarlierKeys]:
         [(place, key) for key in rng.sample(list(source.keys), len(source.keys))]
         for place, source in enumerate(earlier)
     ]
-    sizes = [1 + (getattr(source.load, "value_size", 0) or 0) // WRITE_BYTES for source in earlier]
+    sizes = [1 + (source.load.value_size or 0) // WRITE_BYTES for source in earlier]
     chosen, left = set[tuple[int, str]](), MOST_WRITES
     for place, key in dict.fromkeys(
         [oldest, *(one for turn in zip_longest(*shuffled) for one in turn if one)]
