@@ -22,7 +22,7 @@ STATE = Path("/var/lib/galera/grastate.dat")
 
 def output(*command: str) -> str:
     """Run a command, and return what it printed."""
-    return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False).stdout
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
 
 def is_primary(address: str) -> bool:

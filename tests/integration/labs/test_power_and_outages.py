@@ -33,7 +33,8 @@ def lab_of(system, number, tmp_path_factory):
 def ledger_of(folder, system, duration, *conditions):
     """Run a scenario that must pass, and return its ledger."""
     scenario = {
-        "name": "outage", "system": system, "duration": duration, "workload": {"type": "set", "rate": 60},
+        "name": "outage", "system": system, "duration": duration,
+        "workload": {"type": "set", "users": 3, "think_time": "20ms"},
         "conditions": list(conditions), "success_criteria": {"data_consistency": 1.0},
         "recovery_wait": "10s" if system == "galera" else "30s",
     }  # fmt: skip
