@@ -125,7 +125,7 @@ def test_an_agent_resumed_says_what_the_boot_cut_short_and_goes_on(tmp_path, pro
     """Faults that had ended are left alone, later ones still start, and the load does not start again."""
     lived = []
 
-    async def live(self):
+    async def live(self, _after_boot):
         lived.append(self.fault_id)
 
     monkeypatch.setattr(runner.FaultRun, "live", live)
