@@ -39,6 +39,14 @@ def choices_for(search: Search, providers: set[str]) -> dict[str, Choice]:
     return {each.variant.name: each for each in _asked(search) or defaults}
 
 
+def weaker_names(variant: Variant) -> Iterator[str]:
+    """Yield the names of the variants that are weaker than one, from the next to the weakest."""
+    by_name = {each.variant.name: each.variant for each in _all_choices()}
+    while variant.weaker:
+        yield variant.weaker
+        variant = by_name[variant.weaker]
+
+
 def _all_choices() -> Iterator[Choice]:
     return (Choice(kind, variant) for kind in fault_kinds() for variant in fault_class(kind).variants)
 

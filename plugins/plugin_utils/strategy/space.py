@@ -9,10 +9,10 @@ from functools import cached_property, lru_cache
 from itertools import permutations
 from typing import Any
 
-from ...module_utils.fault import NETWORK, ClusterView
+from ...module_utils.fault import NETWORK, POWER, ClusterView
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, parse_model
-from ..plan.faults import compile_faults
+from ..plan.faults import BOOT_S, compile_faults
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
@@ -119,7 +119,8 @@ class Space:
 
     def ended(self, plan: FaultPlan) -> FaultPlan:
         """Return the plan with the duration that its faults and the recovery need."""
-        needed_ms = max(SHORT_MS, round(plan.end_ms + self.pace.after_ms + 50, -2))
+        over_ms = max(map(self._over_ms, plan.faults), default=0)
+        needed_ms = max(SHORT_MS, round(over_ms + self.pace.after_ms + 50, -2))
         return plan._replace(duration_ms=self.pace.episode_ms or needed_ms)
 
     def shortest_ms(self, name: str, load: Load = USUAL) -> int:
@@ -164,8 +165,12 @@ class Space:
             and not self._problem(plan, not self.outage_refusal)
         )
 
+    def _over_ms(self, fault: Drawn) -> int:
+        """Return when a fault has ended, and the nodes that it switched off have booted."""
+        return fault.end_ms + round(1000 * BOOT_S) * (POWER in self.choices[fault.variant].kind.disables)
+
     def _hides(self, one: Drawn, other: Drawn) -> bool:
-        if one.at_ms >= other.end_ms + APART_MS or other.at_ms >= one.end_ms + APART_MS:
+        if one.at_ms >= self._over_ms(other) + APART_MS or other.at_ms >= self._over_ms(one) + APART_MS:
             return False
         lost = set(self.choices[one.variant].kind.disables) & set(
             self.choices[other.variant].variant.hidden_by

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator
 from itertools import combinations
 
+from .choices import weaker_names
 from .fault_plan import LEADER, Drawn, FaultPlan, Load
 from .space import SHORT_MS, Space
 
@@ -129,8 +130,10 @@ def _weaker(fault: Drawn, space: Space) -> Drawn | None:
         return fault._replace(burst=False)
     if fault.level:
         return fault._replace(level=fault.level - 1)
-    name = space.choices[fault.variant].variant.weaker
-    if name not in space.choices:
+    name = next(
+        (each for each in weaker_names(space.choices[fault.variant].variant) if each in space.choices), ""
+    )
+    if not name:
         return None
     count = space.choices[name].variant.count(len(space.members))
     return fault._replace(variant=name, level=space.strongest(name), nodes=fault.nodes[:count])

@@ -24,6 +24,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.steps import milder
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of, space_of
 
@@ -114,3 +115,16 @@ def test_without_leave_no_outage_is_drawn_and_a_pass_says_so(cluster, reason):
 
 def test_a_power_cut_is_not_listed_for_nodes_without_a_disk():
     assert "no disk of their own" in space_of(cluster={"own_disks": ()}).left_out["crash"]
+
+
+def test_no_fault_hits_a_node_that_is_still_booting():
+    def after_a_power_cut(at_ms):
+        faults = (Drawn(500, 2000, "crash", 0, ("n1",), 1), Drawn(at_ms, 500, "pause", 0, ("n1",), 2))
+        return SPACE.fits(FaultPlan(12_000, faults))
+
+    assert (after_a_power_cut(4000), after_a_power_cut(8000)) == (False, True)
+
+
+def test_an_outage_of_two_members_is_weakened_to_one_of_them():
+    space = space_of(2, {"allow_outages": True})
+    assert "kill" in {each.faults[0].variant for _change, each in milder(space.sample("kill-all"), space)}
