@@ -56,10 +56,10 @@ def fixed_pace(episode_ms: int, longest_ms: int) -> Pace:
     return Pace(bands, BEFORE_MS, AFTER_MS, round(0.3 * episode_ms), episode_ms=episode_ms)
 
 
-def measured_pace(timing: Timing, longest_ms: int) -> Pace:
-    """Return the pace of a system; without a failover, its restart sets the scale."""
+def measured_pace(timing: Timing, longest_ms: int, has_peers: bool = True) -> Pace:
+    """Return the pace of a system. Without a failover, its peers are assumed to wait for about a restart."""
     restart_ms = _step_ms(timing.restart_s or 0)
-    unknown_ms = max(restart_ms, UNKNOWN_MS)
+    unknown_ms = max(restart_ms * has_peers, UNKNOWN_MS)
     scale_ms = unknown_ms if timing.failover_s is None else max(_step_ms(timing.failover_s), QUICKEST_MS)
     most_ms = longest_ms or scale_ms + MOST_BEYOND_MS
     bands = [

@@ -60,7 +60,7 @@ class Space:
         longest_ms = round(1000 * (search.longest_fault or 0))
         if search.episode:
             return fixed_pace(round(1000 * search.episode), longest_ms)
-        return measured_pace(self.timing, longest_ms)
+        return measured_pace(self.timing, longest_ms, len(self.members) > 1)
 
     @property
     def short_ms(self) -> int:
