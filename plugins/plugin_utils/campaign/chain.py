@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.workload import workload_class
+from ..judge.client_errors import read_only_operations
 from ..judge.comeback import may_not_have_ended
 from ..judge.load_proof import shortened
 from ..records.earlier_keys import EarlierKeys
@@ -18,6 +19,9 @@ from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..strategy.outcome import Outcome
 from .earlier_keys import written_keys
+
+MOST_FILLER_BYTES = 64 * 2**20
+"""A chain ends once it has written so many bytes of fillers: the next episode may need the space."""
 
 
 @dataclass(frozen=True)
@@ -29,6 +33,7 @@ class Chain:
     earlier: Sequence[EarlierKeys]
     judged_until_ns: dict[str, int]
     """By node, the wall time until which its logs and exits were judged."""
+    filler_bytes: int
 
     def admits(self, plan: Plan) -> bool:
         """Whether a plan finds the system deployed as it needs it."""
@@ -51,6 +56,9 @@ def extended(
     plan, left = records.plan, (chain.left if chain else most) - 1
     if not (plan and left) or _ends_chain(plan, outcome, results, records):
         return None
+    filler_bytes = (chain.filler_bytes if chain else 0) + _filler_bytes(plan, records)
+    if filler_bytes > MOST_FILLER_BYTES:
+        return None
     earlier = [*(chain.earlier if chain else ()), *written_keys(plan, records)]
     until_s = {
         entry["node"]: min(max(number(entry.get("until_s"), 0.0), 0.0), records.run["wall_s"])
@@ -58,7 +66,16 @@ def extended(
         if entry.get("event") == "exits" and entry.get("node") in plan.members
     }
     start_ns = records.run["start_wall_ns"]
-    return Chain(plan, left, earlier, {node: start_ns + int(at_s * 1e9) for node, at_s in until_s.items()})
+    until_ns = {node: start_ns + int(at_s * 1e9) for node, at_s in until_s.items()}
+    return Chain(plan, left, earlier, until_ns, filler_bytes)
+
+
+def _filler_bytes(plan: Plan, records: RunRecords) -> int:
+    value_size, reads = (
+        max((part.value_size or 0 for part in plan.load), default=0),
+        read_only_operations(plan),
+    )
+    return value_size * sum(one.f not in reads and one.outcome != "fail" for one in records.operations)
 
 
 def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunRecords) -> bool:

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import earlier_keys
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.chain import (
+    MOST_FILLER_BYTES,
     can_be_chained,
     extended,
 )
@@ -54,6 +55,15 @@ SPOILERS = {
 def test_a_chain_ends_after(folder, what):
     SPOILERS[what](*(judged := (Outcome(), *judge(folder, plant=False))))
     assert extended(None, 20, *judged) is None
+
+
+def test_a_chain_ends_before_its_large_values_fill_a_small_disk(folder):
+    results, records = judge(folder, plant=False)
+    writes = sum(one.f != "read" and one.outcome != "fail" for one in records.operations)
+    load = records.plan.load[0].model_copy(update={"value_size": int(0.4 * MOST_FILLER_BYTES / writes)})
+    records.plan = records.plan.model_copy(update={"load": [load]})
+    second = extended(extended(None, 20, Outcome(), results, records), 20, Outcome(), results, records)
+    assert second and extended(second, 20, Outcome(), results, records) is None
 
 
 def test_other_options_need_a_reset(folder):
