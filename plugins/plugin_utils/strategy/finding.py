@@ -98,12 +98,14 @@ class Finding:
     @property
     def candidates(self) -> list[FaultPlan]:
         """The plans that are or may become its `plan`, and have failed."""
-        if self.shrinker:
-            return [self.plan, *self.shrinker.failing]
-        return [
-            *self.confirming.witnesses,
-            *(plan for plan, each in self.confirming.tallies.items() if each.failed),
-        ]
+        if self.shrinker is None:
+            failing = (plan for plan, each in self.confirming.tallies.items() if each.failed)
+            return [*self.confirming.witnesses, *failing]
+        if self.is_shrunk and self.stage == "certified":
+            return [self.plan]
+        # Until its certificate is complete, shrinking may go on with any plan that has failed.
+        trials = (trial for trial, each in self.tallies.items() if trial.without and each.failed)
+        return [self.plan, *self.shrinker.failing, *(each.plan.without(each.without) for each in trials)]
 
     def certified(self, without: int = 0) -> Tally:
         """Return the certificate's runs of the plan, or of the plan without a fault."""

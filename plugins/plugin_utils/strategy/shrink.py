@@ -68,8 +68,8 @@ class Shrinker:
 
     @property
     def failing(self) -> list[FaultPlan]:
-        """The plans that have failed and may still be taken; in the end only the result."""
-        return [plan for plan, tally in self._tallies.items() if tally.failed] if self.wanted else [self.plan]
+        """The plans that have failed."""
+        return [plan for plan, tally in self._tallies.items() if tally.failed]
 
     def record(self, plan: FaultPlan, failed: bool | None) -> None:
         """Take the result of a run; None if it was void."""

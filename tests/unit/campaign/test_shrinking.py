@@ -10,7 +10,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     words,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import (
+    certificates,
+    records_name,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.budget import Budget
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
@@ -39,8 +42,8 @@ SPACE = space_of()
 
 
 def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
-    """Return the certificate of a plan that has failed once, and the episodes that it took."""
-    campaign, episodes = Campaign(space), []
+    """Return the certificate of a plan that has failed once, and its episodes; it always has records."""
+    campaign, episodes, kept = Campaign(space), [], {records_name(kind, plan)}
     campaign.record(
         Episode(number=1, trial=Trial("search", plan), seed=1, outcome=Outcome(failures={kind: ""}))
     )
@@ -50,9 +53,14 @@ def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
     while trial := Budget().next_trial(
         [each for each in campaign.findings.values() if each.kind == kind], Counter(), 10**6
     ):
+        assert all(each.records in kept for each in certificates(campaign) if each.kind == kind)
         episode = Episode(number=1, trial=trial, seed=1)
         episodes.append(episode.model_copy(update={"outcome": system(episode)}))
         campaign.record(episodes[-1])
+        kept |= {records_name(each, episode.plan) for each in episodes[-1].outcome.failures}
+        kept &= {
+            records_name(one.kind, each) for one in campaign.findings.values() for each in one.candidates
+        }
     return next(iter(certificates(campaign)), None), episodes
 
 
@@ -171,4 +179,15 @@ def test_a_useless_fault_that_shrinking_has_kept_is_removed_after_its_certificat
         return system_with(lost=lambda plan: cut_then_kill(plan) and not is_unlucky)(episode)
 
     finding, _episodes = worked_out(system, SEVEN.having(SEVEN.faults[place] for place in (2, 4, 6)))
+    assert len(finding.faults) == 2 and finding.is_done
+
+
+@pytest.mark.parametrize("useless", [0, 6])
+def test_a_plan_that_only_ran_for_the_certificate_of_another_has_records(useless):
+    def system(episode):
+        is_lucky = episode.trial.purpose == "certify" or episode.plan == plan
+        return system_with(lost=lambda each: cut_then_kill(each) and is_lucky)(episode)
+
+    plan = SEVEN.having(SEVEN.faults[place] for place in (2, 4, useless))
+    finding, _episodes = worked_out(system, plan)
     assert len(finding.faults) == 2 and finding.is_done
