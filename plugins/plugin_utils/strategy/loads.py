@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Iterator
 from typing import Any
@@ -38,6 +39,8 @@ def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Lo
     name = dice.choice(names)
     kept = {*subject.keys["workload"], *all_workloads()[name].ignores} - {"rate"}
     kept |= set() if name in cluster.sized.get(system, ()) else {"value_size"}
+    if "max_in_flight" in kept or cluster.max_rate < math.inf:  # neither would limit users
+        kept.add("users")
     shapes = [each for each in SHAPES if not kept & each.given.keys()]
     (shape,) = dice.choices(shapes, [SHAPES[each] for each in shapes])
     return shape._replace(type="" if name == names[0] else name)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from itertools import combinations
+from random import Random
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredPlan
@@ -22,7 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     Drawn,
     FaultPlan,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES, draw_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of, space_of
@@ -77,6 +78,13 @@ def test_whatever_a_scenario_says_about_its_load_is_kept():
     assert all(draw_plan(fixed, seed).load == USUAL for seed in range(10))
     workloads = [keyed.scenario(draw_plan(keyed, seed), 1)["workload"] for seed in range(20)]
     assert {(each["type"], each["keys"]) for each in workloads} == {("set", 7)}
+
+
+@pytest.mark.parametrize(("cluster", "workload"), [({"max_rate": 20.0}, {}), ({}, {"max_in_flight": 4})])
+def test_no_users_are_drawn_if_they_would_escape_a_limit_on_the_load(cluster, workload):
+    space = space_of(cluster=cluster, workload=workload)
+    loads = {draw_load(space.subject, space.cluster, Random(seed)) for seed in range(100)}
+    assert len(loads) > 1 and not any(each.users for each in loads)
 
 
 def test_a_burst_raises_the_rate_while_its_node_is_away(plans):
