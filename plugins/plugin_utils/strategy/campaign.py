@@ -171,7 +171,8 @@ class Campaign:
         if hung is None:
             is_decided = self.findings or self.seen_again  # their work goes before a doubtful hang
             if NO_ANSWER in outcome.failures or (outcome.hung and not is_decided):
-                *_shorter, repeated = episode.plan, *replays(chain[-MOST_REPLAYED:], self.space)
+                plans = episode.plan, *replays(chain[-MOST_REPLAYED:], self.space)
+                *_shorter, repeated = (each for each in plans if each.load == episode.plan.load)
                 self.hangs[episode.plan] = HungPlan(episode.plan, repeated, episode.seed, Hang.of(outcome))
         elif episode.trial.purpose == "repeat" or NO_ANSWER in outcome.failures:
             hung.hang.add(outcome)

@@ -8,7 +8,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
+    Drawn,
+    FaultPlan,
+    Load,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import STARVED, Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
@@ -78,6 +82,14 @@ def test_a_hang_is_repeated_with_the_episodes_before_it():
         assert [each.variant for each in episode.plan.faults] == ["kill", "pause"]
         campaign.record(episode)
     assert (campaign.hangs, campaign.explained_hangs) == ({}, 1)
+
+
+def test_a_hang_is_repeated_under_its_own_load_even_if_its_chain_cannot_be():
+    campaign = chain_of(Campaign(SPACE), ("kill", PASSED))
+    plan = FaultPlan(3000, (Drawn(500, 1500, "pause", 0, ("n1",), 1),), load=Load(users=8))
+    hung = Episode(number=2, trial=Trial("search", plan), seed=1, follows=1, outcome=Outcome(void=STARVED))
+    campaign.record(hung)
+    assert campaign.next_episode([], 600).trial == Trial("repeat", plan)
 
 
 def test_the_bound_of_a_pass_counts_chains():
