@@ -26,7 +26,7 @@ from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.finding import Finding
 from ..strategy.hangs import Hang
-from ..strategy.limits import MOST, Amount, Count
+from ..strategy.limits import Amount, Count
 from ..strategy.loads import load_words
 from ..strategy.outcome import title_of
 from ..strategy.space import Space
@@ -38,11 +38,14 @@ from . import format_2
 
 NAME = "campaign.json"
 MOST_SHARDS, MOST_ITEMS, LONGEST_TEXT = 1000, 200, 2000
+MOST_RUNS = 10_000
+"""Far more than a finding gets. With many more, Fisher's test takes hours."""
 
 
 def _possible(tally: Tally) -> Tally:
-    if not (0 <= tally.failed <= tally.runs <= MOST and 0 <= tally.void <= MOST):
-        raise ValueError(f"given {quoted(tally)}; allowed: counts from 0, and at most as many failed as runs")
+    if not (0 <= tally.failed <= tally.runs <= MOST_RUNS and 0 <= tally.void <= MOST_RUNS):
+        allowed = f"counts from 0 to {MOST_RUNS}, and at most as many failed as runs"
+        raise ValueError(f"given {quoted(tally)}; allowed: {allowed}")
     return tally
 
 

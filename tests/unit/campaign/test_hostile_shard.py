@@ -131,6 +131,12 @@ def test_impossible_results_are_refused_before_anything_is_written(first, keys, 
     assert problem in refusal()
 
 
+def test_a_certificate_with_more_runs_than_a_test_can_weigh_is_refused(first):
+    (finding,) = json.loads((first / "campaign.json").read_text())["findings"]
+    change(first / "campaign.json", findings=[finding | {"rate": {"failed": 10**6, "runs": 10**7}}])
+    assert "findings[0].rate: given" in refusal()
+
+
 @pytest.mark.parametrize(
     "text",
     [
