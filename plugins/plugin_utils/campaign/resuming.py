@@ -11,6 +11,8 @@ from __future__ import annotations
 import contextlib
 from pathlib import Path
 
+from pydantic import ValidationError
+
 from ...module_utils.words import duration
 from ..inputs.validation import InputError
 from ..records.run_state import RunState
@@ -74,7 +76,7 @@ def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[Stor
     for each in stored[inherited.episodes :]:
         try:
             campaign.record(each.episode(space))
-        except LookupError:
+        except (LookupError, ValidationError):
             problem = f"episode {each.number} does not fit this search; search again without --resume"
             raise InputError([f"{folder / journal.EPISODES}: {problem}"]) from None
     unfinished = (each for each in inherited.findings if not each.is_done)

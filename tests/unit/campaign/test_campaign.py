@@ -109,6 +109,14 @@ def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, 
     assert len(list(tmp_path.glob("records/*"))) <= (2 if runs == 200 else 8)
 
 
+def test_a_journal_with_a_damaged_load_is_refused(tmp_path):
+    stored(tmp_path, campaign_after(1, system_with())[1])
+    path = tmp_path / journal.EPISODES
+    path.write_text(path.read_text().replace('"plan":{', '"plan":{"load":{"rate":"high"},'))
+    with pytest.raises(InputError, match="does not fit this search"):
+        resuming.restore(Campaign(SPACE), Inherited(), tmp_path)
+
+
 def test_resuming_needs_the_same_scenario_and_some_budget():
     earlier = summary_of(Campaign(SPACE))
     with pytest.raises(InputError, match="resume: the scenario changed since r"):
