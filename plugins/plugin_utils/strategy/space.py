@@ -125,7 +125,8 @@ class Space:
     def shortest_ms(self, name: str, load: Load = USUAL) -> int:
         """Return the least length at which a variant can be proved under a load."""
         rate = min(load.rate or self.subject.rate, self.cluster.max_rate)
-        waiting_s = TIMEOUTS_PER_FAULT * self.subject.parsed.workload.operation_timeout * bool(load.users)
+        timeout_s = max(self.subject.parsed.workload.operation_timeout, self.cluster.min_operation_timeout_s)
+        waiting_s = TIMEOUTS_PER_FAULT * timeout_s * bool(load.users)
         return round(
             1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate, waiting_s)
         )

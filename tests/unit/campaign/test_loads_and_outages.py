@@ -22,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     USUAL,
     Drawn,
     FaultPlan,
+    Load,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES, draw_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
@@ -122,3 +123,7 @@ def test_without_leave_no_outage_is_drawn_and_a_pass_says_so(cluster, reason):
 
 def test_a_power_cut_is_not_listed_for_nodes_without_a_disk():
     assert "no disk of their own" in space_of(cluster={"own_disks": ()}).left_out["crash"]
+
+
+def test_a_fault_outlasts_the_timeout_that_the_cluster_gives_to_users():
+    assert space_of(cluster={"min_operation_timeout_s": 4.0}).shortest_ms("kill", Load(users=8)) == 6000
