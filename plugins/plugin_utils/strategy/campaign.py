@@ -17,11 +17,12 @@ from .budget import Budget
 from .chains import Chains, replays
 from .confirming import CONFIRMING_RUNS
 from .coverage import FREE_EPISODES, MOST_ATTEMPTS
-from .draw import common_variants, draw_plan, draw_single
+from .draw import draw_plan
 from .fault_plan import FaultPlan
 from .finding import Finding
 from .hangs import MOST_REPLAYED, Hang, HungPlan
 from .measuring import Measuring
+from .opening import opening_name, opening_plans
 from .outcome import NO_ANSWER
 from .space import Space
 from .totals import Totals
@@ -43,7 +44,7 @@ class Campaign:
         self.hangs: dict[FaultPlan, HungPlan] = {}
         """Those that are neither confirmed nor explained."""
         self.explained_hangs = 0
-        self._attempts, self._singles = Counter[str](), set[str]()
+        self._attempts, self._singles = Counter[str](), set[object]()
 
     def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
         """Return the episode of the first stage that wants one; the labs have `left_s` together."""
@@ -86,13 +87,13 @@ class Campaign:
         return self._episode(trial)
 
     def _try_a_single_fault(self, running: Counter[Trial]) -> Episode | None:
-        """Once the system is measured, try each common fault alone: a failure then needs no shrinking."""
-        tried = self._singles | {each.plan.faults[0].variant for each in running if each.purpose == "single"}
-        name = next((each for each in common_variants(self.space) if each not in tried), "")
-        if not name or any(trial.purpose == "measure" for trial in running):
+        if any(trial.purpose == "measure" for trial in running):
             return None
-        seed = sub_seed(self.space.subject.parsed.seed, f"single/{name}/{self._round}")
-        return self._episode(Trial("single", draw_single(self.space, seed, name)))
+        tried = self._singles | {opening_name(each.plan) for each in running if each.purpose == "single"}
+        trials = (
+            Trial("single", plan) for plan in opening_plans(self.space) if opening_name(plan) not in tried
+        )
+        return self._episode(next(trials, None))
 
     def _search(self, running: Sequence[Episode]) -> Episode:
         own, self._round = self._round, self._round + self._shards
@@ -136,7 +137,7 @@ class Campaign:
         if trial.purpose == "measure":
             self.measuring.record(trial.plan, outcome)
         if trial.purpose == "single":
-            self._singles.add(trial.plan.faults[0].variant)
+            self._singles.add(opening_name(trial.plan))
         if trial.purpose == "retry":
             self._retried[trial] += 1
         if trial.searches:
@@ -171,7 +172,8 @@ class Campaign:
         if hung is None:
             is_decided = self.findings or self.seen_again  # their work goes before a doubtful hang
             if NO_ANSWER in outcome.failures or (outcome.hung and not is_decided):
-                *_shorter, repeated = episode.plan, *replays(chain[-MOST_REPLAYED:], self.space)
+                plans = episode.plan, *replays(chain[-MOST_REPLAYED:], self.space)
+                *_shorter, repeated = (each for each in plans if each.load == episode.plan.load)
                 self.hangs[episode.plan] = HungPlan(episode.plan, repeated, episode.seed, Hang.of(outcome))
         elif episode.trial.purpose == "repeat" or NO_ANSWER in outcome.failures:
             hung.hang.add(outcome)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Iterator
 from typing import Any
@@ -31,16 +32,23 @@ BURST_FACTOR, BURST_MS = 5, 6000
 
 
 def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Load:
-    """Return a load in which everything takes effect, and which keeps whatever the scenario has set."""
+    """Return the load of one episode."""
     if not subject.draws_load:
         return USUAL
-    names, system = subject.workloads, subject.parsed.system
-    name = dice.choice(names)
+    loads = loads_of(dice.choice(subject.workloads), subject, cluster)
+    return dice.choices(list(loads), list(loads.values()))[0]
+
+
+def loads_of(name: str, subject: Subject, cluster: ClusterView) -> dict[Load, float]:
+    """Return the loads of a workload that take effect and keep the scenario's keys, with their shares."""
     kept = {*subject.keys["workload"], *all_workloads()[name].ignores} - {"rate"}
-    kept |= set() if name in cluster.sized.get(system, ()) else {"value_size"}
-    shapes = [each for each in SHAPES if not kept & each.given.keys()]
-    (shape,) = dice.choices(shapes, [SHAPES[each] for each in shapes])
-    return shape._replace(type="" if name == names[0] else name)
+    kept |= set() if name in cluster.sized.get(subject.parsed.system, ()) else {"value_size"}
+    if "max_in_flight" in kept or cluster.max_rate < math.inf:  # neither would limit users
+        kept.add("users")
+    other = "" if name == subject.workloads[0] else name
+    return {
+        each._replace(type=other): share for each, share in SHAPES.items() if not kept & each.given.keys()
+    }
 
 
 def within_bytes(plan: FaultPlan, subject: Subject) -> FaultPlan:

@@ -101,7 +101,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         failures[NO_ANSWER] = printable(f"The system stopped answering. {reason}", 400)
     return Outcome(
         failures=failures, also=also, void=void, reason=printable(reason, 300),
-        timing=observe(records), caught=results.would_have_caught,
+        timing=observe(results, records), caught=results.would_have_caught,
         busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
         unanswered=any(_silences(results)), unchecked=any(one.verdict == "pass" for one in results.recovery),
         exits=sum(one.count for one in results.exits if one.verdict == "pass"),

@@ -32,6 +32,7 @@ class Pace(NamedTuple):
     """The times from which plans are drawn.
 
     - `before_ms`, `after_ms`: the load before the first fault, and after the last.
+    - `restart_ms`: the further load after a fault from which a server has to start again.
     - `unsettled_ms`: after the start or the end of a fault, there may be no leader for so long.
     - `patience_s`: how long the final read and the servers get after the end.
     - `episode_ms`: the duration of every episode; 0 if it follows from the faults.
@@ -41,6 +42,7 @@ class Pace(NamedTuple):
     before_ms: int
     after_ms: int
     unsettled_ms: int
+    restart_ms: int = 0
     patience_s: int = PATIENCE_S
     episode_ms: int = 0
 
@@ -70,8 +72,9 @@ def measured_pace(timing: Timing, longest_ms: int, has_peers: bool = True) -> Pa
     return Pace(
         tuple(Band(share, min(least, most_ms), min(most, most_ms)) for share, least, most in bands),
         before_ms=min(max(BEFORE_MS, _step_ms(timing.answers_s or 0)), MOST_BEFORE_MS),
-        after_ms=2 * AFTER_MS + max(restart_ms, scale_ms // 2),
-        unsettled_ms=3 * scale_ms // 2 + restart_ms,
+        after_ms=2 * AFTER_MS + scale_ms // 2,
+        restart_ms=restart_ms,
+        unsettled_ms=3 * scale_ms // 2,
         patience_s=min(max(PATIENCE_S, 5 * (scale_ms + restart_ms) // 1000), MOST_PATIENCE_S),
     )
 

@@ -10,6 +10,7 @@ from itertools import permutations
 from typing import Any
 
 from ...module_utils.fault import NETWORK, POWER, ClusterView
+from ...module_utils.fault_variant import FAILOVER
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, parse_model
 from ..plan.faults import BOOT_S, compile_faults
@@ -119,14 +120,22 @@ class Space:
 
     def ended(self, plan: FaultPlan) -> FaultPlan:
         """Return the plan with the duration that its faults and the recovery need."""
-        over_ms = max(map(self._over_ms, plan.faults), default=0)
-        needed_ms = max(SHORT_MS, round(over_ms + self.pace.after_ms + 50, -2))
-        return plan._replace(duration_ms=self.pace.episode_ms or needed_ms)
+        return plan._replace(duration_ms=self.pace.episode_ms or self.needed_ms(plan))
+
+    def needed_ms(self, plan: FaultPlan) -> int:
+        """Return the time until the system can have recovered from all faults of a plan."""
+        ends_ms = (self._over_ms(each) + self.pace.restart_ms * self._restarts(each) for each in plan.faults)
+        return max(SHORT_MS, round(max(ends_ms, default=0) + self.pace.after_ms + 50, -2))
+
+    def _restarts(self, fault: Drawn) -> bool:
+        choice = self.choices[fault.variant]
+        return choice.kind.may_take_down() and choice.variant.measures != FAILOVER
 
     def shortest_ms(self, name: str, load: Load = USUAL) -> int:
         """Return the least length at which a variant can be proved under a load."""
         rate = min(load.rate or self.subject.rate, self.cluster.max_rate)
-        waiting_s = TIMEOUTS_PER_FAULT * self.subject.parsed.workload.operation_timeout * bool(load.users)
+        timeout_s = max(self.subject.parsed.workload.operation_timeout, self.cluster.min_operation_timeout_s)
+        waiting_s = TIMEOUTS_PER_FAULT * timeout_s * bool(load.users)
         return round(
             1000 * max(self.choices[name].variant.shortest_s, OPERATIONS_PER_FAULT / rate, waiting_s)
         )

@@ -17,8 +17,8 @@ Steps = Iterator[tuple[Hashable, FaultPlan]]
 NEAR_MS = 200
 # A plan with more faults loses half of them at a time.
 FEW_FAULTS = 7
-# So many milliseconds of load are kept before the first fault, besides those for the first answers.
-LEAD_MS = 1500
+# The least milliseconds of load that are kept between the first answers and the first fault, and at the end.
+LEAD_MS, TAIL_MS = 1500, 1000
 # A shorter plan is worth its runs if it has at most this share of the duration.
 WORTHWHILE = 0.7
 # A fault that seldom shows a failure is tried so many times as long.
@@ -58,10 +58,9 @@ def _without_idle_time(plan: FaultPlan, space: Space) -> FaultPlan:
     """Return the plan with no more load before and after its faults than the system needs."""
     if not plan.faults:
         return plan
-    pace = space.pace
-    early_ms = max(plan.faults[0].at_ms - pace.before_ms - LEAD_MS, 0)
+    early_ms = max(plan.faults[0].at_ms - space.pace.before_ms - LEAD_MS, 0)
     moved = plan.having(fault.moved(-early_ms) for fault in plan.faults)
-    needed_ms = max(SHORT_MS, round(moved.end_ms + max(pace.after_ms, 1000) + 50, -2))
+    needed_ms = max(space.needed_ms(moved), round(moved.end_ms + TAIL_MS, -2))
     return moved._replace(duration_ms=min(needed_ms, plan.duration_ms))
 
 

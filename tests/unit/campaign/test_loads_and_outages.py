@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from itertools import combinations
+from random import Random
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredPlan
@@ -21,8 +22,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     USUAL,
     Drawn,
     FaultPlan,
+    Load,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES, draw_load
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import opening_plans
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.steps import milder
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
@@ -80,6 +83,13 @@ def test_whatever_a_scenario_says_about_its_load_is_kept():
     assert {(each["type"], each["keys"]) for each in workloads} == {("set", 7)}
 
 
+@pytest.mark.parametrize(("cluster", "workload"), [({"max_rate": 20.0}, {}), ({}, {"max_in_flight": 4})])
+def test_no_users_are_drawn_if_they_would_escape_a_limit_on_the_load(cluster, workload):
+    space = space_of(cluster=cluster, workload=workload)
+    loads = {draw_load(space.subject, space.cluster, Random(seed)) for seed in range(100)}
+    assert len(loads) > 1 and not any(each.users for each in loads)
+
+
 def test_a_burst_raises_the_rate_while_its_node_is_away(plans):
     plan = FaultPlan(6000, (Drawn(1000, 2000, "kill", 0, ("n1",), 1, burst=True),))
     assert compiled(plan)["load"][0]["levels"] == [[0, 150], [1, 150], [1, 750], [3, 750], [3, 150], [6, 150]]
@@ -128,3 +138,15 @@ def test_no_fault_hits_a_node_that_is_still_booting():
 def test_an_outage_of_two_members_is_weakened_to_one_of_them():
     space = space_of(2, {"allow_outages": True})
     assert "kill" in {each.faults[0].variant for _change, each in milder(space.sample("kill-all"), space)}
+
+
+def test_a_fault_outlasts_the_timeout_that_the_cluster_gives_to_users():
+    assert space_of(cluster={"min_operation_timeout_s": 4.0}).shortest_ms("kill", Load(users=8)) == 6000
+
+
+def test_each_outage_and_contention_for_each_workload_come_before_any_random_plan():
+    plans = list(opening_plans(SPACE))
+    assert all(map(compiled, plans)) and sum(map(SPACE.is_outage, plans)) == 4
+    assert (
+        len({plan.load.type for plan in plans if plan.load.users}) == len(SPACE.subject.workloads) - 1
+    )  # not ycsb

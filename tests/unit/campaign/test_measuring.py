@@ -84,7 +84,7 @@ def test_faults_last_less_than_about_as_long_as_and_much_longer_than_a_failover(
     plans = [draw_plan(space, seed) for seed in range(30)]
     lengths_s = [fault.for_ms / 1000 for plan in plans for fault in plan.faults]
     assert min(lengths_s) < 1 and any(6 < each < 12 for each in lengths_s) and max(lengths_s) > 24
-    assert all(plan.faults[0].at_ms >= 2000 and plan.duration_ms >= plan.end_ms + 2000 for plan in plans)
+    assert all(plan.faults[0].at_ms >= 2000 and plan.duration_ms >= plan.end_ms + 4000 for plan in plans)
 
 
 def test_the_common_faults_then_hit_the_leader_alone_for_longer_than_a_failover():
@@ -107,8 +107,8 @@ def test_any_measurement_gives_lengths_in_order_and_within_the_limit(
     assert all(0 <= each.least_ms <= each.most_ms <= limit_ms for each in pace.bands)
 
 
-def records_of(answers, samples=(), **fault):
-    """Return the records of a fault from 2 to 6 s; each of three nodes gets a write every 0.1 s."""
+def observed(answers, leaders=None):
+    """Return the times after a fault of n1 from 2 to 6 s; each of three nodes gets a write every 0.1 s."""
     operations = [
         Operation(
             "g", 0, 0, node, "write", "k", 1, at * 10**8, at * 10**8 + 10**6, 0, node,
@@ -117,30 +117,25 @@ def records_of(answers, samples=(), **fault):
         for at in range(100)
         for node in ("n1", "n2", "n3")
     ]  # fmt: skip
-    planned = SimpleNamespace(start_s=2, end_s=6, for_s=4, **{"where": None, "targets": ["n1"]} | fault)
-    return SimpleNamespace(
-        plan=SimpleNamespace(faults=[planned], load=[]), operations=operations, samples=samples
+    samples = [{"node": node, "t_s": at_s, "leader": True} for node, at_s in leaders or ()]
+    plan = SimpleNamespace(faults=[SimpleNamespace(where=leaders)], load=[])
+    fault = SimpleNamespace(
+        proved=True, window=lambda _planned: (2, 6), evidence=SimpleNamespace(nodes=["n1"])
+    )
+    return observe(
+        SimpleNamespace(faults=[fault]), SimpleNamespace(plan=plan, operations=operations, samples=samples)
     )
 
 
 def test_a_failover_ends_with_the_first_write_or_claim_of_another_node():
-    def claims(*times):
-        return [{"node": node, "t_s": at_s, "leader": True} for node, at_s in times]
-
-    writing = records_of(
-        lambda node, at_s: at_s < 2 or (node != "n2" and at_s >= 3.2), claims(("n2", 1.5)), where=True
-    )
-    assert (observe(writing).failover_s, observe(writing).answers_s) == (1.2, 0.9)
-    following = records_of(
-        lambda node, _at_s: node == "n2", claims(("n2", 1.5), ("n2", 3.5), ("n3", 4.5)), where=True
-    )
-    assert observe(following).failover_s == 2.5
-    following.samples.pop()
-    assert observe(following).failover_s is None
+    writing = observed(lambda node, at_s: at_s < 2 or (node != "n1" and at_s >= 3.2), [("n1", 1.5)])
+    assert (writing.failover_s, writing.answers_s) == (1.2, 0.9)
+    assert observed(lambda node, _at_s: node == "n1", [("n1", 3.5), ("n3", 4.5)]).failover_s == 2.5
+    assert observed(lambda node, _at_s: node == "n1", [("n1", 3.5), ("n3", 6.5)]).failover_s is None
 
 
 def test_without_a_leader_a_failover_ends_when_the_other_nodes_answer_again():
     def back(others_s):
-        return observe(records_of(lambda node, at_s: not 2 <= at_s < (7.5 if node == "n1" else others_s)))
+        return observed(lambda node, at_s: not 2 <= at_s < (7.5 if node == "n1" else others_s))
 
     assert (back(4).failover_s, back(4).restart_s, back(6).failover_s) == (1.9, 1.5, None)
