@@ -89,9 +89,9 @@ class Confirming:
             yield plan, min(ENOUGH_FAILURES - tally.failed, self._runs_left(plan))
 
     def _promise(self, plan: FaultPlan) -> tuple[bool, float]:
-        """Guesses get their one run first; then the failures that are to be expected per second decide."""
+        """Guesses and single faults get one run first; then the failures that are to be expected per second decide."""
         tally = self.tallies[plan]
-        is_first = tally.estimate > 0.5 or not (tally.runs or self._is_whole(plan))
+        is_first = tally.estimate > 0.5 or not (tally.runs or (self._is_whole(plan) and len(plan.faults) > 1))
         return is_first, tally.estimate / (1 if is_first else plan.duration_ms + OVERHEAD_MS)
 
     def _is_whole(self, plan: FaultPlan) -> bool:
@@ -100,7 +100,7 @@ class Confirming:
     def _runs_left(self, plan: FaultPlan) -> int:
         tally = self.tallies[plan]
         most = CONFIRMING_RUNS if tally.failed else self.candidates[plan].runs
-        return 0 if tally.is_mostly_void or tally.void >= most else max(most - tally.runs, 0)
+        return 0 if tally.is_mostly_void or tally.void > most else max(most - tally.runs, 0)
 
     def _is_due(self, plan: FaultPlan) -> bool:
         candidate = self.candidates[plan]

@@ -127,7 +127,7 @@ def test_what_does_not_come_back_is_listed_as_seen_once():
 
 def test_void_runs_count_for_nothing_and_do_not_go_on_forever():
     finding, episodes = worked_out(lambda _episode: Outcome(void="unproved fault"))
-    assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4 + 1 + 7 + 5)
+    assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4 + 2 * (1 + 7 + 5))
 
 
 def test_a_system_that_stops_answering_is_a_finding_only_if_it_does_so_again():
