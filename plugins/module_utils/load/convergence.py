@@ -33,6 +33,11 @@ def replica_specs(clients: list[dict[str, Any]], replicas: dict[str, str]) -> li
     return specs
 
 
+def catch_up_s(program: dict[str, Any]) -> float:
+    """Return for how long nodes that answer may lag: the time for the final read, without that for a step."""
+    return float(program["final_read_timeout_s"] - (program.get("step_s") or 0))
+
+
 class Convergence:
     """Sweeps over all keys until the nodes agree on all of them; a round reads one key on every node at once.
 
@@ -53,14 +58,24 @@ class Convergence:
 
     async def run(self) -> dict[str, Any]:
         """Return how many keys there were, how many every node returned, and which are missing."""
-        timeout_s = self._engine.program["final_read_timeout_s"]
-        deadline_ns = self._in(timeout_s)
+        program = self._engine.program
+        timeout_s, deadline_ns = catch_up_s(program), self._in(program["final_read_timeout_s"])
+        if program.get("step_s"):
+            await self._await_answers(deadline_ns)
+            deadline_ns = min(deadline_ns, self._in(timeout_s))
         await self._settle(deadline_ns)
         await self._sweep(sorted(self._behind), OVERDUE, self._in(OVERDUE_S))
         unread = sorted(f"{key} ({', '.join(nodes)})" for key, nodes in self._silent.items() if nodes)
         final = {"keys": len(self._silent), "read": len(self._silent) - len(unread), "unread": unread}
         is_arriving = self._behind and self._changed_since(deadline_ns - int(ARRIVING_SHARE * timeout_s * NS))
         return {**final, "still_arriving": True} if is_arriving else final
+
+    async def _await_answers(self, deadline_ns: int) -> None:
+        """Wait until every node answers again after an outage."""
+        first = list(self._silent)[:1]
+        while any(self._silent[key] for key in first) and self._engine.now_ns() < deadline_ns:
+            await self._sweep(first, CONVERGE, deadline_ns)
+            await asyncio.sleep(PAUSE_S)
 
     async def _settle(self, deadline_ns: int) -> None:
         """Sweep until the nodes agree; under `eventual`, until they also stay unchanged for a while."""

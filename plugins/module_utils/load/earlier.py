@@ -14,7 +14,7 @@ from typing import Any, Optional
 from ..retention import Loss
 from ..workload import Workload, workload_class
 from .clients import Group, Outcome
-from .convergence import ARRIVING_SHARE, OVERDUE_S, PAUSE_S, replica_specs
+from .convergence import ARRIVING_SHARE, OVERDUE_S, PAUSE_S, catch_up_s, replica_specs
 from .engine import GRACE_S, Engine
 from .final import WORKERS, failover_spec
 from .schedule import NS
@@ -52,7 +52,7 @@ class EarlierRead:
 
     async def run(self) -> dict[str, Any]:
         """Return the number of reads, those without an answer, and the answers that lack something."""
-        engine, timeout_ns = self._engine, int(self._engine.program["final_read_timeout_s"] * NS)
+        engine, timeout_ns = self._engine, int(catch_up_s(self._engine.program) * NS)
         deadline_ns = engine.now_ns() + timeout_ns
         await self._sweep(self._open(), deadline_ns)
         while self._open() and engine.now_ns() < deadline_ns:

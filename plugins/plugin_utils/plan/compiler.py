@@ -40,7 +40,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         faults, scenario.system, cluster
     )
     for part in load if needs_step else ():
-        part["final_read_timeout_s"] += time_for_step_s(scenario.recovery_wait)
+        part["step_s"] = time_for_step_s(scenario.recovery_wait)
+        part["final_read_timeout_s"] += part["step_s"]
     criteria = dict(scenario.success_criteria or default_criteria(load))
     limit = scenario.workload.find_limit and scenario.workload.find_limit.criterion
     if limit:

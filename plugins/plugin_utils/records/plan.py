@@ -181,6 +181,8 @@ class PlannedLoad(Strict):
     operations_per_key: Annotated[int, Field(ge=1)]
     mix: Mix
     final_read_timeout_s: Seconds
+    step_s: Seconds | None = None
+    """The part of that time which is for a `recovery_step`, and ends when all nodes answer."""
     clients: Annotated[list[PlannedClient], Field(min_length=1)]
     locustfile: PlannedLocustfile | None = None
     promise: str | None = None

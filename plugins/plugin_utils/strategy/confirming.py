@@ -89,7 +89,7 @@ class Confirming:
             yield plan, min(ENOUGH_FAILURES - tally.failed, self._runs_left(plan))
 
     def _promise(self, plan: FaultPlan) -> tuple[bool, float]:
-        """Guesses and single faults get one run first; then the failures that are to be expected per second decide."""
+        """Guesses and single faults get one run first; then expected failures per second decide."""
         tally = self.tallies[plan]
         is_first = tally.estimate > 0.5 or not (tally.runs or (self._is_whole(plan) and len(plan.faults) > 1))
         return is_first, tally.estimate / (1 if is_first else plan.duration_ms + OVERHEAD_MS)

@@ -75,7 +75,7 @@ def measured_pace(timing: Timing, longest_ms: int, has_peers: bool = True) -> Pa
         after_ms=2 * AFTER_MS + scale_ms // 2,
         restart_ms=restart_ms,
         unsettled_ms=3 * scale_ms // 2,
-        patience_s=min(max(PATIENCE_S, 5 * (scale_ms + restart_ms) // 1000), MOST_PATIENCE_S),
+        patience_s=min(max(PATIENCE_S, 3 * (scale_ms + restart_ms) // 1000), MOST_PATIENCE_S),
     )
 
 

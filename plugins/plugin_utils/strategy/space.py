@@ -30,6 +30,8 @@ APART_MS, SHORT_MS = 150, 3000
 OPERATIONS_PER_FAULT = 8
 # Users who wait for their answers send nothing for a timeout; a fault lasts so many times as long.
 TIMEOUTS_PER_FAULT = 1.5
+# A system that must recover from an outage without a `recovery_step` gets so many times as long.
+OUTAGE_PATIENCE = 3
 MOST_STRETCH = 20.0
 STRENGTHS = {"low": 0.0, "medium": 0.5, "high": 1.0}
 
@@ -201,7 +203,8 @@ class Space:
         is_outage = not self.outage_refusal and self.is_outage(plan)
         conditions = [self._condition(fault, is_outage) for fault in plan.faults]
         workload = workload_of(plan, self.subject, self.cluster)
-        patience_s = min(self.pace.patience_s * (3 if is_outage else 1), MOST_PATIENCE_S)
+        is_left_alone = is_outage and self.subject.parsed.system not in self.cluster.with_recovery_step
+        patience_s = min(self.pace.patience_s * (OUTAGE_PATIENCE if is_left_alone else 1), MOST_PATIENCE_S)
         scenario = self.subject.scenario(plan.duration_ms, workload, conditions, seed, patience_s)
         if plan.default_timers:
             options = scenario["options"].items()

@@ -53,7 +53,7 @@ def test_a_slow_system_gets_more_and_more_time_to_react():
     campaign, episodes = measured(reacting(20, 6))
     assert [each.plan.faults[0].for_ms for each in episodes] == [4000, 14_000, 48_000, 500, 500]
     assert campaign.measuring.words.startswith("Measured: a failover takes 20.0 s, a restart takes 6.0 s and")
-    assert campaign.scenario(episodes[0])["workload"]["final_read_timeout"] == "141s"
+    assert campaign.scenario(episodes[0])["workload"]["final_read_timeout"] == "84s"
 
 
 def test_measuring_keeps_to_its_share_of_the_budget_and_says_what_it_missed():

@@ -89,7 +89,7 @@ def queued(run, tmp_path, monkeypatch):
     monkeypatch.setattr(convergence, "PAUSE_S", 0.01)
     monkeypatch.setattr(convergence, "QUIET_S", 0.01)
 
-    def call(deliver, timeout_s=60.0):
+    def call(deliver, timeout_s=60.0, **keys):
         added, reads = defaultdict(list), Counter[str]()
 
         class Shop(Client):
@@ -102,7 +102,7 @@ def queued(run, tmp_path, monkeypatch):
 
         records = run(
             Shop, workload="set", promise="eventual", replicas={"n1": "192.0.2.1"}, clients=ONLY_N1, keys=1,
-            mix={"add": 1}, duration_s=0.05, final_read_timeout_s=timeout_s,
+            mix={"add": 1}, duration_s=0.05, final_read_timeout_s=timeout_s, **keys,
         )  # fmt: skip
         operations = read_history(tmp_path / "history.observer1-0.jsonl")
         return check("set", operations, "eventual"), "still_arriving" in records.summary["final_read"]
@@ -123,6 +123,11 @@ def test_a_duplicate_that_arrives_after_everything_else_is_seen(queued):
 def test_an_element_that_never_arrives_is_lost(queued):
     result, arriving = queued(lambda added, _reads: added[1:], timeout_s=0.3)
     assert (list(result.kinds), arriving) == (["lost"], False)
+
+
+def test_a_node_that_answers_does_not_get_the_time_of_a_recovery_step_to_catch_up(queued):
+    result, _arriving = queued(lambda added, _reads: added[1:], timeout_s=3600.3, step_s=3600)
+    assert list(result.kinds) == ["lost"]
 
 
 def test_elements_that_arrive_until_the_timeout_are_reported_as_arriving(queued):
