@@ -46,7 +46,9 @@
   when: not ansible_check_mode
 
 - name: Add the column for fillers to the tables of an earlier release
-  ansible.builtin.command: mariadb testbed --execute "ALTER TABLE {{ item }} ADD COLUMN IF NOT EXISTS filler mediumtext INVISIBLE"
+  ansible.builtin.command: >-
+    mariadb testbed --show-warnings --execute "ALTER TABLE {{ item }} ADD COLUMN IF NOT EXISTS filler mediumtext INVISIBLE"
   loop: [registers, sets, lists]
-  changed_when: true
-  when: galera_files is changed and galera_joined is not changed and testbed_address == galera_addresses[0]
+  register: galera_altered
+  changed_when: "'Duplicate column name' not in galera_altered.stdout"
+  when: testbed_address == galera_addresses[0] and not ansible_check_mode
