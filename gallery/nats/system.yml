@@ -2,15 +2,16 @@
 title: NATS JetStream
 packages: [nats-server]
 units: [nats-server.service]
-ports: {client: 4222, peer: 6222}
+ports: {client: 4222, peer: 6222, monitoring: 8222}
 data_paths: [/var/lib/nats]
-config_paths: [/etc/nats-server.conf, /etc/systemd/system/nats-server.service]
+config_paths: [/etc/nats-server.conf, /etc/nats-join.py, /etc/systemd/system/nats-server.service]
 log_errors: ["panic: "]
 self_contained: true
 reset:
   - kill
   - find /var/lib/nats -mindepth 1 -delete
   - systemctl start nats-server.service
+  - python3 /etc/nats-join.py /etc/nats-server.conf
 chain_episodes: true
 workloads: [set]
 sized_workloads: [set]
