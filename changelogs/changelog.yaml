@@ -842,3 +842,66 @@ releases:
       - strict-campaigns.yml
       - summary.yml
     release_date: '2026-12-28'
+  0.11.0:
+    changes:
+      bugfixes:
+        - A container's power cut with ``lose_unsynced`` let syncs in flight finish,
+          and did not hit all of its nodes at the same time.
+        - A node whose power came back at the end of a run did not finish that run.
+        - After a reset, the members of etcd no longer wait two seconds for each other.
+        - Busy labs of containers no longer starve the controller of their search.
+        - The gallery's NATS no longer stays unhealthy with ``no suitable peers for
+          placement`` after some deployments and resets. A server that does not join
+          is restarted. The check uses NATS's monitoring port, 8222.
+        - The gallery's systems name their own promises, so ``testbed search SYSTEM``
+          no longer reports what they allow, such as ZooKeeper's stale reads.
+      major_changes:
+        - search - without ``search.episode``, a search first measures a failover
+          and a restart, and draws the lengths of faults and episodes from them.
+      minor_changes:
+        - A node that boots during a partition is cut off again before its servers
+          start. The nodes that stay up prove the partition.
+        - A search pauses Prometheus and the exporters, which its episodes do not
+          use. They go on when it ends, and at the latest with the next run, ``up``
+          or ``heal``.
+        - After an outage, ``recovery_step`` runs early enough for the final read.
+        - An episode starts fewer commands, and a client may offer a cheaper ``short_status()``
+          for it.
+        - The gallery's Galera has a ``recovery_step``, the option ``flush_log_at_commit``,
+          and the scenario ``galera_lazy_flush``.
+        - The search's variant ``crash`` keeps its node off for its whole length,
+          is drawn more often, and may overlap partitions.
+        - 'With ``chain_episodes: true`` in ``system.yml``, the episodes of a search
+          follow each other without a reset. Each one reads the keys of the earlier
+          ones again, so that the loss of old data shows as ``lost``. A workload of
+          your own takes part if it sets ``can_be_chained``.'
+        - '``allow_outages`` in ``cluster.yml`` lets a search kill a majority or all
+          nodes, or cut their power, and gives new containers a disk for that. ``testbed
+          new`` and the gallery write it. ``durable: false`` in ``system.yml`` leaves
+          such outages out.'
+        - '``make bench-bugs`` measures how soon a search without settings sees each
+          of a list of published bugs.'
+        - '``workload.value_size`` makes each write store up to 512K of random bytes
+          beside its value. Ready-made clients send them as ``$filler``; a program
+          or a ``client.py`` lists its ``sized_workloads`` in ``system.yml``.'
+        - search - a fault is needed if Fisher's exact test says so. That takes fewer
+          runs, and also applies to stored certificates.
+        - search - campaigns and findings have format 5. Earlier ones still open,
+          merge, resume and regress.
+        - search - each fault of a failing plan is first tried alone. Shrinking prefers
+          the plan that fails most often, and at least a third of the time goes on
+          searching.
+        - search - given just a system, a search sends all of its workloads. Without
+          ``rate`` and ``users``, it varies keys, values and concurrency, and adds
+          bursts.
+      release_summary: A search needs no settings. It measures how fast a system fails
+        over, draws faults and outages to match, varies the load, chains its episodes,
+        and shrinks a failure before it certifies it.
+    fragments:
+      - chain.yml
+      - natsfix.yml
+      - outage.yml
+      - search.yml
+      - sizes.yml
+      - waste.yml
+    release_date: '2026-12-29'
