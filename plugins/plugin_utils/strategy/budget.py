@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from collections.abc import Collection, Sequence
-from statistics import median
+from statistics import median_low
 
 from ..records.anomaly_kinds import rank
 from .fault_plan import FaultPlan
@@ -26,7 +26,7 @@ DEPLOYING_RUNS = 10
 MARGIN = 1.2
 # From this failure rate on, a finding is quick to shrink.
 COMMON = 0.5
-# An episode is expected to take so many seconds besides its load, or else as long as the latest so many did.
+# An episode is expected to take so many seconds besides its load, and later as long as the latest so many.
 OVERHEAD_S, RECENT = 3.0, 15
 
 
@@ -34,7 +34,7 @@ class Budget:
     """What episodes cost, and which stage is owed time."""
 
     def __init__(self) -> None:
-        self._overheads_s = deque[float](maxlen=RECENT)
+        self._overheads_s = deque([OVERHEAD_S], maxlen=RECENT)
         self._spent_s = self._measuring_s = self._owed_s = 0.0
 
     def record(self, episode: Episode, has_work: bool) -> None:
@@ -43,12 +43,13 @@ class Budget:
             self._overheads_s.append(max(episode.took_s - episode.plan.duration_ms / 1000, 0.0))
         took_s = episode.took_s or self.cost_s(episode.plan)
         self._spent_s += took_s
-        self._measuring_s += took_s * (episode.trial.purpose == "measure")
+        if episode.trial.purpose == "measure":  # the first one may also have deployed the system
+            self._measuring_s += min(took_s, self.cost_s(episode.plan))
         self._owed_s = (self._owed_s + _owed_s(episode.trial, took_s)) * has_work
 
     def cost_s(self, plan: FaultPlan) -> float:
         """Estimate for how long an episode keeps a lab busy."""
-        return plan.duration_ms / 1000 + median(self._overheads_s or [OVERHEAD_S])
+        return plan.duration_ms / 1000 + median_low(self._overheads_s)
 
     def can_measure(self, plan: FaultPlan, left_s: float) -> bool:
         """Return whether measuring stays within its share with this plan."""

@@ -139,3 +139,10 @@ def test_without_a_leader_a_failover_ends_when_the_other_nodes_answer_again():
         return observed(lambda node, at_s: not 2 <= at_s < (7.5 if node == "n1" else others_s))
 
     assert (back(4).failover_s, back(4).restart_s, back(6).failover_s) == (1.9, 1.5, None)
+
+
+def test_a_deployment_in_the_first_episode_does_not_end_the_measuring():
+    campaign = Campaign(SPACE)
+    first = campaign.next_episode([], 600)
+    campaign.record(first.model_copy(update={"outcome": reacting(8, 2)(first), "took_s": 200}))
+    assert campaign.next_episode([], 400).trial.purpose == "measure"
