@@ -18,6 +18,7 @@ STARVED_SHARE = 0.25
 
 Steal time of more than this share is enough by itself, as it counts only while the machine has work to do."""
 FULL_SHARE = 0.9
+WAS_STARVED = "The machine was starved and may be the cause"
 
 
 def machine_load(plan: Plan, provider: object, readings: Iterable[Entry]) -> MachineLoad | None:
@@ -60,7 +61,7 @@ def starvation(plan: Plan, load: MachineLoad | None) -> str:
     if not crowded and load.steal <= STARVED_SHARE:
         return ""
     return (
-        f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its CPU "
+        f"{WAS_STARVED}: other processes took {load.outside:.0%} of its CPU "
         f"time and its hypervisor {load.steal:.0%}; the limit is {STARVED_SHARE:.0%} together."
     )
 

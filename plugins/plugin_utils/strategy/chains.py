@@ -42,6 +42,11 @@ class Chains:
 
 def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:
     """Return the plans that replay the end of a chain, and their numbers of episodes; shortest first."""
+    if (
+        space.subject.parsed.system in space.cluster.with_recovery_step
+    ):  # which runs only after the last fault
+        outages = [place for place, each in enumerate(chain[:-1], 1) if space.is_outage(each.plan)]
+        chain = chain[max(outages, default=0) :]
     counts = sorted({min(count, len(chain)) for count in REPLAYED} - {1})
     plans = {_replay([each.plan for each in chain[-count:]], space): count for count in counts}
     return {plan: count for plan, count in plans.items() if space.fits(plan)}

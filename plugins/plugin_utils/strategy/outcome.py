@@ -15,7 +15,7 @@ from ..judge.checks import as_sentence
 from ..judge.comeback import may_not_have_ended
 from ..judge.earlier_keys import SUFFIX
 from ..judge.load_proof import overloaded
-from ..judge.machine import starvation
+from ..judge.machine import WAS_STARVED, starvation
 from ..records.anomaly_kinds import KINDS, UNNAMED
 from ..records.results import Detection, JudgedCheck, Results
 from ..records.run_records import RunRecords
@@ -129,6 +129,9 @@ def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]
 def _silences(results: Results) -> Iterator[str]:
     """Yield each sign that an episode hung. Whatever is yielded here is repeated, and prevents a pass."""
     yield from (each for each in results.reasons if each.startswith("The final read is"))
+    yield from (
+        each.reason for each in results.checks if each.verdict == "unknown" and WAS_STARVED in each.reason
+    )
     yield from (each.reason for each in results.down if each.verdict == "unknown")
     yield from (each.reason for each in results.recovery if each.verdict == "unknown")
 

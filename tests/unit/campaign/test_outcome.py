@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import json
 
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.machine import starvation
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.unsettled import without_late_writes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     JudgedRecovery,
@@ -88,3 +90,14 @@ def test_each_check_and_the_servers_name_their_gravest_failure():
         ["lost", "server down"],
         ["stale", "log error pan.c"],
     )
+
+
+def test_eventual_writes_that_are_missing_on_a_starved_machine_are_a_hang_and_so_are_repeated_alone(tmp_path):
+    results, records = judge(write_run(tmp_path, Shape(**SHORT, stale=True)), plant=False)
+    results.machine, (check,) = MachineLoad(lab=0.2, outside=0.7, steal=0), results.checks
+    check.promise = "eventual"
+    for anomaly in check.anomalies:
+        anomaly.kind, anomaly.kinds = "lost", {"lost": 1}
+    checks = without_late_writes([check], records, starvation(records.plan, results.machine))
+    outcome = outcome_of(results.model_copy(update={"verdict": "unknown", "checks": checks}), records)
+    assert outcome.hung and not outcome.failures

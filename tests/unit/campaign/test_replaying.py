@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length, replays
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     Drawn,
     FaultPlan,
@@ -98,3 +98,10 @@ def test_the_bound_of_a_pass_counts_chains():
         chain_of(campaign, ("kill", first), *[("kill", PASSED)] * 7)
     text = words.terminal_text(summary_of(campaign, min_episodes=1), "f")
     assert "in 23 episodes" in text and "3 chains" in text and "fewer than 63.2 % of such chains fail" in text
+
+
+def test_no_replay_goes_on_after_an_outage_that_needs_a_recovery_step():
+    space = space_of(cluster={"allow_outages": True, "with_recovery_step": ["etcd"]})
+    plans = map(space.sample, ("pause", "kill-all", "mute", "kill-all"))
+    chain = [Episode(number=1, trial=Trial("search", plan), seed=1) for plan in plans]
+    assert list(replays(chain, space).values()) == [2]
