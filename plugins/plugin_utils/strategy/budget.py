@@ -18,8 +18,8 @@ MEASURING = 0.3
 """The most of the budget that goes into measuring."""
 SEARCHING, SEARCHING_BESIDE_LOG = 0.38, 0.75
 """The share of the time that searches beside the work on a finding, or on a mere line in a log."""
-# The runs that are set aside to remove the faults of a finding, and the fewest that give it a rate.
-REMOVING_RUNS, RATING_RUNS = 20, 5
+# The runs that are set aside to remove each fault of a finding, and the fewest that give it a rate.
+REMOVING_RUNS, RATING_RUNS = 4, 5
 # The runs that take as long as one deployment of the system.
 DEPLOYING_RUNS = 10
 # The factor on the time that is set aside for certificates.
@@ -86,7 +86,7 @@ class Budget:
         elif finding.shrinker and not finding.shrinker.is_removing:
             count = size.runs + size.without * len(finding.plan.faults)
         else:
-            count = REMOVING_RUNS + size.runs + size.without
+            count = REMOVING_RUNS * len(finding.plan.faults) + size.runs + size.without
         return (count + DEPLOYING_RUNS * bool(finding.at_default_timers)) * self.cost_s(finding.plan)
 
 
