@@ -133,7 +133,7 @@ def test_the_trial_finds_a_client_that_takes_a_lost_answer_for_a_failure(trial):
         (
             "type: http",
             "type: grpc",
-            ":17: client.type: given 'grpc'; allowed: amqp, http, program, redis, sql",
+            ":18: client.type: given 'grpc'; allowed: amqp, http, program, redis, sql",
         ),
         ("mismatch", "mismach", "client.operations.cas: given 'mismach'; allowed: mismatch"),
         ("missing:", "mising:", "did you mean 'missing'"),
