@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import subprocess
-import time
+from itertools import pairwise
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
@@ -15,24 +15,27 @@ from support import HERE, PLAYBOOK_TIMEOUT_S, ROOT, ad_hoc, record, wait_until
 pytestmark = [pytest.mark.lab, pytest.mark.safety]
 
 
-def test_two_runs_that_begin_together_never_share_the_nodes(whole):
-    before = set(whole.runs_dir.glob("2*"))
-    command = whole.command("run", "-e", f"scenario={HERE / 'scenarios' / 'partition.yml'}")
-    processes = []
-    for _run in range(2):
-        processes.append(
-            subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL, stdin=subprocess.DEVNULL)
-        )
-        time.sleep(0.5)
-    for process in processes:
+def begin_together(lab):
+    """Start two runs at once, and return their folders when both have ended."""
+    before = set(lab.runs_dir.glob("2*"))
+    command = lab.command("run", "-e", f"scenario={HERE / 'scenarios' / 'partition.yml'}")
+    for process in [subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL) for _run in range(2)]:
         process.wait(PLAYBOOK_TIMEOUT_S)
-    folders = set(whole.runs_dir.glob("2*")) - before
-    refused = [
-        each for each in folders if "active on this node" in str(record(each, "results.json")["reasons"])
-    ]
-    assert refused, "two runs on the same nodes"
-    ledgers = [path.read_text() for folder in refused for path in folder.glob("ledger.jsonl")]
-    assert not any('"apply"' in ledger for ledger in ledgers)
+    return set(lab.runs_dir.glob("2*")) - before
+
+
+def test_two_runs_that_begin_together_never_share_the_nodes(whole):
+    """On a full machine, one of them may be refused for another reason before they meet."""
+    reasons = []
+    while "active on this node" not in str(reasons):
+        assert len(reasons) < 3, f"the runs never met: {reasons}"
+        folders = begin_together(whole)
+        reasons.append([record(each, "results.json")["reasons"] for each in folders])
+        ledgers = [path for each in folders for path in each.glob("ledger.jsonl")]
+        applied = [path.parent for path in ledgers if '"apply"' in path.read_text()]
+        assert not any("active on this node" in str(record(each, "results.json")) for each in applied)
+        for first, second in pairwise(sorted(record(each)["start_wall_ns"] for each in applied)):
+            assert (second - first) / 1e9 > record(applied[0], "plan.json")["duration_s"], "two runs at once"
 
 
 def test_a_lock_ends_the_run_and_refuses_every_fault_until_it_is_lifted(whole):
