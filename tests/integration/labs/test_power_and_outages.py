@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 import json
-import re
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 from own_project import call, cluster
 from support import ROOT
 
@@ -43,6 +43,12 @@ def ledger_of(folder, system, duration, *conditions):
     return list(map(json.loads, (folder / "runs/latest/ledger.jsonl").read_text().splitlines()))
 
 
+def loses_writes(folder, name):
+    """Run a scenario of the gallery, and return whether a check found lost writes."""
+    call(folder, "run", name)
+    return any("lost" in check.kinds for check in Results.read(folder / "runs/latest").checks)
+
+
 def nodes_with(event, ledger):
     return {entry["node"] for entry in ledger if entry["event"] == event}
 
@@ -72,7 +78,7 @@ class TestNats:
     @pytest.mark.parametrize(("name", "loses"), [("nats_default_sync", True), ("nats_sync_always", False)])
     def test_a_power_cut_loses_the_messages_that_were_not_synced(self, folder, name, loses):
         call(folder, "reset")
-        assert bool(re.search(r"\blost\b", call(folder, "run", name))) == loses
+        assert loses_writes(folder, name) == loses
 
 
 class TestGalera:
@@ -85,7 +91,7 @@ class TestGalera:
     )
     def test_killing_all_nodes_loses_the_commits_that_were_not_flushed(self, folder, name, loses):
         call(folder, "reset")
-        assert bool(re.search(r"\blost\b", call(folder, "run", name))) == loses
+        assert loses_writes(folder, name) == loses
 
     def test_the_recovery_step_founds_the_cluster_again_with_all_data(self, folder):
         # A server that is terminated forgets its primary component. n1 misses the last writes.
