@@ -115,7 +115,7 @@ docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue
 	PYTHONPATH=.collections python tests/support/interface.py
 
-bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation histories images link load loop report scale short")
+bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation histories images link load loop report scale short tracing")
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench $(BENCH)
 
 bench-faults: setup-dev ## Try to leave every fault behind in every possible way, and run 100 random mixes (ONLY='disk: fail|mix 7$$')

@@ -3,11 +3,13 @@
 requires_ansible: '>=2.19.0'
 action_groups:
   testbed:
+    - action
     - ask_contracts
     - baremetal_host
     - clock
     - container_lab
     - contracts
+    - crash_point
     - deployment
     - disk
     - disk_fill
@@ -34,7 +36,11 @@ action_groups:
     - vm_lab
 plugin_routing:
   modules:
+    action:
+      action_plugin: foundation.testbed.fault
     clock:
+      action_plugin: foundation.testbed.fault
+    crash_point:
       action_plugin: foundation.testbed.fault
     disk:
       action_plugin: foundation.testbed.fault

@@ -13,6 +13,9 @@ reset:
   - systemctl start nats-server.service
   - python3 /etc/nats-join.py /etc/nats-server.conf
 chain_episodes: true
+actions:
+  update_stream: {operation: update_stream, takes: 6s}
+  restart: {command: systemctl restart nats-server.service, stops_node: true, rolling: true, takes: 5s}
 workloads: [set]
 sized_workloads: [set]
 states: [leader]

@@ -52,6 +52,7 @@ class ClusterView:
     - `volatile`: the systems that keep no data while a majority of their nodes is down.
     - `with_recovery_step`: the systems whose `system.yml` has one.
     - `own_disks`: the containers that have a disk of their own, or will be created with one.
+    - `actions`: by system, the `actions` of its `system.yml`, with all their keys.
     """
 
     testbed_id: str
@@ -90,6 +91,7 @@ class ClusterView:
     own_disks: Collection[str] = ()
     promises: Mapping[str, Mapping[str, Optional[str]]] = field(default_factory=dict)
     sized: Mapping[str, Collection[str]] = field(default_factory=dict)
+    actions: Mapping[str, Mapping[str, Mapping[str, Any]]] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:
@@ -109,13 +111,16 @@ class ClusterView:
         """Return the units that run a node's systems."""
         return [unit for system in self.systems.get(node, ()) for unit in self.units.get(system, ())]
 
+    def data_paths_on(self, node: str) -> list[str]:
+        """Return the data paths of a node's systems."""
+        return [path for system in self.systems.get(node, ()) for path in self.data_paths.get(system, ())]
+
     def disk_path(self, node: str, given: Optional[str]) -> Optional[str]:
         """Return a node's path on the disk of a given one, by default that of its data; raises ValueError."""
         if node in self.containers:
             self.containers[node].on_node("path", given or "/")
             return str(CONTAINER)
-        own = (path for system in self.systems.get(node, ()) for path in self.data_paths.get(system, ()))
-        return given or next(own, None)
+        return given or next(iter(self.data_paths_on(node)), None)
 
     def checks_client_options(self, system: str) -> bool:
         """Whether a system's client options are known: a `client.py` need not declare them."""
@@ -205,6 +210,8 @@ class Fault:
     prefers_whole_seconds: ClassVar[bool] = False
     # Whether its jitter is drawn in whole seconds if all of its times are whole seconds.
     whole_jitter: ClassVar[bool] = False
+    # Whether it is proved without an effect if another fault can explain that the system refused it.
+    may_be_refused: ClassVar[bool] = False
 
     # Whether the node applies the fault itself; otherwise its provider does.
     on_node: ClassVar[bool] = True
@@ -212,6 +219,21 @@ class Fault:
     def __init__(self, context: Context):
         self.context = context
         self.program = context.program
+
+    @classmethod
+    def variants_for(cls, cluster: ClusterView, system: str) -> Sequence[Variant]:
+        """Return the `variants` for a search of a system."""
+        return cls.variants
+
+    @staticmethod
+    def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
+        """Return the parameters with whatever the cluster adds to them; raises ValueError."""
+        return params
+
+    @staticmethod
+    def takes_turns(params: Mapping[str, Any]) -> bool:
+        """Whether the nodes get the fault one after the other, each for an equal part of its length."""
+        return False
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
@@ -257,9 +279,24 @@ class Fault:
         return False
 
     @staticmethod
+    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
+        """Return the signals that are a crash in spite of `excuses_exit`."""
+        return ()
+
+    @staticmethod
+    def disturbs(params: Mapping[str, Any]) -> bool:
+        """Whether the fault can explain that a system refuses an operator's action."""
+        return True
+
+    @staticmethod
     def corrupts_data(params: Mapping[str, Any]) -> bool:
         """Whether it damages stored data on purpose; a correct server may then refuse to start."""
         return False
+
+    @classmethod
+    def needs_reset(cls, params: Mapping[str, Any]) -> bool:
+        """Whether a search must reset the system after this fault."""
+        return cls.corrupts_data(params)
 
     @staticmethod
     def boots(params: Mapping[str, Any]) -> bool:
@@ -338,7 +375,10 @@ class Fault:
         """Take one sample for `evidence`; called every `observe_every_s` seconds during the fault."""
 
     def evidence(self) -> dict[str, Any]:
-        """Return `present` (in place right now), `effective` (see `evidence_kind`) and measurements."""
+        """Return `present` (in place right now), `effective` (see `evidence_kind`) and measurements.
+
+        `missed` may say why the system gave the fault no chance to act; a `note` is shown with the verdict.
+        """
         raise NotImplementedError
 
     @staticmethod

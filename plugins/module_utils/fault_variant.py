@@ -11,6 +11,7 @@ from typing import Any, Callable, Optional
 Keys = Mapping[str, Any]
 OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
 FAILOVER, RESTART = "failover", "restart"
+LISTS, ACTS, BEFORE_POWER_CUT = "lists", "acts", "before a power cut"
 
 
 @dataclass(frozen=True)
@@ -31,6 +32,10 @@ class Variant:
     - `aim`: returns the keys that name its nodes, from these and the other members; by default `nodes`.
     - `is_outage`: it takes a majority or all members down, which the cluster and the system must allow.
     - `needs`: returns why it cannot be drawn on a node, from the `ClusterView` and the node; empty if it can.
+    - `among`: the nodes that it can be drawn on; by default all members.
+    - `is_action`: it is an operator's action, during which the sweep looks for crash points.
+    - `in_sweep`: only the sweep uses it. It `LISTS` the crash points, or `ACTS` at the `point` and the
+      `occurrence` that the sweep adds, possibly `BEFORE_POWER_CUT`. The sweep tries them in their order.
     """
 
     name: str
@@ -47,6 +52,9 @@ class Variant:
     measures: str = ""
     is_outage: bool = False
     needs: Callable[[Any, str], str] = lambda _cluster, _node: ""
+    among: Sequence[str] = ()
+    is_action: bool = False
+    in_sweep: str = ""
 
     def with_outages(self) -> tuple[Variant, Variant, Variant]:
         """Return this variant of one node, and the same for a majority and for all members."""

@@ -34,7 +34,7 @@ options:
     type: str
   file:
     description:
-      - 'Truncate, bit_flip: the file, or a pattern that matches exactly one.'
+      - 'Truncate, bit_flip: the file, or a pattern that matches exactly one; bit_flip: or random.'
     type: str
   size:
     description:

@@ -87,7 +87,12 @@ def _switches() -> Iterator[str]:
 
 def variants() -> str:
     """Return the table of what a search can draw."""
-    rows = [_variant(kind, each) for kind in fault_kinds() for each in fault_class(kind).variants]
+    rows = [
+        _variant(kind, each)
+        for kind in fault_kinds()
+        for each in fault_class(kind).variants
+        if not each.in_sweep
+    ]
     head = ["variant", "type", "what happens", "shortest", "drawn by default"]
     return "\n".join(
         [_line(head), "|" + "---|" * len(head), *map(_line, sorted(rows, key=lambda row: not row[-1]))]

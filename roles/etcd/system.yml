@@ -14,6 +14,7 @@ config_paths:
   - /etc/systemd/system/etcd.service.d
   - /etc/systemd/system/etcd-keeper.service
   - /etc/etcd-keeper.json
+  - /opt/etcd
   - /opt/etcd-keeper
   - /var/log/etcd-keeper.log
 self_contained: true
@@ -26,6 +27,16 @@ reset:
       sh -c 'systemctl start --no-block etcd.service && for try in $(seq 50);
       do test -e /var/lib/etcd/*/member/wal && break; sleep 0.02; done'
 chain_episodes: true
+actions:
+  compact: python3 /opt/etcd/actions.py compact
+  defragment: etcdctl defrag
+  snapshot: etcdctl snapshot save /var/lib/etcd/backup.db
+  restart: {command: systemctl restart etcd.service, stops_node: true, rolling: true, takes: 4s}
+  replace_member:
+    command: python3 /opt/etcd/actions.py leave
+    undo: python3 /opt/etcd/actions.py join
+    changes_members: true
+    takes: 6s
 ports: {client: 2379, peer: 2380}
 workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
 sized_workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
@@ -53,6 +64,11 @@ options:
     default: 100000
     minimum: 100
     maximum: 1000000000
+  release:
+    about: Debian's server, or one from conda-forge, which needs micromamba on the controller
+    variable: etcd_release
+    type: word
+    words: [debian, 3.4.7, 3.4.16]
 client_options:
   serializable_reads:
     about: a member answers reads from its own data, which may be old

@@ -24,6 +24,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
     report,
     scale,
     short,
+    tracing,
 )
 
 PARTS = {
@@ -46,6 +47,7 @@ PARTS = {
     "report": report.main,
     "scale": scale.main,
     "short": short.main,
+    "tracing": tracing.main,
 }
 
 

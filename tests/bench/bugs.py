@@ -43,6 +43,8 @@ class Row(Strict):
     link: str = ""
     version: str
     cluster: str = ""
+    alone: bool = False
+    """Whether the system has only one server."""
     scenario: dict[str, Any] = Field(default={})
     kinds: list[str] = Field(default=[])
     certify: bool = False
@@ -110,6 +112,9 @@ def write_inputs(row: Row, number: int) -> tuple[Path, Path]:
     """Write a row's scenario, and the gallery's cluster with an id and a subnet that no other row has."""
     cluster = yaml.safe_load((GALLERY_DIR / row.cluster / "cluster.yml").read_text(encoding="utf-8"))
     cluster |= {"testbed_id": f"bug{number}", "subnet": f"10.94.{FIRST_SUBNET + number}.0/24"}
+    if row.alone:
+        server = {"name": "n1", "applications": cluster.pop("applications")}
+        cluster |= {"node_count": 2, "partition_tolerance": 1, "nodes": [server]}
     folder = FOLDER / row.id
     folder.mkdir(parents=True, exist_ok=True)
     write_text(folder / "cluster.yml", yaml.safe_dump(cluster))

@@ -90,10 +90,50 @@
   scenario: {workload: {type: register}}
   kinds: [stale]
 
+- id: etcd-14370
+  link: https://github.com/etcd-io/etcd/issues/14370
+  version: "3.4.16"
+  cluster: etcd
+  alone: true
+  scenario: {options: {release: 3.4.16}, workload: {type: set}}
+  kinds: [lost]
+  certify: true
+
+- id: etcd-10219
+  link: https://github.com/etcd-io/etcd/pull/11888
+  version: "3.4.7"
+  cluster: etcd
+  scenario: {options: {release: 3.4.7, snapshot_count: 1000}, workload: {type: set}} # or no episode has a snapshot
+  kinds: [server down]
+  certify: true
+
+- id: etcd-21966
+  link: https://github.com/etcd-io/etcd/issues/21966
+  version: "3.4.7"
+  cluster: etcd
+  scenario: {options: {release: 3.4.7, snapshot_count: 1000}, workload: {type: set}}
+  kinds: ['log error "level":"(panic|fatal)"']
+  note: A panic is this bug only if it says "failed to find local ID".
+
+- id: nats-stream-update
+  link: findings.md#unexpected-findings
+  version: "2.10.27"
+  cluster: nats
+  alone: true
+  scenario: {options: {sync_interval: always}, workload: {type: set}} # or any power cut would lose messages
+  kinds: [server down]
+  certify: true
+
 # Controls: they run for the whole budget, and each finding needs an explanation.
 - id: control-etcd
   version: "3.4.23"
   cluster: etcd
+  scenario: {options: {snapshot_count: 1000}, workload: {type: set}}
+
+- id: control-etcd-alone
+  version: "3.4.23"
+  cluster: etcd
+  alone: true
   scenario: {workload: {type: set}}
 
 - id: control-nats-sync-always
@@ -110,12 +150,7 @@
 - id: nats-7545
   link: https://github.com/nats-io/nats-server/issues/7545
   version: "2.12.1"
-  needs: operator actions, to remove a peer
-
-- id: etcd-14370
-  link: https://github.com/etcd-io/etcd/issues/14370
-  version: "3.4.16"
-  needs: another version, and a crash point between the answer and the write to the log
+  needs: another version, and an action that removes a peer
 
 - id: etcd-11456
   link: https://github.com/etcd-io/etcd/issues/11456
@@ -125,7 +160,7 @@
 - id: etcd-18089
   link: https://github.com/etcd-io/etcd/issues/18089
   version: "3.4.23"
-  needs: watches, and operator actions, to compact
+  needs: watches
 
 - id: etcd-15271
   link: https://github.com/etcd-io/etcd/issues/15271
@@ -135,12 +170,7 @@
 - id: etcd-18667
   link: https://github.com/etcd-io/etcd/issues/18667
   version: "3.4.23"
-  needs: operator actions, to compact, and transactions that read an old revision
-
-- id: etcd-10219
-  link: https://github.com/etcd-io/etcd/pull/11888
-  version: "3.4.7"
-  needs: another version, and a crash point while a snapshot is stored
+  needs: transactions that read an old revision
 
 - id: etcd-16596
   link: https://github.com/etcd-io/etcd/issues/16596
@@ -150,7 +180,7 @@
 - id: etcd-11689
   link: https://github.com/etcd-io/etcd/issues/11689
   version: "3.2.21"
-  needs: two other versions, leases, and operator actions, to upgrade
+  needs: two other versions, leases, and an action that upgrades
 
 - id: etcd-cloudflare
   link: https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/

@@ -49,6 +49,8 @@ class Nodes:
         for node in BROKEN:
             leases.prepare(lab, node)
             self.free.put(node)
+        # A crash point needs a server that writes.
+        lab.on(WHOLE[0], "systemd-run --quiet --collect sh -c 'while sleep 0.5; do etcdctl put tick 1; done'")
 
     def try_one(self, name: str, attempt: leases.Attempt) -> list[str]:
         """Run an attempt on the next free node; return what it left behind or what went wrong."""

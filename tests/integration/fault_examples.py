@@ -63,6 +63,12 @@ EXAMPLES: dict[str, dict[str, Any]] = dict(
             crash_loop={"action": "crash_loop", "unit": ETCD, "interval": "1s"},
         ),
         *_kind(
+            "crash_point",
+            trace={"action": "trace"},
+            held_down={"action": "kill_before", "point": "write testbed/member/wal/*-*.wal", "hold": "true"},
+        ),
+        *_kind("action", defragment={"name": "defragment"}, restart={"name": "restart"}),
+        *_kind(
             "name_service",
             nothing={"action": "nothing", "names": "PEER"},
             wrong={"action": "wrong", "names": "PEER"},
@@ -103,8 +109,12 @@ EXAMPLES: dict[str, dict[str, Any]] = dict(
 # Shapes that need more than three nodes, or may leave out one of three.
 MANY = ("majorities_ring", "bridge")
 
+# Types that cannot be proved while another fault of a mix has stopped the server.
+NEED_A_SERVER = ("action", "crash_point")
+
 NEVER = "refused before it begins: this provider's nodes share the host's clock"
 ONCE = "one at the same instant finds nobody alive: there is nothing for it to hold"
+ONE_TRACER = "a server has one tracer at a time"
 OFF = "a node that is off cannot boot"
 
 
@@ -113,7 +123,8 @@ def mixed(cluster: ClusterView) -> list[str]:
     return sorted(
         name
         for name, example in EXAMPLES.items()
-        if example["kind"] != "clock" and (len(cluster.nodes) > 3 or example.get("shape") not in MANY)
+        if example["kind"] not in ("clock", *NEED_A_SERVER)
+        and (len(cluster.nodes) > 3 or example.get("shape") not in MANY)
     )
 
 
@@ -134,6 +145,8 @@ def why_senseless(given: dict[str, Any], way: str) -> str | None:
     ends_at_once = given.get("action") in ("kill", "terminate") or given.get("resource") == "oom"
     if way == "two runs" and ends_at_once and "hold" not in given:
         return ONCE
+    if way == "two runs" and given["kind"] == "crash_point":
+        return ONE_TRACER
     if way == "reboot" and given["kind"] == "power" and given["action"] == "off":
         return OFF
     return None

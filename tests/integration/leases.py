@@ -23,6 +23,7 @@ import power_lab
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import power
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import cut_entries
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.faults import fault_results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
@@ -73,6 +74,7 @@ def cluster_of(lab: Lab) -> ClusterView:
         workloads={},
         units={"etcd": ["etcd.service"]},
         data_paths={"etcd": ["/var/lib/etcd"]},
+        actions={"etcd": read_system("etcd").model_dump()["actions"]},
         provider=dict.fromkeys(nodes, "container"),
         management=[first["testbed_gateway"]],
         max_down=1,

@@ -16,7 +16,7 @@ DOCS = Path(__file__).parents[2] / "docs/faults"
 def documented(kind):
     """Return the rows of a fault type's catalogue and the examples of its page, without their times."""
     rows = [{"type": kind, **yaml.safe_load(f"{{{row.example}}}")} for row in fault_class(kind).catalogue]
-    blocks = re.findall(r"```yaml\n(.*?)```", (DOCS / f"{kind}.md").read_text(), re.S)
+    blocks = re.findall(r"```yaml\n(?!actions:)(.*?)```", (DOCS / f"{kind}.md").read_text(), re.S)
     conditions = [*rows, *(each for block in blocks for each in yaml.safe_load(block))]
     return [
         {key: each[key] for key in each if key != "at" and (key != "for" or "every" in each)}

@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
     certificates,
     open_hangs,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
@@ -36,6 +37,12 @@ SEVEN = FaultPlan(
         Drawn(5000, 400, "pause", 0, ("n1",), 7),
     ),
 )
+# What a cluster needs for a sweep and for actions.
+SWEPT = {
+    "units": {"etcd": ["etcd.service"]},
+    "data_paths": {"etcd": ["/var/lib/etcd"]},
+    "actions": {"etcd": read_system("etcd").model_dump()["actions"]},
+}
 RUN_S = 8
 cluster_of = cache(with_every_system)
 
@@ -88,5 +95,10 @@ def summary_of(campaign, shard=(1, 1), **parts):
     """Return the summary of a campaign that has run to its end."""
     results = {"totals": campaign.totals, "findings": certificates(campaign), "ended_early": ""}
     results |= {"hangs": open_hangs(campaign), "explained_hangs": campaign.explained_hangs}
-    about = {"run": "r", "spent_s": 600.0, "variants": list(campaign.space.choices)}
+    about = {
+        "run": "r",
+        "spent_s": 600.0,
+        "variants": campaign.space.variants,
+        "sweep": campaign.sweep.results,
+    }
     return new_summary(campaign.space, shard, None, "").model_copy(update=results | about | parts)

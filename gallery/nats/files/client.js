@@ -4,7 +4,7 @@ const net = require("node:net");
 const readline = require("node:readline");
 const { randomUUID } = require("node:crypto");
 
-const STREAM = { name: "sets", subjects: ["sets.*"], storage: "file", num_replicas: 3 };
+const STREAM = { name: "sets", subjects: ["sets.*"], storage: "file" };
 const STORE = "/var/lib/nats/jetstream";
 const NO_STREAM = 10059;
 
@@ -52,18 +52,22 @@ async function ask(server, subject, body) {
 }
 
 const isEmptyServer = () => existsSync(STORE) && !existsSync(`${STORE}/$G/streams/sets`);
+const settings = (server) => ({ ...STREAM, num_replicas: server.info.cluster ? 3 : 1 });
 const streamInfo = (server) => ask(server, "$JS.API.STREAM.INFO.sets", {});
 
 const operations = {
   version: async (server) => server.info.version,
-  leader: async (server) => (await streamInfo(server)).cluster.leader === server.info.server_name,
+  leader: async (server) => !server.info.cluster || (await streamInfo(server)).cluster.leader === server.info.server_name,
   async health(server) {
     const { cluster } = await streamInfo(server).catch((error) => {
       // After a restart, the servers may deny a stream that exists. Creating it then breaks it (docs/findings.md).
       if (error.err_code !== NO_STREAM || !isEmptyServer()) throw error;
-      return ask(server, "$JS.API.STREAM.CREATE.sets", STREAM);
+      return ask(server, "$JS.API.STREAM.CREATE.sets", settings(server));
     });
-    if (!cluster.leader) throw new Error("the stream has no leader");
+    if (server.info.cluster && !cluster.leader) throw new Error("the stream has no leader");
+  },
+  async update_stream(server) {
+    await ask(server, "$JS.API.STREAM.UPDATE.sets", { ...settings(server), description: randomUUID() });
   },
   // A filler is a message of its own, just ahead in the same stream, so that reading a set stays cheap.
   async add(server, subject, value, filler) {

@@ -33,7 +33,8 @@ def joins(config: str) -> bool:
     """Return whether the server with this configuration becomes a member in time."""
     (name,) = re.findall(r"server_name: (\S+)", config)
     deadline = time.monotonic() + PATIENCE_S
-    while not any(name in members(address) for address in re.findall(r"nats://(.+?):", config)):
+    routes = re.findall(r"nats://(.+?):", config)
+    while routes and not any(name in members(address) for address in routes):
         if time.monotonic() > deadline:
             return False
         time.sleep(0.2)

@@ -46,6 +46,17 @@ def find_file(pattern: str) -> Path:
     return path
 
 
+def with_drawn_file(program: dict[str, Any]) -> dict[str, Any]:
+    """Return a program with a file from the folders in its `among`, if it has any; raises RuntimeError."""
+    if "among" not in program:
+        return program
+    paths = sorted(path for folder in program["among"] for path in Path(folder).rglob("*"))
+    files = [path for path in paths if path.is_file() and not path.is_symlink() and path.stat().st_size]
+    if not files:
+        raise RuntimeError(f"there is no file with any data in {', '.join(program['among'])}")
+    return {**program, "file": str(random.Random(program["seed"]).choice(files))}
+
+
 def cut_to(size: int, program: dict[str, Any]) -> int:
     """Return a file's size after truncation: at most `size` bytes, or all but the last `bytes`."""
     return int(min(size, program["size"]) if "size" in program else max(0, size - program["bytes"]))

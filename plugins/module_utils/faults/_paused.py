@@ -40,7 +40,7 @@ def let_go_on(undo: Mapping[str, Any], rest: Iterable[Mapping[str, Any]]) -> Non
     """Resume the fault's processes, except those that were stopped before or by another fault."""
     spared = _before(undo) | stopped_by(rest)
     for process in targets_of(undo):
-        if process.stopped and process.key not in spared:
+        if process.key not in spared:  # even one that runs: a tracer may still hold back its SIGSTOP
             processes.send(process, signal.SIGCONT)
 
 

@@ -17,13 +17,16 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from ..fault import UNIT, Context, Fault, Row, Targets
+from ..fault import UNIT, ClusterView, Context, Fault, Row, Targets
+from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
 from ..oci.installed import path_inside
 from ..values import Parameter, choice, parse_bytes, text, whole
 from . import _file_damage, _process_markers, _process_words, _read_only
 
 TRACE_PREFIX = "foundation_testbed_storage_"
+# Instead of a file: one of the data, drawn from the seed.
+RANDOM = "random"
 # Seconds within which a unit that ran before must run again.
 RECOVERY_S = 15.0
 # One folder per unit, locked from the stop of the unit until it is started again.
@@ -67,6 +70,10 @@ def absolute(value: object) -> str:
     return path
 
 
+def _file(value: object) -> str:
+    return RANDOM if value == RANDOM else absolute(value)
+
+
 class Storage(Fault):
     """One change of a node's storage.
 
@@ -90,7 +97,9 @@ class Storage(Fault):
             phrase="{}",
         ),
         "path": Parameter(absolute, "read_only: folder or file to make read-only"),
-        "file": Parameter(absolute, "truncate, bit_flip: the file, or a pattern that matches exactly one"),
+        "file": Parameter(
+            _file, "truncate, bit_flip: the file, or a pattern that matches exactly one; bit_flip: or random"
+        ),
         "size": Parameter(parse_bytes, "truncate: size to keep, such as 4K"),
         "bytes": Parameter(parse_bytes, "truncate: bytes to remove from its end"),
         "bits": Parameter(whole(1, 4096), "bit_flip: number of bits, drawn from the seed; 1 by default"),
@@ -105,6 +114,13 @@ class Storage(Fault):
     }
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
+    variants: ClassVar[Sequence[Variant]] = (
+        Variant(
+            "damage", "{nodes} restarted with {bits} flipped bits in a file",
+            levels("bits", 4, 128, 4096, action="bit_flip", file=RANDOM), "kill", shortest_s=6,
+            hidden_by=[UNIT], fewest_members=3,
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "storage: a path becomes read-only",
@@ -144,6 +160,8 @@ class Storage(Fault):
         if action in NOT_HERE:
             yield f"action: given {action!r}; allowed: {', '.join(sorted(NEEDS))}; {NOT_HERE[action]}"
             return
+        if params.get("file") == RANDOM and action == "truncate":
+            yield "file: given 'random' for truncate; allowed: an absolute path"
         for group in NEEDS[action]:
             given = [key for key in group if key in params]
             if len(given) != 1:
@@ -174,8 +192,11 @@ class Storage(Fault):
 
     @staticmethod
     def damage_may_last(params: Mapping[str, Any]) -> bool:
-        """Return whether a file stays damaged if it was written to meanwhile (`restore: unwritten`)."""
-        return params.get("restore") == "unwritten"
+        """Return whether a file stays damaged if it was written to meanwhile (`restore: unwritten`).
+
+        A server that was restarted on a random file may have copied the damage, or dropped the data.
+        """
+        return params.get("restore") == "unwritten" or params.get("file") == RANDOM
 
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
@@ -189,6 +210,7 @@ class Storage(Fault):
         key, programs = "path" if "path" in params else "file", {}
         for name in targets.chosen:
             container = targets.cluster.containers.get(name)
+            drawn = _from_data(targets.cluster, name) if params[key] == RANDOM else {}
             path = container.for_mount(key, params[key]) if container else params[key]
             if kept := kept_by(path):
                 raise ValueError(
@@ -197,7 +219,7 @@ class Storage(Fault):
             flips = (
                 {"bits": 1, "seed": targets.draw.getrandbits(48)} if params["action"] == "bit_flip" else {}
             )
-            programs[name] = {**flips, **params, key: path}
+            programs[name] = {**flips, **drawn, **params, key: path}
         return programs
 
     @staticmethod
@@ -206,7 +228,7 @@ class Storage(Fault):
         reasons = []
         if program["action"] == "read_only":
             reasons += _unmountable(program["path"])
-        else:
+        elif program["file"] != RANDOM:
             reasons += _file_damage.obstacles(program) or _kept_file(program["file"])
         if "unit" in program and service_units.show([program["unit"]])[0].load != "loaded":
             reasons.append(f"there is no unit {program['unit']}")
@@ -233,9 +255,10 @@ class Storage(Fault):
                     raise RuntimeError(problems[0])
                 _read_only.begin({"trace": self.trace, "path": path, **extra})
             else:
-                if problems := _kept_file(self.program["file"]):
+                program = _file_damage.with_drawn_file(self.program)
+                if problems := _kept_file(program["file"]):
                     raise RuntimeError(problems[0])
-                _file_damage.damage(self.program, self.trace, extra)
+                _file_damage.damage(program, self.trace, extra)
 
     def observe(self) -> None:
         """Test whether writes are refused, or whether the damage is still there."""
@@ -298,6 +321,16 @@ class Storage(Fault):
         if self.unit is None or not self.unit_was_up:
             return True
         return await asyncio.get_running_loop().run_in_executor(None, _up_within, self.unit, RECOVERY_S)
+
+
+def _from_data(cluster: ClusterView, node: str) -> dict[str, Any]:
+    """Return the folders from which a file is drawn, and the unit that reads them; raises ValueError."""
+    paths, units = cluster.data_paths_on(node), cluster.units_on(node)
+    if node in cluster.containers or not paths or len(units) != 1:
+        raise ValueError(
+            f"file: given 'random'; allowed: a path, as no role on {node} has data_paths and the only unit"
+        )
+    return {"among": paths, "unit": units[0]}
 
 
 def _unmountable(path: str) -> list[str]:

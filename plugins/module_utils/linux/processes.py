@@ -118,7 +118,7 @@ def parent_of(pid: int) -> int:
 def of_units(units: Iterable[str]) -> list[Process]:
     """Return the processes in these units."""
     wanted = set(units)
-    processes = (read_process(pid) for pid in _candidates(wanted))
+    processes = (read_process(pid) for pid in UnitGroups(wanted).pids())
     return [process for process in processes if process is not None and process.unit in wanted]
 
 
@@ -176,16 +176,28 @@ def _kill(pid: int, number: int) -> bool:
     return False
 
 
-def _candidates(units: set[str]) -> set[int]:
-    """Return the PIDs in the control groups of units, without reading every process of the node."""
-    pids: set[int] = set()
-    for top in _hierarchies():
-        for unit in units:
-            for group in (*top.glob(f"*.slice/{unit}"), *top.glob(f"*.slice/*.slice/{unit}")):
-                for folder, _, _ in os.walk(group):
-                    with contextlib.suppress(OSError):
-                        pids.update(map(int, Path(folder, "cgroup.procs").read_text().split()))
-    return pids - {0, 1}
+class UnitGroups:
+    """The control groups of some units, which list their processes without a look at all others."""
+
+    def __init__(self, units: Iterable[str]):
+        self._units, self._tops, self._lists = list(units), _hierarchies(), set[Path]()
+        self.refresh()
+
+    def refresh(self) -> None:
+        """Look for new groups. Those of a unit that is down are expected in their usual place."""
+        for top in self._tops:
+            for unit in self._units:
+                self._lists.add(top / "system.slice" / unit / "cgroup.procs")
+                for group in (*top.glob(f"*.slice/{unit}"), *top.glob(f"*.slice/*.slice/{unit}")):
+                    self._lists.update(Path(folder, "cgroup.procs") for folder, _, _ in os.walk(group))
+
+    def pids(self) -> set[int]:
+        """Return the PIDs in the groups."""
+        pids: set[int] = set()
+        for path in self._lists:
+            with contextlib.suppress(OSError), path.open("rb", 0) as file:
+                pids.update(map(int, file.read().split()))
+        return pids - {0, 1}
 
 
 def _hierarchies() -> list[Path]:

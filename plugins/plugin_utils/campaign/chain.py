@@ -90,5 +90,5 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         or any(one.verdict == "unknown" for one in results.exits)
         or any(entry.get("event") == "error" for entry in records.ledger)
         or any(map(may_not_have_ended, results.faults))
-        or any(fault.kind.corrupts_data(fault.params) for fault in plan.faults)
+        or any(fault.kind.needs_reset(fault.params) for fault in plan.faults)
     )

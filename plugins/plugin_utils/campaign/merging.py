@@ -15,6 +15,7 @@ from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
 from ..strategy.limits import MOST
+from ..strategy.sweep_results import SweepResults
 from ..strategy.totals import Totals
 from .beginning import differences
 from .publish import publish, report_episode
@@ -112,6 +113,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "budget_s": max(shard.budget_s for shard in shards),
         "spent_s": max(shard.spent_s for shard in shards),
         "totals": sum((shard.totals for shard in shards), Totals()),
+        "sweep": SweepResults.merged([shard.sweep for shard in shards]),
         "findings": simplest_of_each_kind(findings),
         "hangs": [hang for shard in shards for hang in shard.hangs][:MOST_ITEMS],
         "explained_hangs": min(sum(shard.explained_hangs for shard in shards), MOST),

@@ -93,8 +93,7 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     mark = MARKS[summary.verdict].split()[0]
     yield f"## {mark} {VERDICT_WORDS[summary.verdict]}: search of {plain(summary.title)}"
     yield f"**{plain(words.sentence(summary))}**"
-    void = [f"void: {words.void_words(summary)}"] * bool(summary.totals.void)
-    yield bullets([words.headline(summary), *void, *words.remarks(summary), *words.notes(summary)])
+    yield bullets([*words.progress(summary), *words.remarks(summary), *words.notes(summary)])
     if summary.hangs:
         yield "### Hangs"
         yield bullets([f"{each.plan}: {each.words} {words.hang_advice(each)}" for each in summary.hangs])

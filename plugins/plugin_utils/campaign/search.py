@@ -10,10 +10,12 @@ from pathlib import Path
 
 from ...module_utils.words import counted
 from ..report.words import took
+from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.outcome import Outcome, title_of
+from ..strategy.scenes import Scenes
 from ..strategy.space import Space
 from . import journal, resuming, words
 from .episode import LabUnusable
@@ -59,18 +61,19 @@ class Search:
         self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
         self._summary.explained_hangs = self._campaign.explained_hangs
         self._summary.timing = self._campaign.space.timing
+        self._summary.sweep = self._campaign.sweep.results
         self._summary.write(self._folder)
 
     def _begin(self) -> None:
         space, summary = self._campaign.space, self._summary
-        if summary.variants not in ([], list(space.choices)):
-            given = f"given a cluster that now supports {', '.join(space.choices)}"
+        if summary.variants not in ([], space.variants):
+            given = f"given a cluster that now supports {', '.join(space.variants)}"
             raise space.subject.source.refused([f"resume: {given}; allowed: {', '.join(summary.variants)}"])
         ends_s = [each.at_s for each in resuming.restore(self._campaign, summary.inherited, self._folder)]
         journal.prepare(self._folder)
         # The budget starts now: checking slow hosts can take minutes.
         self._began_s = time.monotonic() - max([summary.inherited.spent_s, *ends_s])
-        summary.variants, summary.notes = list(space.choices), [*notes_of(space), *words.inherited(summary)]
+        summary.variants, summary.notes = space.variants, [*notes_of(space), *words.inherited(summary)]
         summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
         summary.workloads, summary.measured = list(space.subject.workloads), self._campaign.measuring.words
         self._save()
@@ -125,10 +128,7 @@ class Search:
         summary = self._summary
         summary.spent_s = self._spent_s()
         lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {counted(labs, 'lab')}"]
-        lines += [
-            words.headline(summary),
-            *[f"void: {words.void_words(summary)}"] * bool(summary.totals.void),
-        ]
+        lines += words.progress(summary)
         lines += [
             f"{slug(title_of(each.kind))}: {each.stage}, {counted(len(each.plan.faults), 'fault')}"
             for each in self._campaign.findings.values()
@@ -139,7 +139,7 @@ class Search:
 
 def minimum_words(space: Space, summary: Summary) -> str:
     """Return what a pass needs."""
-    count = len(space.choices)
+    count = len(space.variants)
     variants = f"{variants_needed(summary.min_episodes, count)} of {counted(count, 'variant')}"
     return f"A pass needs {counted(summary.min_episodes, 'judged episode')}, with {variants}."
 
@@ -148,5 +148,9 @@ def notes_of(space: Space) -> list[str]:
     """Return what a search changes in its scenario, and what it draws."""
     load = f"{space.short_ms / 1000:g} s of load and " * bool(space.pace.episode_ms)
     most = counted(space.subject.search.max_faults, "fault")
-    drawn = f"An episode has {load}up to {most}: {', '.join(space.choices)}."
+    drawn = f"An episode has {load}up to {most}: {', '.join(space.variants)}."
+    if any(Scenes(space).groups()):
+        drawn += (
+            f" Crash points get {100 * (space.subject.search.crash_points or SWEEPING):g} % of the searching."
+        )
     return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]

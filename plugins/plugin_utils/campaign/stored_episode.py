@@ -40,8 +40,9 @@ class StoredFault(BaseModel):
     def drawn(self, space: Space) -> Drawn:
         """Return the fault at the level that has its values; raises LookupError if the space has none."""
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
+        own = tuple((key, self.parameters[key]) for key, _value in space.sample(self.variant).faults[0].own)
         for level in range(len(space.choices[self.variant].variant.levels)):
-            fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst)
+            fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, own)
             if self.parameters.items() <= StoredFault.of(fault, space).parameters.items():
                 return fault
         raise LookupError(self.variant)
@@ -53,7 +54,7 @@ class StoredPlan(BaseModel):
     duration_ms: int
     faults: list[StoredFault]
     default_timers: bool = False
-    load: dict[str, int | str] = {}
+    load: dict[str, bool | int | str] = {}
 
     @classmethod
     def of(cls, plan: FaultPlan, space: Space) -> StoredPlan:

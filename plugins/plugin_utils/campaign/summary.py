@@ -31,6 +31,7 @@ from ..strategy.loads import load_words
 from ..strategy.outcome import title_of
 from ..strategy.space import Space
 from ..strategy.statistics import ALPHA, Tally, chance_of_gap
+from ..strategy.sweep_results import SweepResults
 from ..strategy.timing import Timing
 from ..strategy.totals import Totals
 from ..version import VERSION
@@ -179,6 +180,7 @@ class Summary(BaseModel):
     not_drawn: str = ""
     notes: list[str] = []
     totals: Totals = Totals()
+    sweep: SweepResults = SweepResults()
     findings: Annotated[list[Certificate], Field(max_length=MOST_ITEMS)] = []
     hangs: Annotated[list[OpenHang], Field(max_length=MOST_ITEMS)] = []
     explained_hangs: Count = 0

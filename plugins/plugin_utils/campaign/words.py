@@ -23,13 +23,19 @@ Row = tuple[str, str]
 def headline(summary: Summary) -> str:
     """Return the episodes, their rate and their coverage in one line."""
     totals, variants = summary.totals, len(summary.variants)
-    further = totals.episodes - totals.searched
+    further = totals.episodes - totals.searched - totals.unreached
     line = f"{counted(totals.searched, 'episode')} searched, {totals.void.total():,} void"
     line += f", {further:,} {further_words(summary)}" if further else ""
     spent_s = summary.spent_s - summary.inherited.spent_s
     line += f"; {round(totals.episodes * 3600 / max(spent_s, 1), -1):,.0f} an hour"
     pairs = f"; {len(totals.pairs)} of {counted(variants * (variants + 1) // 2, 'pair')} of faults tried"
     return line + (pairs if summary.max_faults > 1 else "")
+
+
+def progress(summary: Summary) -> list[str]:
+    """Return the lines on the episodes, the void ones and the crash points."""
+    void = f"void: {void_words(summary)}" * bool(summary.totals.void)
+    return [line for line in (headline(summary), void, summary.sweep.headline) if line]
 
 
 def further_words(summary: Summary) -> str:
@@ -145,6 +151,7 @@ def remarks(summary: Summary) -> Iterator[str]:
         if untried := [*summary.untried, *(each for each in summary.workloads if not totals.workloads[each])]:
             yield f"Not in any judged episode: {', '.join(untried)}."
         yield from filter(None, [summary.not_drawn])
+        yield from summary.sweep.gaps()
         if totals.unchecked:
             yield (
                 f"In {counted(totals.unchecked, 'episode')}, the recovery of some nodes was not checked, "
@@ -231,7 +238,7 @@ def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
 def terminal_text(summary: Summary, folder: str) -> str:
     """Return the results for a terminal."""
     parts = [
-        headline(summary) + (f"\nvoid: {void_words(summary)}" if summary.totals.void else ""),
+        "\n".join(progress(summary)),
         *(finding_text(each, summary, folder) for each in summary.findings),
         *(hang_text(each, folder) for each in summary.hangs[:SHOWN_HANGS]),
         "\n".join(

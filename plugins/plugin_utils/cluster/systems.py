@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -30,6 +29,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, parse_model
 from ..records.exit_rules import AllowedCrash, ExitRules
 from . import image_system
+from .actions import AnyAction, CommandLine
 from .client_files import file_problems, files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
 from .metrics_path import checked_path
@@ -40,14 +40,6 @@ from .system_warnings import system_warnings
 ROLES_DIR = ROLES.resolve()
 GALLERY_DIR = ROLES_DIR.with_name("gallery")
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
-
-
-def _command(text: str) -> str:
-    try:
-        shlex.split(text)
-    except ValueError as error:
-        raise ValueError(f"given {quoted(text)}; allowed: a command ({error})") from None
-    return text
 
 
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
@@ -99,7 +91,8 @@ class System(HandWritten):
     self_contained: bool = False
     reset: list[ResetStep] = Field(default=[])
     chain_episodes: bool = False
-    recovery_step: Annotated[str, AfterValidator(_command)] = ""
+    recovery_step: CommandLine = ""
+    actions: Annotated[dict[Name, AnyAction], Field(max_length=20)] = Field(default={})
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
     promises: dict[WorkloadName, str | None] = Field(default={})
@@ -167,6 +160,16 @@ class System(HandWritten):
     def _something_to_kill(self) -> System:
         if KILL in self.reset and not self.units:
             raise ValueError(f"reset: given {KILL}, but no units; allowed: {KILL} with at least one unit")
+        return self
+
+    @model_validator(mode="after")
+    def _possible_actions(self) -> System:
+        operations = self.client.described if self.client else {}
+        for name, action in self.actions.items():
+            if action.operation and operations and action.operation not in operations:
+                raise ValueError(f"actions.{name}.operation: {not_allowed(action.operation, operations)}")
+            if action.in_container and not (self.container or self.compose):
+                raise ValueError(f"actions.{name}.in_container: given for a role; allowed: for an image")
         return self
 
     @model_validator(mode="after")

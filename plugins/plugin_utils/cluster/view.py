@@ -83,6 +83,9 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         allow_outages=bool(first.get("testbed_allow_outages")),
         volatile=[system for system, each in descriptions.items() if not each.durable],
         with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
+        actions={
+            system: each.model_dump(include={"actions"})["actions"] for system, each in descriptions.items()
+        },
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],
     )
 

@@ -141,6 +141,7 @@ def _unexcused(plan: Plan, node: str, exits: Sequence[Exit], entries: Sequence[E
             period
             for kind, program, period in faults
             if any(kind.excuses_exit(program, name) for name in (one.unit, one.id))
+            and _signal(one) not in kind.inexcusable_signals(program)
         ]
         if not one.asked and not any(from_s <= one.at_s <= to_s for from_s, to_s in (*steps, *periods)):
             yield one

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
+from ..inputs.printable import printable
 from ..records.ledger_entry import Entry, joined, number, total
 from .fault_timing import start_of
 from .node_acts import ACT_S, EDGE_S, NodeActs
@@ -108,6 +109,8 @@ def _lacks_effect(node: NodeActs, held: Sequence[Entry]) -> list[str]:
     """Return what is missing from the evidence of the effect, by its `evidence_kind` (see fault.py)."""
     seen = [entry for entry in held if entry.get("effective") is True]
     kind = (node.first("check") or {}).get("evidence_kind")
+    if not seen and (missed := held[-1].get("missed")):
+        return [] if node.may_miss else [printable(missed)]
     if not seen:
         return ["its effect was not observed"]
     if kind == "sum" and held[-1] is not seen[-1]:  # the last one covers the longest time
@@ -131,8 +134,8 @@ def _lacks_blocked(node: NodeActs, held: Sequence[Entry]) -> list[str]:
     counts = [(number(entry.get("t_s"), 0.0), _blocked_so_far(entry)) for entry in held]
     grew_s = [
         time_s
-        for (_, before), (time_s, after) in pairwise([(node.start_s, 0.0), *counts])
-        if after not in (before, 0)  # a boot resets the counters
+        for (before_s, before), (time_s, after) in pairwise([(node.start_s, 0.0), *counts])
+        if after and (after != before or _off_s(node, before_s, time_s))  # a boot resets the counters
     ]
     if not grew_s:
         lacks.append("it blocked no packet and no probe")

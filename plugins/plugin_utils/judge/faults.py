@@ -15,6 +15,7 @@ from dataclasses import replace
 
 from ...module_utils.fault import UNIT
 from ...module_utils.run_clock import iso
+from ..inputs.printable import printable
 from ..records.ledger_entry import Entry, number, since
 from ..records.plan import Plan, PlannedFault
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
@@ -22,6 +23,9 @@ from .boots import across_boots, cut_as_planned
 from .fault_proof import lacks_of
 from .fault_timing import late_ms, swaps
 from .node_acts import EDGE_S, NodeActs
+
+UNSETTLED_S = 10.0
+"""Seconds after a fault in which a system may still refuse an operator's action."""
 
 
 def fault_results(plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None) -> list[JudgedFault]:
@@ -103,6 +107,7 @@ def _beside_others(
     needed = fault.kind.probe_needs
     boots = [acts for other in others if other.kind.boots(other.params) for acts in acts_of[other.id]]
     silencers = [acts for other in others if needed in other.kind.disables for acts in acts_of[other.id]]
+    disturbing = [acts for other in others if other.kind.disturbs(other.params) for acts in acts_of[other.id]]
     own = across_boots(acts_of[fault.id], boots, ledger) if fault.kind.restored_at_boot else acts_of[fault.id]
     # A server that needed the operator's step could not pass a probe before it.
     steps = [
@@ -115,11 +120,30 @@ def _beside_others(
                 *(held_s for acts in silencers if acts.node in node.asked and (held_s := acts.held_s())),
                 *steps,
             ),
+            may_miss=fault.kind.may_be_refused and _is_disturbed(node, disturbing),
         )
         for node in own
     ]
     alike = [acts for other in others if other.type == fault.type for acts in acts_of[other.id]]
     return [_ended_behind(node, alike) for node in beside]
+
+
+def _is_disturbed(node: NodeActs, disturbing: Sequence[NodeActs]) -> bool:
+    """Whether one of some other faults took effect during this one, or shortly before."""
+    spans_s = (acts.held_s() for acts in disturbing if "missed" not in acts.tally()["figures"])
+    return any(
+        from_s < node.end_s and node.start_s < to_s + UNSETTLED_S for from_s, to_s in filter(None, spans_s)
+    )
+
+
+def fault_notes(faults: Sequence[JudgedFault]) -> Iterator[str]:
+    """Yield the notes in the evidence, and the refusals that another fault excuses."""
+    for fault in faults:
+        for name, node in fault.evidence.nodes.items():
+            if note := node.figures.get("note"):
+                yield f"Fault {fault.id} on {name}: {printable(note)}."
+            if node.proved and (missed := node.figures.get("missed")):
+                yield f"Fault {fault.id} on {name}: {printable(missed)}. Another fault can explain that."
 
 
 def _ended_behind(node: NodeActs, alike: Sequence[NodeActs]) -> NodeActs:

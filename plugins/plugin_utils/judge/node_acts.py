@@ -43,6 +43,8 @@ class NodeActs:
     lasts_until_reverted: bool = False
     off: tuple[tuple[float, float], ...] = ()
     """When a planned boot kept the node from recording evidence of a fault that the boot then restored."""
+    may_miss: bool = False
+    """Whether another fault can explain that the system refused this one."""
 
     def excused(self, at_s: float) -> bool:
         """Whether another fault explains why no probe passed between the end of this one and ``at_s``."""

@@ -29,7 +29,7 @@ from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
 from .earlier_keys import chain_notes, earlier_checks
 from .expectation import expected_notes, with_expectation
-from .faults import fault_results
+from .faults import fault_notes, fault_results
 from .limit import load_steps
 from .load_proof import fault_load_problems, late_seconds, load_problems, load_results, overloaded, shortened
 from .machine import full_processors, machine_load, starvation
@@ -145,7 +145,7 @@ def decide(
             *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
             *(one.reason for one in exits if one.verdict == "pass"),
             *(one.reason for one in recovery if one.verdict == "pass"),
-            *(full_processors(machine) if failures else ()),
+            *fault_notes(faults), *(full_processors(machine) if failures else ()),
         ],
     )  # fmt: skip
 

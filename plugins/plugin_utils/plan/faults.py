@@ -8,6 +8,7 @@ import math
 import random
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import Any
 
 from ...module_utils.fault import ClusterView, Targets, fault_class
@@ -55,15 +56,32 @@ def _repeated(
     place: int, times: Sequence[Span], scenario: Scenario, cluster: ClusterView, earlier: Sequence[Entry]
 ) -> list[Entry]:
     """Return one fault for each repetition of a condition; raises ValueError."""
-    condition = scenario.conditions[place]
+    condition = scenario.conditions[place].resolved(cluster, scenario.system)
     name = own_id(place, condition)
     planned: list[Entry] = []
     for repeat, span_s in enumerate(times, 1):
         fault_id = name if condition.count is None else f"{name}-{repeat}"
         draw = random.Random(sub_seed(scenario.seed, f"fault/{fault_id}"))
-        beside = _down_between([*earlier, *planned], span_s[0], span_s[1] + BOOT_S)
-        planned.append(_fault(fault_id, span_s, condition, scenario.system, cluster, draw, beside))
+        for suffix, own_s, own in _turns(span_s, condition, scenario.system, cluster, draw):
+            beside = _down_between([*earlier, *planned], own_s[0], own_s[1] + BOOT_S)
+            planned.append(_fault(fault_id + suffix, own_s, own, scenario.system, cluster, draw, beside))
     return planned
+
+
+def _turns(
+    span_s: Span, condition: Condition, system: str, cluster: ClusterView, draw: random.Random
+) -> Iterator[tuple[str, Span, Condition]]:
+    """Yield a condition whole, or each node's turn with the end of its id; raises ValueError."""
+    if not condition.kind.takes_turns(condition.params) or condition.nodes == "leader":
+        yield "", span_s, condition
+        return
+    if condition.when or condition.until or condition.nodes == "followers":
+        raise ValueError("nodes: given with a state of the system; allowed: without, as the nodes take turns")
+    nodes = _chosen(condition, system, cluster, draw, set())
+    edges_s = [round(span_s[0] + (span_s[1] - span_s[0]) * i / len(nodes), 3) for i in range(len(nodes) + 1)]
+    for node, own_s in zip(nodes, pairwise(edges_s), strict=True):
+        own = condition.model_copy(update={"nodes": [node], "affected_percentage": None})
+        yield f"-{node}" * (len(nodes) > 1), own_s, own
 
 
 def _fault(

@@ -25,7 +25,7 @@ def unused_parts(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     yield from (
         f"workload.{line}" for line in (*_of_load(scenario, cluster), *_of_clients(scenario, cluster))
     )
-    yield from _of_conditions(scenario)
+    yield from _of_conditions(scenario, cluster)
     yield from _of_abort_conditions(scenario, cluster)
     yield from _of_criteria(scenario, cluster)
 
@@ -68,11 +68,12 @@ def _of_options(options: Mapping[str, Any], scenario: Scenario, cluster: Cluster
         yield from (line for line in lines if line.startswith(tuple(changed)))
 
 
-def _of_conditions(scenario: Scenario) -> Iterator[str]:
+def _of_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     if "recovery_window" in scenario.model_fields_set and not scenario.conditions:
         yield no_effect("recovery_window", "there is no fault to recover from")
     for i, condition in enumerate(scenario.conditions):
-        if condition.max_down is not None and not condition.kind.takes_down(condition.params):
+        params = condition.resolved(cluster, scenario.system).params
+        if condition.max_down is not None and not condition.kind.takes_down(params):
             yield no_effect(f"conditions[{i}].max_down", "this fault takes no node down")
 
 

@@ -8,6 +8,7 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.tracing.points import MOST_POINTS
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
@@ -28,6 +29,7 @@ def verdict_table(results: Results) -> str:
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
     reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results), *_order(results)]
+    reasons += _points(results)
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
     room = MAX_LINES - len(reasons) - 2
@@ -93,6 +95,17 @@ def _errors(results: Results) -> list[str]:
     counted = ", ".join(f"{one.f}: {one.error} ({one.count})" for one in errors[:ERRORS])
     more = f", and {len(errors) - ERRORS} more" if len(errors) > ERRORS else ""
     return [f"errors  {counted}{more}", *results.load.traceback[-TRACEBACK_LINES:]]
+
+
+def _points(results: Results) -> list[str]:
+    """Return a line for each crash point that a trace has listed."""
+    return [
+        printable(f"point   {name}: {point} ({count})")
+        for fault in results.faults
+        for name, node in fault.evidence.nodes.items()
+        if node.proved and isinstance(points := node.figures.get("points"), dict)
+        for point, count in list(points.items())[:MOST_POINTS]
+    ]
 
 
 def _notes(results: Results) -> list[str]:

@@ -97,6 +97,8 @@ def settings_words(settings: Settings) -> list[str]:
 
 
 def _name(name: str) -> str:
+    if " " in name:  # it is in words already, as a crash point is
+        return name
     for ending in ("_ms", "_s"):
         name = name.removesuffix(ending)
     return name.replace("_", " ")

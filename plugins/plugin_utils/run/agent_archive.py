@@ -21,7 +21,18 @@ from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]
 NAMESPACE = PurePosixPath("ansible_collections/foundation/testbed")
-PACKAGES = ("agent", "faults", "linux", "load", "monitor", "oci", "packets", "topology", "workloads")
+PACKAGES = (
+    "agent",
+    "faults",
+    "linux",
+    "load",
+    "monitor",
+    "oci",
+    "packets",
+    "topology",
+    "tracing",
+    "workloads",
+)
 # Installs the archive from standard input.
 INSTALL = 'file=$(mktemp) && cat > "$file" && python3 "$file" install; status=$?; rm -f "$file"; exit $status'
 IMPORTS_CONTROLLER = re.compile(rb"^(?:from|import) \S*\.plugin_utils\b", re.MULTILINE)

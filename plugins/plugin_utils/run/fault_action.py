@@ -89,6 +89,11 @@ def own_program(
     condition = parse_model(Condition, {"type": kind, **times, **params}, source)
     draw = random.Random(sub_seed(common.seed, f"fault/{common.id}"))
     try:
+        condition = condition.resolved(cluster, next(iter(cluster.systems.get(host, ())), ""))
+        if condition.kind.takes_turns(condition.params) and len(chosen) > 1:
+            raise ValueError(
+                f"hosts: given {len(chosen)}; allowed: one, as only a scenario lets them take turns"
+            )
         programs = condition.kind.plan(condition.params, Targets(chosen, cluster, draw))
         if condition.kind.takes_down(condition.params):
             at_most(cluster.max_down if common.max_down is None else common.max_down, programs, "hosts")

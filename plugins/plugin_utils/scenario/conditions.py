@@ -23,7 +23,7 @@ from pydantic import (
     model_validator,
 )
 
-from ...module_utils.fault import Fault, fault_class, fault_id, fault_kinds
+from ...module_utils.fault import ClusterView, Fault, fault_class, fault_id, fault_kinds
 from ...module_utils.values import not_allowed, parse_duration, quoted, read_parameters, schema_of
 from ..inputs.fields import Duration, FaultDuration, Figure, Instant, Percentage, given_keys, scalar
 from ..inputs.hand_written import HandWritten
@@ -203,6 +203,12 @@ class Condition(HandWritten):
     def params(self) -> dict[str, Any]:
         """The parsed parameters of the fault type, with defaults."""
         return self._params
+
+    def resolved(self, cluster: ClusterView, system: str = "") -> Condition:
+        """Return the condition with the parameters that the cluster adds; raises ValueError."""
+        resolved = self.model_copy()
+        resolved._params = self.kind.resolve(self.params, cluster, system)
+        return resolved
 
     @property
     def at_s(self) -> float:

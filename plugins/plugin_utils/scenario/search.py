@@ -4,26 +4,43 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Mapping
 from typing import Annotated, Any, Literal
 
 from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
 
 from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.quantities import percent
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
-from ...module_utils.values import not_allowed
+from ...module_utils.values import flag, not_allowed, quoted
 from ..inputs.fields import Duration
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, as_duration, problems_of
 from .conditions import Condition, shared_keys
 
 SHORTEST_EPISODE_S, LONGEST_EPISODE_S = 1.0, 3600.0
+SWEEPING = 0.4
+"""The share of the searching that goes to crash points by default."""
 
 
 def fault_names() -> list[str]:
     """Return the fault types that a search can draw, and their variants."""
-    variants = {kind: [each.name for each in fault_class(kind).variants] for kind in fault_kinds()}
-    return [name for kind, names in variants.items() if names for name in (kind, *names)]
+    variants = {
+        kind: [each.name for each in fault_class(kind).variants if not each.in_sweep]
+        for kind in fault_kinds()
+    }
+    kinds = (kind for kind, names in variants.items() if names or "variants_for" in vars(fault_class(kind)))
+    return [name for kind in kinds for name in (kind, *variants[kind])]
+
+
+def _share(given: Any) -> float | None:
+    with contextlib.suppress(ValueError):
+        return None if given is None else SWEEPING * flag(given)
+    share = percent(given)
+    if share is None or not 0 <= share <= 100:
+        raise ValueError(f"given {quoted(given)}; allowed: true, false, or a share such as 80%")
+    return share / 100
 
 
 def _fault(given: Any) -> str | dict[str, Any]:
@@ -67,6 +84,11 @@ class Search(HandWritten):
     )
     episode: Duration | None = Field(
         default=None, description="Duration of the load; by default as the measured system needs."
+    )
+    crash_points: Annotated[
+        float | None, PlainValidator(_share), WithJsonSchema({"type": ["boolean", "string"]})
+    ] = Field(
+        default=None, description="Whether to sweep the crash points, or the sweep's share, such as 80%."
     )
 
     @model_validator(mode="after")

@@ -35,7 +35,7 @@ class Budget:
 
     def __init__(self) -> None:
         self._overheads_s = deque([OVERHEAD_S], maxlen=RECENT)
-        self._spent_s = self._measuring_s = self._owed_s = 0.0
+        self._spent_s = self._measuring_s = self._owed_s = self._searching_s = self._sweeping_s = 0.0
 
     def record(self, episode: Episode, has_work: bool) -> None:
         """Count an episode; `has_work` is whether a finding was waiting for runs."""
@@ -43,6 +43,8 @@ class Budget:
             self._overheads_s.append(max(episode.took_s - episode.plan.duration_ms / 1000, 0.0))
         took_s = episode.took_s or self.cost_s(episode.plan)
         self._spent_s += took_s
+        self._searching_s += took_s * episode.trial.searches
+        self._sweeping_s += took_s * (episode.trial.purpose == "sweep")
         if episode.trial.purpose == "measure":  # the first one may also have deployed the system
             self._measuring_s += min(took_s, self.cost_s(episode.plan))
         self._owed_s = (self._owed_s + _owed_s(episode.trial, took_s)) * has_work
@@ -58,6 +60,11 @@ class Budget:
     def owes_search(self, running: Sequence[Trial]) -> bool:
         """Return whether searching has had less than its share, counting the trials that are running."""
         return self._owed_s + sum(_owed_s(each, self.cost_s(each.plan)) for each in running) > 0
+
+    def owes_sweep(self, share: float, running: Sequence[FaultPlan]) -> bool:
+        """Return whether the sweep is within its share of the searching, counting its running plans."""
+        running_s = sum(map(self.cost_s, running))
+        return self._sweeping_s + running_s <= share * (self._searching_s + running_s)
 
     def next_trial(
         self, findings: Collection[Finding], running: Counter[Trial], left_s: float

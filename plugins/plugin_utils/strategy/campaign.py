@@ -10,9 +10,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from copy import copy
+from functools import cached_property
 from typing import Any
 
 from ..inputs.seeds import sub_seed
+from ..scenario.search import SWEEPING
 from .budget import Budget
 from .chains import Chains, replays
 from .confirming import CONFIRMING_RUNS
@@ -23,8 +25,9 @@ from .finding import Finding
 from .hangs import MOST_REPLAYED, Hang, HungPlan
 from .measuring import Measuring
 from .opening import opening_name, opening_plans
-from .outcome import NO_ANSWER
+from .outcome import NO_ANSWER, UNREACHED
 from .space import Space
+from .sweep import Sweep
 from .totals import Totals
 from .trial import Episode, Trial
 
@@ -36,7 +39,7 @@ class Campaign:
         self.space, self.totals = copy(space), Totals()  # measuring changes the space
         self.measuring, self._budget, self._chains = Measuring(self.space), Budget(), Chains()
         self.findings: dict[str, Finding] = {}
-        self._number, (self._round, self._shards) = 0, shard
+        self._number, self._shard, (self._round, self._shards) = 0, shard, shard
         self.seen_again = dict.fromkeys(certified, 0)
         """By kind, the failures that need no work, as another release has `certified` them."""
         self._unfinished: Mapping[str, FaultPlan] = {}
@@ -56,6 +59,7 @@ class Campaign:
             or self._measure(trials, left_s)
             or self._work_on_findings(trials, left_s)
             or self._try_a_single_fault(trials)
+            or self._sweep(trials)
             or self._search(running)
         )
 
@@ -95,6 +99,19 @@ class Campaign:
         )
         return self._episode(next(trials, None))
 
+    @cached_property
+    def sweep(self) -> Sweep:
+        """The sweep, which is made only after the hosts have said which variants they support."""
+        return Sweep(self.space, self._shard)
+
+    def _sweep(self, running: Counter[Trial]) -> Episode | None:
+        plans = [trial.plan for trial in running if trial.purpose == "sweep"]
+        is_owed = self._budget.owes_sweep(self.space.subject.search.crash_points or SWEEPING, plans)
+        if not is_owed or any(trial.purpose == "measure" for trial in running):
+            return None
+        plan = self.sweep.next_plan(plans)
+        return self._episode(Trial("sweep", plan) if plan else None)
+
     def _search(self, running: Sequence[Episode]) -> Episode:
         own, self._round = self._round, self._round + self._shards
         seed = sub_seed(self.space.subject.parsed.seed, f"round/{own}") % 10**9
@@ -110,7 +127,7 @@ class Campaign:
         if self.findings or self.totals.searched < FREE_EPISODES:
             return ""
         drawn = {fault.variant for each in running for fault in each.plan.faults}
-        names = (name for name in self.space.choices if not self.totals.proved[name] and name not in drawn)
+        names = (name for name in self.space.variants if not self.totals.proved[name] and name not in drawn)
         hopeful = (name for name in names if self._attempts[name] < MOST_ATTEMPTS)
         return min(hopeful, key=self._attempts.__getitem__, default="")
 
@@ -131,20 +148,25 @@ class Campaign:
     def record(self, episode: Episode) -> None:
         """Take the outcome of an episode."""
         trial, outcome, chain = episode.trial, episode.outcome, self._chains.record(episode)
-        self.totals.count(chain, self.space.subject)
+        self.totals.count(chain, self.space)
         self._budget.record(episode, any(any(each.wanted()) for each in self.findings.values()))
         self.skip(episode.number, episode.round)
         if trial.purpose == "measure":
             self.measuring.record(trial.plan, outcome)
         if trial.purpose == "single":
             self._singles.add(opening_name(trial.plan))
+        if trial.purpose == "sweep":
+            self.sweep.record(trial.plan, outcome)
         if trial.purpose == "retry":
             self._retried[trial] += 1
-        if trial.searches:
+        if trial.searches and trial.purpose != "sweep":
             self._attempts.update({fault.variant for fault in episode.plan.faults})
         self._follow_hang(chain)
         if trial.kind:
-            self.findings[trial.kind].record(trial, outcome.shows(trial.kind))
+            failed = outcome.shows(trial.kind)
+            if outcome.void == UNREACHED and trial.purpose != "timers":
+                failed = bool(failed)  # or nothing could show that an action is needed to reach a point
+            self.findings[trial.kind].record(trial, failed)
         for kind in outcome.failures:
             self._note_failure(kind, chain)
         for kind, sentence in (outcome.also | outcome.failures).items():

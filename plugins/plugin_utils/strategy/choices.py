@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.fault import ClusterView, fault_class, fault_kinds
 from ...module_utils.fault_variant import OFTEN, Variant
 from ...module_utils.words import plain
 from ..scenario.conditions import FaultClass
@@ -29,49 +29,69 @@ class Choice:
         return fault_class(self.type)
 
 
-def choices_for(search: Search, providers: set[str]) -> dict[str, Choice]:
-    """Return the choices by name."""
+def choices_for(search: Search, cluster: ClusterView, system: str, providers: set[str]) -> dict[str, Choice]:
+    """Return the choices by name, including those of the sweep; raises ValueError."""
+    every = [
+        Choice(kind, each)
+        for kind in fault_kinds()
+        for each in fault_class(kind).variants_for(cluster, system)
+    ]
     defaults = (
         each
-        for each in _all_choices()
+        for each in every
         if each.variant.chance and providers <= set(each.variant.providers or providers)
     )
-    return {each.variant.name: each for each in _asked(search) or defaults}
+    key = "search.crash_points" * bool(search.crash_points)
+    swept = [
+        replace(each, key=key) for each in every if each.variant.in_sweep and not unswept(search, providers)
+    ]
+    return {each.variant.name: each for each in (*(_asked(search, every) or defaults), *swept)}
+
+
+def unswept(search: Search, providers: set[str]) -> str:
+    """Return why a search has no sweep; empty if it has one."""
+    if search.crash_points is not None:
+        return "" if search.crash_points else "search.crash_points is off"
+    if "baremetal" in providers:
+        return "on existing hosts only with search.crash_points"
+    return "beside search.faults or episode only with search.crash_points" * bool(
+        search.faults or search.episode
+    )
 
 
 def weaker_names(variant: Variant) -> Iterator[str]:
     """Yield the names of the variants that are weaker than one, from the next to the weakest."""
-    by_name = {each.variant.name: each.variant for each in _all_choices()}
+    by_name = {each.name: each for kind in fault_kinds() for each in fault_class(kind).variants}
     while variant.weaker:
         yield variant.weaker
         variant = by_name[variant.weaker]
 
 
-def _all_choices() -> Iterator[Choice]:
-    return (Choice(kind, variant) for kind in fault_kinds() for variant in fault_class(kind).variants)
-
-
-def _asked(search: Search) -> list[Choice]:
+def _asked(search: Search, every: Sequence[Choice]) -> list[Choice]:
     """Return the choices in the scenario's `faults`; a variant that is named is drawn often."""
     choices = []
     for place, given in sorted(enumerate(search.faults), key=lambda item: item[1] not in fault_kinds()):
         key = f"search.faults[{place}]"
         if not isinstance(given, str):
-            choices.append(Choice(given["type"], _exact(given, place + 1), key))
-        for each in (each for each in _all_choices() if given in (each.type, each.variant.name)):
+            variants = [each.variant for each in every if each.type == given["type"]]
+            choices.append(Choice(given["type"], _exact(given, place + 1, variants), key))
+            continue
+        if not (named := [each for each in every if given in (each.type, each.variant.name)]):
+            raise ValueError(f"{key}: given {given}, of which system.yml has none; allowed: other faults")
+        for each in named:
             chance = (given == each.type and each.variant.chance) or OFTEN
             choices.append(Choice(each.type, replace(each.variant, chance=chance), key))
     return choices
 
 
-def _exact(given: Mapping[str, Any], number: int) -> Variant:
+def _exact(given: Mapping[str, Any], number: int, variants: Sequence[Variant]) -> Variant:
     """Return the variant of a fault whose parameters the user has written."""
     kind, params = fault_class(given["type"]), {key: given[key] for key in given if key != "type"}
     described = plain(params).replace("{", "{{").replace("}", "}}")
-    alike = [
-        each for each in kind.variants if next(iter(each.levels[0].items()), None) in list(params.items())
-    ]
-    alike = alike or list(kind.variants)
+    alike = [each for each in variants if next(iter(each.levels[0].items()), None) in list(params.items())]
+    if alike and alike[0].is_action:
+        return replace(alike[0], chance=OFTEN)
+    alike = [each for each in alike or variants if each.fewest_members < 3 and not each.in_sweep]
     all_members = kind.names_nodes(params) or kind.divides_nodes(params)
     return Variant(
         f"{given['type'].replace('_', '-')}{number}",

@@ -8,7 +8,9 @@ import math
 from collections.abc import Iterator
 
 from ...module_utils.fault import fault_class, fault_kinds
-from .space import Space
+from ..scenario.search import fault_names
+from .choices import unswept
+from .space import SWEEP, Space
 
 MIN_EPISODES, MOST_MIN_EPISODES = 20, 10**6
 """The judged episodes that a pass needs by default, and the most that can be asked for."""
@@ -38,12 +40,15 @@ def not_drawn(space: Space) -> str:
 
 
 def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
+    if reason := unswept(space.subject.search, space.providers):
+        yield SWEEP, reason
     for kind in fault_kinds():
-        variants = fault_class(kind).variants
+        variants = fault_class(kind).variants_for(space.cluster, space.subject.parsed.system)
         if not variants and all(each.type != kind for each in space.choices.values()):
-            yield kind, "drawn only with your own parameters in search.faults"
+            own = "drawn only with your own parameters in search.faults"
+            yield kind, "system.yml declares none" if kind in fault_names() else own
         for variant in variants:
-            if variant.name in space.choices or variant.name in space.left_out:
+            if variant.in_sweep or variant.name in space.choices or variant.name in space.left_out:
                 continue
             if space.subject.search.faults:
                 yield variant.name, "not in search.faults"

@@ -37,8 +37,8 @@ def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
     for _round in range(100):
         names = [
             name
-            for name, choice in space.choices.items()
-            if (name == only if only else dice.random() < choice.variant.chance)
+            for name in space.variants
+            if (name == only if only else dice.random() < space.choices[name].variant.chance)
         ]
         count = 1 if only else max(dice.randint(1, space.subject.search.max_faults) for _die in range(2))
         load = draw_load(space.subject, space.cluster, dice)
@@ -46,7 +46,7 @@ def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
         if names and (plan := _Round(space, dice, names, load).draw(count)).faults:
             plan = _with_burst(space, _aimed_by_role(space, space.ended(plan), dice), dice)
             return within_bytes(plan, space.subject)
-    return space.sample(only or dice.choice(list(space.choices)))  # there is hardly room for any other
+    return space.sample(only or dice.choice(space.variants))  # there is hardly room for any other
 
 
 class _Round:
@@ -90,7 +90,7 @@ class _Round:
         least_ms = min(max(band.least_ms, space.shortest_ms(name, self._load)), space.longest_ms(name))
         for_ms = _log_uniform(dice, least_ms, max(least_ms, min(band.most_ms, space.longest_ms(name))))
         nodes = tuple(
-            sorted(dice.sample(space.members, space.choices[name].variant.count(len(space.members))))
+            sorted(dice.sample(space.nodes_for(name), space.choices[name].variant.count(len(space.members))))
         )
         gap_ms = _log_uniform(dice, SHORTEST_GAP_MS, room_ms // 3)
         at_ms = self._from_ms + min(gap_ms, LEAST_WINDOW_MS)
@@ -106,7 +106,7 @@ class _Round:
             ]
             at_ms = dice.choices(starts_ms, [4, 2, 1, 1, 1])[0]
             if len(last.nodes) == len(nodes) and dice.random() < AT_SAME_NODE:
-                nodes = last.nodes
+                nodes = last.nodes if set(last.nodes) <= set(space.nodes_for(name)) else nodes
         return Drawn(at_ms, for_ms, name, dice.randint(0, space.strongest(name)), nodes, len(plan.faults) + 1)
 
 

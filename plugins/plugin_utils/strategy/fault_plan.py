@@ -9,6 +9,8 @@ from typing import Any, NamedTuple
 
 LEADER: tuple[str, ...] = ()
 """Instead of names: the node that leads when the fault starts."""
+Own = tuple[tuple[str, Any], ...]
+"""The keys of a fault besides those of its variant's level."""
 
 
 class Drawn(NamedTuple):
@@ -21,11 +23,12 @@ class Drawn(NamedTuple):
     nodes: tuple[str, ...]
     number: int
     burst: bool = False
+    own: Own = ()
 
     @property
     def id(self) -> str:
         """The fault's name in a scenario."""
-        return f"{self.variant}-{self.number}"
+        return f"{self.variant[:17]}-{self.number}"
 
     @property
     def end_ms(self) -> int:
@@ -46,6 +49,7 @@ class Load(NamedTuple):
     keys: int = 0
     operations_per_key: int = 0
     value_size: int = 0
+    without_reads: bool = False
 
     @property
     def given(self) -> dict[str, Any]:

@@ -28,7 +28,7 @@ THINK_TIME = "2ms"
 # The values of one episode take at most so many bytes, as a chain of episodes has to fit on a small disk.
 MOST_BYTES = 16 * 2**20
 # A burst has so many times the usual rate, for at most so long.
-BURST_FACTOR, BURST_MS = 5, 6000
+BURST_FACTOR, BURST_MS = 5, 12_000
 
 
 def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Load:
@@ -51,6 +51,13 @@ def loads_of(name: str, subject: Subject, cluster: ClusterView) -> dict[Load, fl
     }
 
 
+def writing_load(subject: Subject) -> Load:
+    """Return the load that leaves an absent node the furthest behind, as far as the scenario allows."""
+    own = all_workloads()[subject.parsed.workload.type]
+    is_open = subject.draws_load and "mix" not in {*subject.keys["workload"], *own.ignores}
+    return Load(without_reads=is_open and own.final_read in own.read_only < set(own.mix))
+
+
 def within_bytes(plan: FaultPlan, subject: Subject) -> FaultPlan:
     """Return the plan with values that are small enough for its duration."""
     operations, value_size = (plan.load.rate or subject.rate) * plan.duration_ms / 1000, plan.load.value_size
@@ -67,6 +74,9 @@ def workload_of(plan: FaultPlan, subject: Subject, cluster: ClusterView) -> dict
         if promise := cluster.promises.get(subject.parsed.system, {}).get(load.type):
             workload["promise"] = promise
     workload |= load.given
+    if workload.pop("without_reads", False):
+        own = all_workloads()[load.type or subject.parsed.workload.type]
+        workload["mix"] = {f: share for f, share in own.mix.items() if f not in own.read_only}
     if load.users:
         del workload["rate"]
         workload["think_time"] = THINK_TIME
@@ -93,6 +103,7 @@ def load_words(load: Load, subject: Subject) -> str:
         f"{counted(load.keys, 'key')} at a time": load.keys,
         f"{load.operations_per_key} operations for each key": load.operations_per_key,
         f"values of {size(load.value_size)}": load.value_size,
+        "no reads before the final one": load.without_reads,
     }
     details = listed([text for text, value in parts.items() if value])
     name = load.type or "".join(subject.workloads[:1])

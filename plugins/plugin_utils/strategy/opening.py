@@ -18,7 +18,9 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
     """Yield each common fault and outage, then contention for each workload; none for a fixed episode."""
     if space.pace.episode_ms:
         return
-    variants = sorted((each.variant for each in space.choices.values()), key=lambda each: not each.measures)
+    variants = sorted(
+        (space.choices[name].variant for name in space.variants), key=lambda each: not each.measures
+    )
     loads = [
         load for name in space.subject.workloads for load in loads_of(name, space.subject, space.cluster)
     ]

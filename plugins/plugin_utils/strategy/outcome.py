@@ -17,10 +17,11 @@ from ..judge.earlier_keys import SUFFIX
 from ..judge.load_proof import overloaded
 from ..judge.machine import WAS_STARVED, starvation
 from ..records.anomaly_kinds import KINDS, UNNAMED
-from ..records.results import Detection, JudgedCheck, Results
+from ..records.results import Detection, JudgedCheck, JudgedFault, Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .timing import Timing, observe
+from .traced import Traced, traced_in
 
 SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "no answer", "log error"
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
@@ -28,6 +29,8 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Causes of void episodes that have nothing to do with their plans."""
 STARVED = "starved machine"
 """The cause of an episode that hung while the machine had no CPU time left."""
+UNREACHED = "crash point not reached"
+"""The cause of an episode that has nothing else wrong with it."""
 # A machine is starved with less than this share of idle CPU time.
 STARVED_SHARE = 0.02
 
@@ -54,6 +57,9 @@ class Outcome(BaseModel):
     """How often servers exited without a fault as the cause, and without failing the episode."""
     follows: str = ""
     """The name of the episode just before it in the same chain; empty after a reset."""
+    traced: dict[str, Traced] = {}
+    refused: list[str] = []
+    """The ids of the faults that the system gave no chance to act."""
 
     @property
     def hung(self) -> bool:
@@ -105,6 +111,11 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
         unanswered=any(_silences(results)), unchecked=any(one.verdict == "pass" for one in results.recovery),
         exits=sum(one.count for one in results.exits if one.verdict == "pass"),
+        traced=traced_in(results, records),
+        refused=[
+            fault.id for fault in results.faults
+            if any("missed" in each.figures for each in fault.evidence.nodes.values())
+        ],
     )  # fmt: skip
 
 
@@ -144,8 +155,9 @@ def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
             STARVED if is_full or (records.plan and starvation(records.plan, results.machine)) else NO_ANSWER
         )
         yield from ((cause, each) for each in _silences(results))
+    unreached = [fault.reason for fault in results.faults if _is_unreached(fault)]
     for fault in results.faults:
-        if not fault.proved:
+        if not fault.proved and fault.reason not in unreached:
             idle = fault.evidence.idle and not fault.evidence.nodes
             yield "no leader to hit" if idle else "unproved fault", fault.reason
     if results.verdict == "unknown":
@@ -155,5 +167,14 @@ def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
         little = re.compile("Too little load|No operation was|Nothing was written|none succeeded")
         yield from (("too little load", each) for each in results.reasons if little.search(each))
         yield from (("host out of memory", one.reason) for one in results.exits if one.verdict == "unknown")
-        yield "undecided", results.reasons[0]
+        yield from (("undecided", each) for each in results.reasons if each not in unreached)
     yield from (("faults out of order", fault.out_of_order) for fault in results.faults if fault.out_of_order)
+    yield from ((UNREACHED, each) for each in unreached)
+
+
+def _is_unreached(fault: JudgedFault) -> bool:
+    """Return whether the proof of a crash point lacks only the point."""
+    nodes = [each for each in fault.evidence.nodes.values() if each.lacks]
+    return bool(nodes) and all(
+        "occurred" in each.figures and each.lacks == [each.figures.get("missed")] for each in nodes
+    )

@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Mapping
-from functools import cached_property, lru_cache
+from functools import cache, cached_property, lru_cache
 from itertools import permutations
 from typing import Any
 
 from ...module_utils.fault import NETWORK, POWER, ClusterView
-from ...module_utils.fault_variant import FAILOVER
+from ...module_utils.fault_variant import FAILOVER, LISTS
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, parse_model
 from ..plan.faults import BOOT_S, compile_faults
@@ -32,6 +33,7 @@ OPERATIONS_PER_FAULT = 8
 TIMEOUTS_PER_FAULT = 1.5
 # A system that must recover from an outage without a `recovery_step` gets so many times as long.
 OUTAGE_PATIENCE = 3
+SWEEP, ANY_POINT = "crash points", (("point", "write file"), ("occurrence", 1))
 MOST_STRETCH = 20.0
 STRENGTHS = {"low": 0.0, "medium": 0.5, "high": 1.0}
 
@@ -48,13 +50,43 @@ class Space:
         self.timing = Timing()
         """What has been measured so far."""
         self._problem = lru_cache(maxsize=4096)(self._compile_problem)
+        self._params = cache(self._read_params)
         if (search.longest_fault or 0) > (episode_s := search.episode or LONGEST_EPISODE_S):
             allowed = f"at most the episode, {duration(episode_s)}"
             given = duration(search.longest_fault or 0)
             raise subject.source.refused([f"search.longest_fault: given {given}; allowed: {allowed}"])
-        self.choices = choices_for(search, {cluster.provider[name] for name in self.members})
+        self.providers = {cluster.provider[name] for name in self.members}
+        try:
+            self.choices = choices_for(search, cluster, subject.parsed.system, self.providers)
+        except ValueError as error:
+            raise subject.source.refused([str(error)]) from None
         self.left_out: dict[str, str] = {}
         self.leave_out({name: reason for name in self.choices if (reason := self._misfit(name))})
+
+    @property
+    def variants(self) -> list[str]:
+        """The names of the choices that are drawn at random, unlike those of the sweep."""
+        return [name for name, each in self.choices.items() if not each.variant.in_sweep]
+
+    def is_swept(self, fault: Drawn) -> bool:
+        """Return whether a fault is one that only the sweep plans."""
+        return bool(self.choices[fault.variant].variant.in_sweep)
+
+    def nodes_for(self, name: str) -> list[str]:
+        """Return the nodes on which a variant can be drawn."""
+        return list(self.choices[name].variant.among or self.members)
+
+    def takes_down(self, name: str) -> bool:
+        """Return whether a variant takes its nodes out of service."""
+        return self.choices[name].kind.may_take_down() and self.choices[name].kind.takes_down(
+            self._params(name)
+        )
+
+    def _read_params(self, name: str) -> dict[str, Any]:
+        condition = Condition.model_validate(self._condition(self._sample_fault(name), False))
+        with contextlib.suppress(ValueError):  # the compiler reports it
+            condition = condition.resolved(self.cluster, self.subject.parsed.system)
+        return condition.params
 
     @property
     def pace(self) -> Pace:
@@ -82,7 +114,7 @@ class Space:
         choice, shortest_ms = self.choices[name], self.shortest_ms(name)
         if len(self.members) < choice.variant.fewest_members:
             return f"at least {choice.variant.fewest_members} members are needed"
-        for provider in {self.cluster.provider[member] for member in self.members}:
+        for provider in self.providers:
             refusals = [row.refused.get(provider, "") for row in choice.kind.catalogue]
             if refusals and all(refusals):
                 return f"the provider {provider} lacks it: {refusals[0]}"
@@ -96,13 +128,17 @@ class Space:
 
     def leave_out(self, reasons: Mapping[str, str]) -> None:
         """Remove variants; raises InputError if none is left of an entry of `faults`, or none at all."""
+        swept = [name for name, each in self.choices.items() if each.variant.in_sweep]
+        if reason := next((reasons[name] for name in swept if name in reasons), ""):
+            reasons = {**reasons, **dict.fromkeys(swept, reason)}  # the sweep needs all of its variants
         removed = {name: self.choices.pop(name) for name in reasons}
-        self.left_out |= reasons
+        self.left_out |= {SWEEP if name in swept else name: reason for name, reason in reasons.items()}
         for name, choice in removed.items():
             if choice.key and all(other.key != choice.key for other in self.choices.values()):
-                problem = f"given {name}, which cannot be drawn ({reasons[name]}); allowed: other faults"
+                given = SWEEP if name in swept else name
+                problem = f"given {given}, which cannot be drawn ({reasons[name]}); allowed: other faults"
                 raise self.subject.source.refused([f"{choice.key}: {problem}"])
-        if not self.choices:
+        if not self.variants:
             raise self.subject.source.refused([f"search: no plan fits. {self.left_out_words}"])
 
     @property
@@ -116,9 +152,13 @@ class Space:
 
     def sample(self, name: str) -> FaultPlan:
         """Return a plan with one short fault of a variant."""
-        nodes = tuple(self.members[: self.choices[name].variant.count(len(self.members))])
-        fault = Drawn(BEFORE_MS, self.shortest_ms(name), name, 0, nodes, 1)
-        return self.ended(FaultPlan(0, (fault,)))
+        return self.ended(FaultPlan(0, (self._sample_fault(name),)))
+
+    def _sample_fault(self, name: str) -> Drawn:
+        variant = self.choices[name].variant
+        nodes = tuple(self.nodes_for(name)[: variant.count(len(self.members))])
+        own = ANY_POINT if variant.in_sweep not in ("", LISTS) else ()
+        return Drawn(BEFORE_MS, self.shortest_ms(name), name, 0, nodes, 1, own=own)
 
     def ended(self, plan: FaultPlan) -> FaultPlan:
         """Return the plan with the duration that its faults and the recovery need."""
@@ -130,8 +170,7 @@ class Space:
         return max(SHORT_MS, round(max(ends_ms, default=0) + self.pace.after_ms + 50, -2))
 
     def _restarts(self, fault: Drawn) -> bool:
-        choice = self.choices[fault.variant]
-        return choice.kind.may_take_down() and choice.variant.measures != FAILOVER
+        return self.takes_down(fault.variant) and self.choices[fault.variant].variant.measures != FAILOVER
 
     def shortest_ms(self, name: str, load: Load = USUAL) -> int:
         """Return the least length at which a variant can be proved under a load."""
@@ -155,7 +194,9 @@ class Space:
     def can_hit_leader(self, name: str) -> bool:
         """Return whether a variant can be aimed at the leader."""
         choice = self.choices[name]
-        is_single = not (choice.variant.aim or choice.variant.is_outage)
+        is_single = not (
+            choice.variant.aim or choice.variant.is_outage or choice.variant.count(len(self.members)) > 1
+        )
         return self.has_leader and choice.kind.on_node and is_single
 
     def is_outage(self, plan: FaultPlan) -> bool:
@@ -173,8 +214,13 @@ class Space:
                 for each in plan.faults
             )
             and not any(self._hides(one, other) for one, other in permutations(plan.faults, 2))
-            and not self._problem(plan, not self.outage_refusal)
+            and not self._problem(plan, not (self.outage_refusal or any(map(self._damages, plan.faults))))
         )
+
+    def _damages(self, fault: Drawn) -> bool:
+        """Return whether a fault may destroy a node's data, which is only fair while a majority is intact."""
+        is_minority = self.choices[fault.variant].variant.fewest_members > 2
+        return is_minority and self.choices[fault.variant].kind.needs_reset(self._params(fault.variant))
 
     def _over_ms(self, fault: Drawn) -> int:
         """Return when a fault has ended, and the nodes that it switched off have booted."""
@@ -183,6 +229,8 @@ class Space:
     def _hides(self, one: Drawn, other: Drawn) -> bool:
         if one.at_ms >= self._over_ms(other) + APART_MS or other.at_ms >= self._over_ms(one) + APART_MS:
             return False
+        if self.is_swept(one) or self.is_swept(other):  # a server can have only one tracer
+            return self.is_swept(one) and self.is_swept(other)
         lost = set(self.choices[one.variant].kind.disables) & set(
             self.choices[other.variant].variant.hidden_by
         )
@@ -234,6 +282,7 @@ class Space:
         )
         return {
             **variant.levels[fault.level],
+            **dict(fault.own),
             **(variant.aim(list(fault.nodes), others) if variant.aim else {}),
         }
 
@@ -247,15 +296,15 @@ class Space:
             "at": f"{fault.at_ms}ms",
             "for": f"{fault.for_ms}ms",
         }
-        is_unlimited = as_outage and choice.kind.may_take_down()
-        if is_unlimited and choice.kind.takes_down(Condition.model_validate(condition).params):
+        if as_outage and self.takes_down(fault.variant):
             condition["max_down"] = len(self.members)
         return condition
 
     def words(self, fault: Drawn) -> str:
         """Describe a fault without its times, such as `the leader cut off`."""
         variant = self.choices[fault.variant].variant
-        words = variant.words.format(nodes=listed(fault.nodes) or "the leader", **variant.levels[fault.level])
+        keys = {**variant.levels[fault.level], **dict(fault.own)}
+        words = variant.words.format(nodes=listed(fault.nodes) or "the leader", **keys)
         return words + " during a burst of load" * fault.burst
 
     def plan_words(self, plan: FaultPlan) -> str:

@@ -70,21 +70,26 @@ def _joined(one: Drawn, other: Drawn, space: Space) -> Drawn | None:
     joint = one._replace(for_ms=max(one.end_ms, other.end_ms) - one.at_ms)
     if (one.variant, one.nodes) == (other.variant, other.nodes):
         return joint
-    name = next((each.name for each in kind.variants), "")
+    name = next((each.name for each in kind.variants if not each.in_sweep), "")
     fits = kind is space.choices[other.variant].kind and name in space.choices and len(shared) == 1
     return joint._replace(variant=name, level=0, nodes=shared) if fits else None
 
 
 def by_role(plan: FaultPlan, space: Space) -> Steps:
     """Aim a fault at the leader: the named node may have been the leader by chance."""
+    if len(space.members) == 1 or (len(plan.faults) > 1 and any(map(space.is_swept, plan.faults))):
+        return  # the faults of a scene belong on one node
     for fault in plan.faults:
         if fault.nodes != LEADER and space.can_hit_leader(fault.variant):
             yield ("leader", fault.number), plan.with_fault(fault._replace(nodes=LEADER))
 
 
 def surer(plan: FaultPlan, space: Space) -> Steps:
-    """Make a plan fail more often: aim a fault at the leader, or lengthen a fault or the load without any."""
+    """Make a plan fail more often: aim at the leader or an earlier occurrence, or make it longer."""
     yield from by_role(plan, space)
+    for fault in (each for each in plan.faults if dict(each.own).get("occurrence", 1) > 1):
+        earlier = tuple((key, max(each // 4, 1) if key == "occurrence" else each) for key, each in fault.own)
+        yield ("earlier", fault.number), plan.with_fault(fault._replace(own=earlier))
     most_ms = space.pace.bands[-1].most_ms
     for fault in _longest(plan)[:2]:
         if (for_ms := min(LONGER * fault.for_ms, most_ms)) >= 1.5 * fault.for_ms:
@@ -107,7 +112,7 @@ def milder(plan: FaultPlan, space: Space) -> Steps:
             yield ("weaker", fault.number), plan.with_fault(weaker)
         shortest_ms = space.shortest_ms(fault.variant, plan.load)
         for change, for_ms in (("shortest", shortest_ms), ("half", round(fault.for_ms // 2, -1))):
-            if shortest_ms <= for_ms < 0.8 * fault.for_ms:
+            if shortest_ms <= for_ms < 0.8 * fault.for_ms and not fault.own:  # a point is over at once
                 yield (change, fault.number, fault.variant), _resized(plan, fault, for_ms)
 
 
@@ -135,4 +140,5 @@ def _weaker(fault: Drawn, space: Space) -> Drawn | None:
     if not name:
         return None
     count = space.choices[name].variant.count(len(space.members))
-    return fault._replace(variant=name, level=space.strongest(name), nodes=fault.nodes[:count])
+    weaker = fault._replace(variant=name, level=space.strongest(name), nodes=fault.nodes[:count])
+    return weaker if space.is_swept(weaker) else weaker._replace(own=())

@@ -11,7 +11,8 @@ from itertools import combinations
 from pydantic import BaseModel, model_validator
 
 from .limits import MOST, Amount, Count
-from .subject import Subject
+from .outcome import UNREACHED
+from .space import Space
 from .trial import Episode
 
 
@@ -32,6 +33,8 @@ class Totals(BaseModel):
     caught: Counter[str] = Counter()
     unchecked: Count = 0
     exits: Count = 0
+    unreached: Count = 0
+    """The episodes of the sweep that did not reach their points; they do not count as searched."""
     continued: Count = 0
     """The passed episodes whose chain had an earlier one that passed."""
     workloads: Counter[str] = Counter()
@@ -42,13 +45,16 @@ class Totals(BaseModel):
         """The chains with an episode that passed; only these are independent of each other."""
         return self.passed - self.continued
 
-    def count(self, chain: Sequence[Episode], subject: Subject) -> None:
+    def count(self, chain: Sequence[Episode], space: Space) -> None:
         """Add the last episode of a chain."""
         *earlier, episode = chain
-        outcome = episode.outcome
+        outcome, subject = episode.outcome, space.subject
         self.episodes += 1
         self.busy += outcome.busy
         if not episode.trial.searches:
+            return
+        if outcome.void == UNREACHED and episode.trial.purpose == "sweep":
+            self.unreached += 1
             return
         self.searched += 1
         self.exits += outcome.exits
@@ -61,7 +67,12 @@ class Totals(BaseModel):
         if subject.draws_load:
             self.workloads[episode.plan.load.type or subject.workloads[0]] += 1
         self.unchecked += outcome.unchecked
-        names = sorted(fault.variant for fault in episode.plan.faults)
+        names = sorted(
+            fault.variant
+            for fault in episode.plan.faults
+            if not space.is_swept(fault)
+            and not any(f"{each}-".startswith(f"{fault.id}-") for each in outcome.refused)
+        )
         self.proved.update(set(names))
         self.pairs.update(set(map(" ".join, combinations(names, 2))))
         self.planted.update({each.violation: each.planted for each in outcome.caught})

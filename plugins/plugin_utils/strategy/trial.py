@@ -11,7 +11,9 @@ from pydantic import BaseModel
 from .fault_plan import FaultPlan
 from .outcome import Outcome
 
-Purpose = Literal["measure", "single", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"]
+Purpose = Literal[
+    "measure", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"
+]
 """`single` tries one common fault alone. `retry` is for another release's finding, `repeat` for a hang."""
 
 
@@ -26,7 +28,7 @@ class Trial(NamedTuple):
     @property
     def searches(self) -> bool:
         """Whether it looks for new failures, and so counts towards a pass."""
-        return self.purpose in ("measure", "single", "search")
+        return self.purpose in ("measure", "single", "sweep", "search")
 
 
 class Episode(BaseModel):

@@ -5,6 +5,8 @@ etcd_heartbeat_interval_ms: 100
 etcd_election_timeout_ms: 1000
 # Whether a member asks the others before it calls an election, so that a returning member does not disturb the leader.
 etcd_pre_vote: false
+# Debian's server, or a release from conda-forge, which needs micromamba on the controller.
+etcd_release: debian
 # Data folder of the member.
 etcd_data_dir: /var/lib/etcd/testbed
 # Number of log entries after which etcd takes a snapshot.

@@ -16,6 +16,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether a member asks the others before it calls an election, so that a returning member does not disturb the leader.
+      etcd_release:
+        type: str
+        default: debian
+        description: Debian's server, or a release from conda-forge, which needs micromamba on the controller.
       etcd_data_dir:
         type: path
         default: /var/lib/etcd/testbed

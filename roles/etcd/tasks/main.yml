@@ -5,6 +5,17 @@
     install_recommends: false
   when: testbed_provider == "baremetal"
 
+- name: Install another release
+  ansible.builtin.include_tasks: conda.yml
+  when: etcd_release != "debian"
+
+- name: Install the operator's actions
+  ansible.builtin.copy:
+    src: actions.py
+    dest: /opt/etcd/
+    mode: "0644"
+    directory_mode: "0755"
+
 - name: Configure the member
   ansible.builtin.template:
     src: etcd.env.j2

@@ -81,4 +81,5 @@ def test_every_variant_and_fault_type_is_drawn_or_named_with_a_reason(search):
     every = [
         name for kind in fault_kinds() for name in [v.name for v in fault_class(kind).variants] or [kind]
     ]
+    every = {"crash points" if name.startswith("point-") else name for name in every}
     assert sorted([*re.split("[,;] ", named), *space.choices]) == sorted(every)

@@ -29,6 +29,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
+    SWEPT,
     cluster_of,
     space_of,
 )
@@ -37,7 +38,9 @@ from hypothesis import strategies as st
 
 SPACES = {nodes: space_of(nodes) for nodes in (2, 3, 5)}
 SEEDS = st.integers(0, 10**9)
-VARIANTS = [variant.name for kind in fault_kinds() for variant in fault_class(kind).variants]
+VARIANTS = [
+    variant.name for kind in fault_kinds() for variant in fault_class(kind).variants if not variant.in_sweep
+]
 
 
 def compiled(space, plan):
@@ -66,7 +69,7 @@ def test_plans_have_overlaps_short_and_long_gaps_and_both_kinds_of_targets():
 @pytest.mark.parametrize("name", VARIANTS)
 def test_every_level_of_every_variant_compiles_and_has_words(name):
     provider = dict.fromkeys(cluster_of(5).nodes, "vm" if "clock" in name else "container")
-    space = space_of(5, {"provider": provider, "allow_outages": True}, search={"faults": name})
+    space = space_of(5, SWEPT | {"provider": provider, "allow_outages": True}, search={"faults": name})
     plan = space.sample(name)
     assert VARIANTS.count(name) == 1 and space.choices[name].variant.weaker in ["", *VARIANTS]
     for fault in (plan.faults[0]._replace(level=level) for level in range(space.strongest(name) + 1)):

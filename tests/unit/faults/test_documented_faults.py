@@ -14,13 +14,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 from ansible_collections.foundation.testbed.tests.support.documented_faults import documented, in_sequence
+from ansible_collections.foundation.testbed.tests.support.simulated_campaign import SWEPT
 
 
 @pytest.mark.parametrize("kind", fault_kinds())
 def test_the_examples_of_a_fault_type_compile(kind):
     cluster = with_every_system()
     provider = dict.fromkeys(cluster.nodes, "container" if kind == "disk" else "vm")
-    cluster = dataclasses.replace(cluster, provider=provider, data_paths={"etcd": ["/var/lib/etcd"]})
+    cluster = dataclasses.replace(cluster, provider=provider, **SWEPT)
     for condition in documented(kind):
         scenario = parse_model(Scenario, in_sequence([condition]), str(condition))
         assert compile_plan("example", scenario, cluster)["faults"]

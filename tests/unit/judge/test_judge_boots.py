@@ -56,6 +56,11 @@ def test_if_all_lose_power_each_proves_the_time_in_which_it_was_up(before):
     assert judged(["n1", "n2"], [*rebooted("n1"), *rebooted("n2", before)]).reason == ""
 
 
+def test_a_counter_has_grown_if_it_is_as_high_after_the_boot_as_before():
+    slow = [each for each in rebooted("n2") if each["t_s"] not in (13, 15, 16)]
+    assert judged(["n1", "n2"], [*rebooted("n1"), *slow]).reason == ""
+
+
 def test_a_gap_after_the_boot_is_not_excused():
     gappy = [each for each in rebooted("n2") if not 13 < each["t_s"] < 19]
     assert "n2: there is no evidence from 13" in judged(["n1", "n2"], [*rebooted("n1"), *gappy]).reason

@@ -10,6 +10,7 @@ A replica: `segfault`; `leak` (takes all memory); `exits` (with status 1); `comp
 The primary: `read_only` (refuses writes); `hang` (answers no read or write); `drops` (acknowledges one
 element without storing it); `repeats` (stores an element again, once the writes have paused for 1.5 s);
 `forgets` (loses every set of the first run, once another run has written).
+From the start: `never_syncs`.
 """
 
 import ctypes
@@ -47,9 +48,10 @@ def fires_once(defect):
 def store(key, element):
     entry = [key, element, time.time() + int(DELAY_MS) / 1000]
     with lock, DATA.open("a") as file:
-        file.write(f"\n{json.dumps(entry)}")
+        file.write(f"\n{json.dumps(entry)}\n")  # a power cut can leave zeros at the end
         file.flush()
-        os.fsync(file.fileno())
+        if "never_syncs" not in DEFECTS:
+            os.fsync(file.fileno())
         log.append(entry)
 
 

@@ -1,0 +1,167 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action: do what an operator does, as the system's `system.yml` declares it under `actions`."""
+
+from __future__ import annotations
+
+import signal
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, ClassVar, Optional
+
+from ..fault import NETWORK, UNIT, ClusterView, Context, Row, Targets
+from ..fault_variant import RARELY, SOMETIMES, Variant
+from ..values import Parameter, name, not_allowed
+from . import _action_commands as commands
+from ._with_helper import WithHelper, end_helper
+from .process import ProcessFault
+
+# What the compiler and the judge need to know of a declared action.
+TRAITS = ("stops_node", "changes_members", "rolling")
+
+
+class Action(WithHelper):
+    """One action on this node; `program` holds `name`, `command`, `undo`, and the `units` that it stops."""
+
+    title: ClassVar[str] = "Run an operator's action that the system declares"
+    about: ClassVar[Sequence[str]] = (
+        "Runs one of the C(actions) in the system's system.yml, such as a snapshot or a restart.",
+        "At the end, a command that still runs is killed, the action's C(undo) runs, and the services that "
+        "it has stopped are started.",
+    )
+    parameters: ClassVar[Mapping[str, Parameter]] = {
+        "name": Parameter(name, "one of the actions in system.yml", required=True, phrase="{}"),
+    }
+    survives_reboot: ClassVar[bool] = True
+    may_be_refused: ClassVar[bool] = True
+    catalogue: ClassVar[Sequence[Row]] = (
+        Row(
+            "action: what an operator does",
+            "name: defragment, nodes: [n1]",
+            "a command or an operation of the client, from `system.yml`",
+            "its exit status, duration and last output",
+        ),
+    )
+
+    def __init__(self, context: Context):
+        super().__init__(context, f"action {context.program['name']}")
+        self._command: Optional[commands.Running] = None
+
+    @classmethod
+    def variants_for(cls, cluster: ClusterView, system: str) -> Sequence[Variant]:
+        """Return one variant for each action of the system."""
+        servers = list(cluster.endpoints(system))
+        return [_variant(key, each, servers) for key, each in cluster.actions.get(system, {}).items()]
+
+    @staticmethod
+    def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
+        """Add the action's system and traits; the given system goes before others. Raises ValueError."""
+        systems = sorted(cluster.actions, key=system.__eq__)
+        owners = {key: each for each in systems for key in cluster.actions[each]}
+        if params["name"] not in owners:
+            raise ValueError(f"name: {not_allowed(params['name'], owners)}, the actions in system.yml")
+        declared = cluster.actions[owners[params["name"]]][params["name"]]
+        return {**params, "of": owners[params["name"]], **{key: True for key in TRAITS if declared[key]}}
+
+    @staticmethod
+    def takes_down(params: Mapping[str, Any]) -> bool:
+        """Return whether the action stops its node."""
+        return "stops_node" in params
+
+    @staticmethod
+    def disturbs(params: Mapping[str, Any]) -> bool:
+        """Return whether the action stops its node."""
+        return "stops_node" in params
+
+    @staticmethod
+    def damage_may_last(params: Mapping[str, Any]) -> bool:
+        """Return whether the action changes members: a node may take any time to join again."""
+        return "changes_members" in params
+
+    @staticmethod
+    def takes_turns(params: Mapping[str, Any]) -> bool:
+        """Return whether the action is a rolling one."""
+        return "rolling" in params
+
+    @classmethod
+    def needs_reset(cls, params: Mapping[str, Any]) -> bool:
+        """Return whether the action changes members."""
+        return "changes_members" in params
+
+    @staticmethod
+    def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
+        """Return whether the action stops the unit."""
+        return unit in program["units"]
+
+    @staticmethod
+    def node_becomes(params: Mapping[str, Any]) -> str:
+        """Return the node's state for the report."""
+        return "down" if "stops_node" in params else "pressured"
+
+    @staticmethod
+    def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
+        """Describe the action for the report."""
+        return f"the action {params['name']} ran on {nodes}"
+
+    @staticmethod
+    def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:
+        """Return each node's part of the plan; raises ValueError."""
+        cluster = targets.cluster
+        system = Action.resolve(params, cluster, params.get("of", ""))["of"]
+        declared, members = cluster.actions[system][params["name"]], cluster.members(system)
+        for node in (node for node in targets.chosen if node not in members):
+            raise ValueError(f"nodes: {not_allowed(node, members)}, the nodes of {system}")
+        return {
+            node: {
+                "name": params["name"],
+                "units": list(cluster.units[system]) * declared["stops_node"],
+                **commands.planned(declared, system, node, cluster),
+            }
+            for node in targets.chosen
+        }
+
+    @staticmethod
+    def cuts_off(program: dict[str, Any]) -> Iterable[tuple[str, str]]:
+        """Return no host: an action changes no link."""
+        return ()
+
+    def apply(self) -> None:
+        """Start the command."""
+        self.mark()
+        if self.program["undo"]:
+            commands.owe_undo(self.undo(), self.program["undo"])
+        self._command = commands.Running(self.program["command"], self.for_s)
+        self.mark(self._command.pid)
+
+    def evidence(self) -> dict[str, Any]:
+        """Return how the command has ended."""
+        result = self._command.result() if self._command else {}
+        if result.get("status") in commands.NOT_STARTED:  # no fault excuses that
+            return {"present": False, "effective": False, "reason": result["output"]}
+        return {"present": self.marker.exists(), "effective": result.get("status") == 0, **result}
+
+    @staticmethod
+    def revert(undo: dict[str, Any]) -> None:
+        """End the command, undo the action, and start the units that ran before; raises RuntimeError."""
+        end_helper(undo["name"], signal.SIGALRM)  # makes `timeout` end the command and its children
+        try:
+            commands.run_undo(undo["name"])
+        finally:
+            ProcessFault.revert(undo)
+
+    @staticmethod
+    def leftovers() -> list[dict[str, Any]]:
+        """Return the undo record of every action that has yet to be undone."""
+        return commands.owed()
+
+
+def _variant(key: str, declared: Mapping[str, Any], servers: list[str]) -> Variant:
+    count = len(servers) if declared["rolling"] else 1
+    return Variant(
+        f"do-{key.replace('_', '-')}", f"the action {key} on {{nodes}}", [{"name": key}],
+        chance=RARELY if declared["stops_node"] else SOMETIMES, shortest_s=count * declared["takes"],
+        hidden_by=[UNIT, NETWORK] if declared["undo"] else [UNIT], count=lambda _members: count,
+        fewest_members=3 if declared["changes_members"] else 1, among=servers, is_action=True,
+    )  # fmt: skip
+
+
+FAULT = Action

@@ -1,0 +1,78 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The names of crash points, such as `rename wal/*.tmp to wal/*.wal after sync`. Pure."""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections import Counter
+from collections.abc import Sequence
+from typing import Optional
+
+from ..values import described, quoted
+
+CALLS = ("rename", "link", "unlink", "truncate", "create", "write", "allocate", "mkdir", "sync")
+"""Calls that change which files exist come first, as recovery most often misreads their effects."""
+# The most points that are listed, files whose last call is remembered, and characters of a file's name.
+MOST_POINTS, MOST_FILES, LONGEST_FILE = 200, 10_000, 200
+
+_CALL, _FILE = f"({'|'.join(CALLS)})", r"([^ /][^ ]{0,999})"
+_POINT = re.compile(rf"{_CALL} {_FILE}(?: to {_FILE})?(?: after {_CALL})?")
+_UUID = re.compile(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
+_HEX = re.compile(r"(?=.*[0-9])([0-9a-f]+|[0-9A-F]+)")
+_WORDS = re.compile(r".{1,5}|([A-Z]?[a-z]{2,}([A-Z][a-z]{2,})*|[A-Z]+)[0-9]*")
+
+
+@functools.lru_cache(maxsize=1024)
+def pattern_of(path: str) -> str:
+    """Return a path with `*` for numbers and random parts, and `?` for unusual characters."""
+    pattern = re.sub(r"[A-Za-z0-9]+", _stable_part, _UUID.sub("*", path))
+    pattern = re.sub(r"[^A-Za-z_.*$@%+=~/-]", "?", pattern)
+    return pattern if len(pattern) <= LONGEST_FILE else re.sub(r"^.[A-Za-z]*", "*", pattern[-LONGEST_FILE:])
+
+
+def _stable_part(part: re.Match[str]) -> str:
+    is_random = _HEX.fullmatch(part[0]) or not _WORDS.fullmatch(part[0])
+    return "*" if is_random else re.sub(r"[0-9]+", "*", part[0])
+
+
+def point_name(call: str, files: Sequence[str], previous: Optional[str] = None) -> str:
+    """Return the name of a call on some files; `previous` is the last call on the first file."""
+    return f"{call} {' to '.join(map(pattern_of, files))}" + (f" after {previous}" if previous else "")
+
+
+@described({"type": "string", "examples": ["write wal/*.wal after sync", "rename meta.tmp to meta"]})
+def parse_point(value: object) -> str:
+    """Return the name of a point; raises ValueError."""
+    match = _POINT.fullmatch(" ".join(value.split())) if isinstance(value, str) else None
+    if not match or (match[1] in ("rename", "link")) != bool(match[3]):
+        raise ValueError(
+            f"given {quoted(value)}; allowed: a call ({', '.join(sorted(CALLS))}) and a file relative to the "
+            "data path, such as 'write wal/*.wal after sync' or 'rename meta.tmp to meta'; `action: trace` "
+            "lists them"
+        )
+    return point_name(match[1], list(filter(None, match.group(2, 3))), match[4])
+
+
+class Points:
+    """Names and counts the calls of a server. Without its `after`, the `wanted` point follows any call."""
+
+    def __init__(self, wanted: str = "", occurrence: int = 1):
+        self._wanted, self._occurrence = wanted, occurrence
+        self._previous: dict[str, str] = {}
+        self.counts = Counter[str]()
+        self.occurred = 0
+
+    def count(self, call: str, files: Sequence[str]) -> bool:
+        """Count a call, and return whether it is the wanted occurrence."""
+        name = point_name(call, files, self._previous.pop(files[0], None))
+        if call != "unlink":
+            self._previous[files[-1]] = call
+        if len(self._previous) > MOST_FILES:
+            del self._previous[next(iter(self._previous))]
+        if name in self.counts or len(self.counts) < MOST_POINTS:
+            self.counts[name] += 1
+        is_wanted = self._wanted in (name, point_name(call, files))
+        self.occurred += is_wanted
+        return is_wanted and self.occurred == self._occurrence
