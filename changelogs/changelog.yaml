@@ -905,3 +905,24 @@ releases:
       - sizes.yml
       - waste.yml
     release_date: '2026-12-29'
+  0.12.0:
+    changes:
+      bugfixes:
+        - A partition is no longer unproved because a node dropped as many packets
+          after its boot as before.
+      minor_changes:
+        - A search draws a system's actions, and gives 40 % of its searching to crash
+          points; ``search.crash_points`` changes that.
+        - The fault ``action`` runs one of the ``actions`` in ``system.yml``. etcd
+          and NATS declare theirs.
+        - The fault ``crash_point`` kills a server at one of its file system calls,
+          or stalls or fails that call.
+        - The gallery's NATS also runs on one node.
+        - The role ``etcd`` has the option ``release``. Its unit has changed, so ``testbed
+          up`` restarts each member once.
+        - '``storage`` can flip bits in ``file: random``. A search draws that on a
+          minority with ``faults: [damage]``.'
+      release_summary: Crash points for unmodified servers, and the actions of operators.
+    fragments:
+      - crash_points.yml
+    release_date: '2026-12-29'
