@@ -19,7 +19,19 @@ PROTOCOLS = dict.fromkeys(
     ("cluster/clients.py", "project/server_address.py", "project/trial.py"), "postgresql"
 )
 # Names that are also common words.
-OTHER_MEANINGS = {"events", "set", "queue", "counter", "lock", "clock", "disk", "link", "power", "process"}
+OTHER_MEANINGS = {
+    "action",
+    "events",
+    "set",
+    "queue",
+    "counter",
+    "lock",
+    "clock",
+    "disk",
+    "link",
+    "power",
+    "process",
+}
 # Helpers of the faults, and translators from other vocabularies.
 EXCEPT = (
     "module_utils/faults/_",

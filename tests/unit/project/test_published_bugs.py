@@ -10,6 +10,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import KINDS
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    LOG_ERROR,
+    SERVER_DOWN,
+)
 from ansible_collections.foundation.testbed.tests.bench.bugs import Result, Row, all_rows, cells
 
 each_runnable = pytest.mark.parametrize(
@@ -30,7 +34,9 @@ def test_a_row_names_a_workload_a_promise_and_kinds_that_exist(project, row):
     workload = row.scenario["workload"]
     assert workload["type"] in read_system(row.cluster).workloads
     assert workload.get("promise") in (None, *all_workloads()[workload["type"]].promises)
-    assert set(row.kinds) <= set(KINDS) and bool(row.kinds) != row.id.startswith("control-")
+    in_logs = (f"{LOG_ERROR} {each}" for each in read_system(row.cluster).log_errors)
+    assert set(row.kinds) <= {*KINDS, SERVER_DOWN, *in_logs}
+    assert bool(row.kinds) != row.id.startswith("control-")
 
 
 @pytest.mark.parametrize(

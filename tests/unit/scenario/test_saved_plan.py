@@ -100,7 +100,7 @@ def changed(*path_and_value):
         (changed("nodes", 0, "name", "n9"), "nodes[0].name: given 'n9'; allowed: n1"),
         (
             changed("faults", 0, "type", "partitoin"),
-            "faults[0].type: given 'partitoin'; allowed: clock",
+            "faults[0].type: given 'partitoin'; allowed: action",
         ),
         (changed("faults", 0, "end_s", 99), "faults[0].end_s: given 99; allowed: at most 50"),
         (changed("faults", 0, "end_s", 1), "faults[0].end_s: given 1; allowed: more than start_s, 10"),
