@@ -342,6 +342,11 @@ class Fault:
         return False
 
     @property
+    def asks_ahead(self) -> bool:
+        """Whether `undo` and the last `evidence` are slow, but may come just before the start and the end."""
+        return False
+
+    @property
     def feels(self) -> bool:
         """Whether this node can detect when an effect starts or ends by itself."""
         return False

@@ -134,9 +134,11 @@ class FaultRun:
         # The node is checked first, so that the fault starts as soon as the state is reached.
         if "when" in self.program and not await self._begin_on_state():
             return
+        if fault.asks_ahead and not reasons:
+            await in_thread(fault.undo)
         if reasons or ("where" in self.program and not await self._concerned()):
             return
-        if not fault.context.scheduled:
+        if not (fault.context.scheduled or fault.asks_ahead):
             fault = self._fault()  # its times are known only now
         await in_thread(self._journal, fault)
         if fault.lead_s > 0:
@@ -288,9 +290,11 @@ class FaultRun:
     async def _end(self, fault: Fault, by_itself: bool) -> None:
         """End the effect, or detect when it ends by itself; then check for traces and for recovery."""
         masked = by_itself and not await self._edge(fault, "revert", self.end_s, wanted=False)
+        last = await in_thread(fault.evidence) if fault.asks_ahead else {}
         if not by_itself:
             await self.clock.until(self.end_s)
-        last = await in_thread(fault.evidence)
+        if not (last.get("present") and last.get("effective")):
+            last = await in_thread(fault.evidence)
         if by_itself:
             await in_thread(fault.revert, fault.undo())
         else:

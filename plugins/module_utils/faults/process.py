@@ -224,6 +224,11 @@ class ProcessFault(Fault):
         allowed = [name for name in service_units.services() if not processes.PROTECTED_UNITS.fullmatch(name)]
         return [f"unit: {not_allowed(name, allowed)}" for name in unknown]
 
+    @property
+    def asks_ahead(self) -> bool:
+        """True for what lasts in an episode, whose faults are closer together than a busy systemd answers."""
+        return self.context.in_episode and (self.hold or self.action == "pause")
+
     def undo(self) -> dict[str, Any]:
         """Return the undo record with the state before the fault, which only the first call reads."""
         if self._undo is None:

@@ -200,3 +200,27 @@ def test_an_adapter_without_a_query_for_the_leader_gives_its_whole_status(monkey
     adapter = SimpleNamespace(status=lambda: {"leader": True, "healthy": True})
     monkeypatch.setattr(lifecycle.system, "client_module", lambda name: adapter)
     assert lifecycle.system.leader_status("own") == adapter.status()
+
+
+class SlowToAsk(Idle):
+    asks_ahead, effective_from_s, has_asked = True, 0.0, False
+
+    def undo(self):
+        self.clock.at_s += 0.3 * (not self.has_asked)
+        self.has_asked = True
+        return super().undo()
+
+    def evidence(self):
+        self.clock.at_s += 0.08
+        return {"present": True, "effective": self.clock.at_s > self.effective_from_s}
+
+
+def test_a_fault_on_the_leader_starts_and_ends_on_time_although_its_node_answers_slowly(lived, monkeypatch):
+    monkeypatch.setattr(lifecycle.system, "leader_status", lambda _system: {"leader": True})
+    lines = lived(SlowToAsk, start_s=2, end_s=3, where={"state": "leader", "is": True, "system": "none"})
+    assert [line["t_s"] for line in lines if line["event"] in ("apply", "revert")] == [2, 3]
+
+
+def test_evidence_that_was_read_ahead_is_read_again_if_it_shows_no_effect_yet(lived, monkeypatch):
+    monkeypatch.setattr(SlowToAsk, "effective_from_s", 3)
+    assert lived(SlowToAsk, start_s=2, end_s=3)[-1]["effective"]
