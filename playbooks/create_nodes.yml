@@ -8,7 +8,8 @@
   tasks:
     - name: Fetch the images of the systems
       foundation.testbed.oci_images:
-      when: testbed_has_images | default(false)
+        build: "{{ testbed_build | default(omit) }}"
+      when: testbed_has_images | default(false) or testbed_build | default(false) | bool
 
     - name: Create the nodes with this inventory's provider
       ansible.builtin.include_role:

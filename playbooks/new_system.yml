@@ -12,3 +12,4 @@
         compose: "{{ compose | default(omit) }}"
         profiles: "{{ profiles | default(omit) }}"
         copy_from: "{{ copy_from | default(omit) }}"
+        build: "{{ testbed_build | default(omit) }}"

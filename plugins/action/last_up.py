@@ -18,7 +18,7 @@ from ..plugin_utils.run.node_task import ask_agent, checked_arguments
 
 PREPARING_ROLES = ("node", "network", "observer")
 # Ansible's own variables include passwords and the verbosity.
-IGNORED = ("ansible_", "testbed_last_up")
+IGNORED = ("ansible_", "testbed_last_up", "testbed_build")
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

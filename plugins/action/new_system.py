@@ -31,9 +31,15 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _validation, options = self.validate_argument_spec(
             {"name": {"type": "str", "required": True}, "template": {"type": "str"}}
+            | {"build": {"type": "bool", "default": False}}
             | {key: {"type": "list", "elements": "str", "default": []} for key in COMPOSE_KEYS}
         )
-        compose = ComposeRequest(*(options[key] for key in COMPOSE_KEYS), warn=Display().warning)
+        compose = ComposeRequest(
+            *(options[key] for key in COMPOSE_KEYS),
+            warn=Display().warning,
+            build=options["build"] and not self._task.check_mode,
+            report=Display().display,
+        )
         try:
             files = new_files(options["name"], Path.cwd(), options["template"], compose)
         except InputError as error:

@@ -7,9 +7,11 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.service_nodes import remember_services
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems
+from ..plugin_utils.images.building import NOTHING_TO_BUILD, build_images
 from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
@@ -20,10 +22,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
-        self.validate_argument_spec({})
+        _validation, given = self.validate_argument_spec({"build": {"type": "bool", "default": False}})
+        of_systems = [each.containers for each in CLUSTER_SYSTEMS.values() if each.containers]
         try:
             store = store_for(task_vars, self._templar)
-            for containers in filter(None, (each.containers for each in CLUSTER_SYSTEMS.values())):
+            builds = given["build"] and not self._task.check_mode
+            if builds and not sum(build_images(each, Display().display) for each in of_systems):
+                Display().warning(NOTHING_TO_BUILD)
+            for containers in of_systems:
                 for node in () if self._task.check_mode else containers.members:
                     containers.prepare(node, store, task_vars["testbed_provider"] == "container")
         except InputError as error:

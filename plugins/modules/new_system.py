@@ -39,6 +39,11 @@ options:
     elements: str
     default: []
     version_added: 0.7.0
+  build:
+    description: Whether to build the images of services with C(build) first, with Docker, Podman or Buildah.
+    type: bool
+    default: false
+    version_added: 0.13.0
 """
 
 EXAMPLES = r"""

@@ -12,6 +12,12 @@ author: Foundation Testbed contributors (@foundation)
 description:
   - Fetches each image into the controller's cache, and checks that its container can be made from it.
   - No host is changed.
+options:
+  build:
+    description: Whether to build the images of services with C(build) first, with Docker, Podman or Buildah.
+    type: bool
+    default: false
+    version_added: 0.13.0
 """
 
 EXAMPLES = r"""

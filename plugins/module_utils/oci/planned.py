@@ -21,6 +21,8 @@ class PlannedContainer:
     is_job: bool = False
     aliases: Sequence[str] = ()
     in_memory: Sequence[str] = ()
+    service: str = ""
+    """The name of the Compose service, which its replicas share; empty without a Compose file."""
 
     def on_node(self, key: str, path: str) -> str:
         """Return the node's path for one in the container; raises ValueError if that is not on the disk."""

@@ -88,6 +88,9 @@ def create(spec: Spec) -> None:
     _vacated("/etc/hostname").write_text(f"{spec['hostname']}\n", encoding="utf-8")
     for name in ("/etc/hosts", "/etc/resolv.conf"):
         _vacated(name).touch()
+    # Without this, glibc gives only the first address of a name that replicas share.
+    settings = _text("/etc/host.conf")
+    _vacated("/etc/host.conf").write_text(f"{settings}\nmulti on\n", encoding="utf-8")
     for volume in spec["volumes"]:
         _create_volume(volume)
     resolve(spec["working_dir"]).mkdir(parents=True, exist_ok=True)

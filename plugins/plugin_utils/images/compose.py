@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check that a resolved Compose file can run with one node for each service. Pure."""
+"""Check that a resolved Compose file can run with one node for each replica. Pure."""
 
 from __future__ import annotations
 
@@ -20,7 +20,6 @@ from .service import HostName, Service
 
 LIMITS = "set resource_limits in cluster.yml"
 INSTEAD = {
-    "deploy": f"write one service for each replica, and {LIMITS}",
     **dict.fromkeys(("cpus", "mem_limit", "mem_reservation", "pids_limit"), LIMITS),
     **dict.fromkeys(("configs", "secrets"), "use a bind mount"),
     "env_file": "give the Compose file itself, or its resolved output",

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from hashlib import sha256
@@ -40,11 +40,15 @@ class Member:
     aliases: tuple[str, ...] = ()
     address: str = ""
     needs: Mapping[str, bool] = field(default_factory=dict)
+    service: str = ""
+    """The name of the Compose service, which its replicas share; empty without a Compose file."""
 
     @property
     def planned(self) -> PlannedContainer:
         """What the planner needs to know."""
-        return PlannedContainer(self.serves, self.is_job, self.aliases, list(self.container.in_memory))
+        return PlannedContainer(
+            self.serves, self.is_job, self.aliases, list(self.container.in_memory), self.service
+        )
 
 
 @dataclass(frozen=True)
@@ -58,6 +62,8 @@ class Containers:
     build_command: str = ""
     words: frozenset[str] = frozenset()
     """The words of the Compose files, which include the variables that they use."""
+    allowed: Sequence[Path] = ()
+    """The paths from which nodes may get files."""
 
     @property
     def nodes(self) -> Mapping[str, Member]:
@@ -95,12 +101,14 @@ class Containers:
 
     def unbuilt(self) -> Iterator[str]:
         """Yield a problem for each service with `build` whose image does not exist."""
-        for member in (each for each in self.members.values() if getattr(each.container, "build", None)):
+        built = {each.key: each for each in self.members.values() if getattr(each.container, "build", None)}
+        for member in built.values():
             try:
                 origin.find(member.container, self.folder)
             except OSError:
                 missing = f"the image {quoted(member.container.image)} is not built"
-                yield f"{member.key}.build: {missing}; first run: {self.build_command}"
+                advice = f"add --build to `testbed new` or `testbed up`, or first run: {self.build_command}"
+                yield f"{member.key}.build: {missing}; {advice}"
 
     def prepare(self, node: str, store: Store, unpack: bool) -> tuple[Image, Spec]:
         """Fetch a node's image, and merge it with its container; raises InputError."""

@@ -46,15 +46,22 @@ def entries(path: Path) -> Iterator[Path]:
             yield from entries(each)
 
 
+def outside_problem(path: Path, allowed: Sequence[Path]) -> str:
+    """Return why nodes may not get a path that is in none of the allowed ones; empty if it is in one."""
+    if any(map(path.is_relative_to, allowed)):
+        return ""
+    consent = "with --copy-from (in system.yml: copy_from), as nodes are not trusted"
+    return f"given {str(path)!r}; allowed: a path in {allowed[0]}, or one that you name {consent}"
+
+
 def source_problem(path: Path, allowed: Sequence[Path]) -> str:
     """Return why a source cannot be copied; empty if it can."""
     given = f"given {str(path)!r}"
     try:
         if path.exists() and not (path.is_file() or path.is_dir()):
             return f"{given}; allowed: a file or a folder"
-        if not any(map(path.is_relative_to, allowed)):
-            consent = "with --copy-from (in system.yml: copy_from), as nodes are not trusted"
-            return f"{given}; allowed: a path in {allowed[0]}, or one that you name {consent}"
+        if problem := outside_problem(path, allowed):
+            return problem
         sizes = [each.lstat().st_size for each in islice(entries(path), MOST_FILES + 1)]
     except OSError as error:
         return f"{given}; allowed: a path that can be read ({error})"
@@ -62,9 +69,9 @@ def source_problem(path: Path, allowed: Sequence[Path]) -> str:
     return f"{given}; allowed: at most {MOST_FILES:,} files and {MOST_BYTES >> 20} MiB" * too_large
 
 
-def shared_folders(containers: Mapping[str, Container]) -> dict[str, str]:
+def shared_folders(containers: Sequence[tuple[str, str, Container]]) -> dict[str, str]:
     """Return a problem for each service that may write to a folder which is also mounted elsewhere."""
-    mounts = [(name, each) for name, own in containers.items() for each in own.volumes if each.source]
+    mounts = [(name, each) for _, name, own in containers for each in own.volumes if each.source]
     problems = {}
     for pair in combinations(mounts, 2):
         (name, volume), (other, theirs) = sorted(

@@ -19,7 +19,8 @@ from .programs import output_of
 from .service import Container
 
 FILES = ("oci", "oci-archive", "docker-archive")
-STORES = {"docker-daemon": "docker", "containers-storage": "podman"}
+PROGRAMS = ("docker", "podman", "buildah")
+STORES = {"docker-daemon": PROGRAMS[:1], "containers-storage": PROGRAMS[1:]}
 INDEXES = ("index.json", "manifest.json")
 
 
@@ -53,16 +54,22 @@ def find(container: Container, folder: Path) -> Origin:
         return Origin(f"{transport}:{folder / rest}", _index_digest(folder / rest.partition(":")[0]))
     only_local = transport in STORES or policy in ("never", "build") or getattr(container, "build", None)
     if only_local or (policy != "always" and not name.startswith("docker://")):
-        for store in [STORES[transport]] if transport in STORES else STORES.values():
+        for store in STORES.get(transport, PROGRAMS):
             with contextlib.suppress(OSError):
                 own = rest if transport in STORES else name
-                known = output_of(store, "image", "inspect", "--format={{.Id}}", "--", own, timeout_s=30)
-                return Origin(own, known.decode().strip(), store)
+                return Origin(own, _local_id(store, own), store)
     if only_local:
-        raise OSError("neither Docker nor Podman has it")
+        raise OSError("neither Docker nor Podman nor Buildah has it")
     # skopeo refuses a tag beside a digest.
     remote = Origin("docker://" + re.sub(r":[\w.-]+@", "@", name.removeprefix("docker://")))
     return Origin(remote.name, manifest_digest(remote)) if policy == "always" else remote
+
+
+def _local_id(store: str, name: str) -> str:
+    words = ["image", "inspect", "--format={{.Id}}"]
+    if store == "buildah":
+        words = ["inspect", "--type=image", "--format={{.FromImageID}}"]
+    return output_of(store, *words, "--", name, timeout_s=30).decode().strip()
 
 
 def manifest_digest(origin: Origin) -> str:

@@ -18,12 +18,13 @@ from ...module_utils.values import not_allowed
 from ...module_utils.words import listed
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Source, parse_model
+from ..inputs.validation import InputError, Mistakes, Source, parse_model
 from . import copies
-from .compose import Project, node_name
+from .compose import Project
 from .compose_inputs import Inputs
 from .containers import EVERY_NODE, Containers, Member
 from .exposure import Boundary, input_warnings, mount_warnings
+from .members import members_of
 from .resolving import is_resolved, resolve, with_override
 from .service import Container, Reference
 
@@ -70,39 +71,14 @@ class ComposeFile:
         self.project = parse_model(Project, data, self.source)
 
     def containers(self, system: str, settings: Compose, source: Source, project: Path) -> Containers:
-        """Return one member for each service; `source` is that of the settings. Raises InputError."""
-        services, jobs = self.project.services, {*settings.jobs, *self.project.awaited(JOB)}
+        """Return one member for each replica; `source` is that of the settings. Raises InputError."""
+        jobs = {*settings.jobs, *self.project.awaited(JOB)}
         if problems := list(self._setting_problems(settings, jobs)):
             raise source.refused(problems)
-        nodes, members = {name: node_name(name, system) for name in services}, dict[str, Member]()
-        for name, service in sorted(services.items()):
-            if nodes[name] in members:
-                twin = members[nodes[name]].key
-                raise self.source.refused(
-                    [f"services.{name}: its node would have the name of {twin}; rename one"]
-                )
-            if name in jobs and service.post_start:
-                raise self.source.refused(
-                    [f"services.{name}.post_start: given for a job; allowed: for a server"]
-                )
-            needs = {nodes[other]: how for other, how in service.depends_on.items() if other in nodes}
-            replaced = (
-                {"image": settings.images[service.image], "build": None}
-                if service.image in settings.images
-                else {}
-            )
-            members[nodes[name]] = Member(
-                key=f"services.{name}",
-                container=service.model_copy(update=replaced),
-                serves=name in settings.clients_use,
-                is_job=name in jobs,
-                hostname=service.hostname or name,
-                aliases=tuple(
-                    each for each in dict.fromkeys([name, *service.aliases]) if each != nodes[name]
-                ),
-                address="".join(service.addresses),
-                needs={node: how.condition != "service_started" for node, how in needs.items()},
-            )
+        try:
+            members = members_of(self.project, system, settings.clients_use, jobs, settings.images)
+        except Mistakes as error:
+            raise self.source.refused(error.problems) from None
         build = shlex.join(
             ["docker", "compose", *(f"--file={os.path.relpath(path)}" for path in self.files), "build"]
         )
@@ -111,16 +87,17 @@ class ComposeFile:
         boundary = Boundary(
             project, self.folder, [copies.absolute(path, self.folder) for path in settings.copy_from]
         )
+        allowed = [self.folder, *boundary.consented]
         containers = Containers(
-            members, self.folder, self.source, list(self._warnings(boundary)), build, words
+            members, self.folder, self.source, list(self._warnings(boundary)), build, words, allowed
         )
-        _check_volumes(containers, [self.folder, *boundary.consented], boundary)
+        _check_volumes(containers, allowed, boundary)
         return containers
 
     def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
         services = self.project.services
         allowed = {
-            "clients_use": services.keys() - jobs,
+            "clients_use": {name for name, each in services.items() if each.replicas} - jobs,
             "jobs": set(services),
             "images": {each.image for each in services.values()},
             "profiles": {name for each in services.values() for name in each.profiles},
@@ -141,10 +118,11 @@ class ComposeFile:
 
 def _check_volumes(containers: Containers, allowed: Sequence[Path], boundary: Boundary) -> None:
     by_key = {each.key: each.container for each in containers.members.values()}
-    for container in by_key.values():
-        copies.locate(container, containers.folder)
+    for member in containers.members.values():
+        copies.locate(member.container, containers.folder)
     sources = {path: key for key, container in reversed(by_key.items()) for path in copies.sources(container)}
-    problems = [*copies.shared_folders(by_key).items()]
+    mounts = [(node, each.key, each.container) for node, each in containers.members.items()]
+    problems = [*copies.shared_folders(mounts).items()]
     problems += [(key, why) for path, key in sources.items() if (why := copies.source_problem(path, allowed))]
     if problems:
         raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))

@@ -181,6 +181,17 @@ class Network(HandWritten):
     ipv4_address: Annotated[str, BeforeValidator(text(rf"{OCTET}(\.{OCTET}){{3}}", "an IPv4 address"))] = ""
 
 
+Replicas = Annotated[int, Field(ge=0, le=250)]
+
+
+class Deploy(HandWritten):
+    """The keys of `deploy` that Compose uses without a swarm."""
+
+    replicas: Replicas | None = None
+    resources: dict[str, None] = Field(default={})
+    placement: dict[str, None] = Field(default={})
+
+
 class Service(Container):
     """A service as Compose has resolved it."""
 
@@ -193,6 +204,24 @@ class Service(Container):
     ports: list[Any] = Field(default=[])
     expose: list[Any] = Field(default=[])
     labels: Any = None
+    scale: Replicas | None = None
+    deploy: Deploy = Deploy()
+
+    @model_validator(mode="after")
+    def _replicas_fit(self) -> Service:
+        if self.deploy.replicas not in (None, self.replicas):
+            raise ValueError(
+                f"scale: given {self.scale}; allowed: {self.deploy.replicas}, as deploy.replicas"
+            )
+        for key, own in (("container_name", self.container_name), ("networks", "".join(self.addresses))):
+            if own and self.replicas > 1:
+                raise ValueError(f"{key}: given {own!r} for {self.replicas} replicas; allowed: for one")
+        return self
+
+    @property
+    def replicas(self) -> int:
+        """How many containers the service has."""
+        return next(each for each in (self.scale, self.deploy.replicas, 1) if each is not None)
 
     @property
     def aliases(self) -> list[str]:

@@ -120,6 +120,8 @@ class Store:
             (saved := work / "saved").mkdir()
             # By its id: given a name without a tag, Docker saves every tag.
             save = [origin.store, "save", f"--output={saved}/image.tar", "--", origin.stamp]
+            if origin.store == "buildah":
+                save = ["buildah", "push", "--quiet", "--", origin.stamp, f"docker-archive:{saved}/image.tar"]
             output_of(*save, watch=size_watch(saved, self.limit))
             return checked_source(f"docker-archive:{saved}/image.tar", work, self.limit), ""
         if origin.name.startswith("docker://"):

@@ -103,6 +103,12 @@ with_inventory = click.option(
 )  # fmt: skip
 
 
+with_build = click.option(
+    "--build", "testbed_build", is_flag=True, default=None,
+    help="First build the Compose file's images, with Docker, Podman or Buildah.",
+)  # fmt: skip
+
+
 def as_playbook(function: Callable[..., None]) -> Callable[..., None]:
     """Add the options of all commands that run a playbook."""
     verbose = click.option("-v", "--verbose", count=True, help="Show every task; -vv also its result.")
@@ -129,6 +135,7 @@ def testbed() -> None:
 @click.option("--compose", multiple=True, type=click.Path(), help="Run the services of this Compose file.")
 @click.option("--profile", "profiles", multiple=True, metavar="NAME", help="Also those of this profile.")
 @click.option("--copy-from", multiple=True, type=click.Path(), help="Allow bind mounts from here too.")
+@with_build
 @as_playbook
 def new(**given: Any) -> None:
     """Write a small working system into this folder."""
@@ -150,6 +157,7 @@ def try_client(**given: Any) -> None:
 
 @testbed.command()
 @click.option("--force", is_flag=True, help="Take every step, even if nothing has changed.")
+@with_build
 @with_inventory
 @as_playbook
 def up(force: bool, **given: Any) -> None:

@@ -14,7 +14,8 @@ from pathlib import Path
 
 import yaml
 
-from ..images.compose import Project, node_name
+from ..images.building import NOTHING_TO_BUILD, build_images
+from ..images.compose import Project
 from ..images.reading import JOB, Compose, ComposeFile
 from ..images.service import Service
 from ..inputs.validation import Source
@@ -51,6 +52,8 @@ class ComposeRequest:
     profiles: Sequence[str] = ()
     copy_from: Sequence[str] = ()
     warn: Callable[[str], object] = print
+    build: bool = False
+    report: Callable[[str], object] = print
 
 
 def from_compose(
@@ -72,10 +75,13 @@ def from_compose(
         ],
     )
     containers = file.containers(name, settings, Source(file.source.name), project.resolve())
+    if request.build and not build_images(containers, request.report):
+        request.warn(NOTHING_TO_BUILD)
     if problems := list(containers.unbuilt()):
         raise file.source.refused(problems)
     for warning in containers.warnings:
         request.warn(warning)
+    nodes = [node for node, each in containers.members.items() if each.serves]
     lists = {key: _line(value) for key, value in settings}
     more = "".join(f"  {key}: {lists[key]}\n" for key in ("profiles", "copy_from") if getattr(settings, key))
     port = _port(file.project.services[serving[0]]) or 8080
@@ -83,17 +89,17 @@ def from_compose(
     client = example[system][example[system].index("\nworkloads:") + 1 :]
     return {
         system: SYSTEM.format(name=name, more=more, port=port, **lists) + client,
-        f"inventories/{name}/cluster.yml": CLUSTER.format(
-            name=name, tolerance=max(1, (len(serving) - 1) // 2)
-        ),
-        scenario: example[scenario].replace("[n1]", _line([node_name(serving[0], name)])),
+        f"inventories/{name}/cluster.yml": CLUSTER.format(name=name, tolerance=max(1, (len(nodes) - 1) // 2)),
+        scenario: example[scenario].replace("[n1]", _line(nodes[:1])),
     }, _subnet(file.project)
 
 
 def front_services(project: Project) -> list[str]:
     """Guess which services clients use: of one image, with ports, many, and waiting for the others."""
     servers = {
-        name: each for name, each in sorted(project.services.items()) if name not in project.awaited(JOB)
+        name: each
+        for name, each in sorted(project.services.items())
+        if each.replicas and name not in project.awaited(JOB)
     }
     count = Counter(each.image for each in servers.values())
     best = max(

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import zlib
+from collections.abc import Iterable
 from pathlib import Path
 
 from ...module_utils.values import not_allowed
@@ -36,9 +37,12 @@ def new_files(
     number = zlib.crc32(f"{project}/{name}".encode()) % 256  # keeps the labs of projects apart
     cluster = f"inventories/{name}/cluster.yml"
     own = {"testbed_id": f"{name.replace('_', '')[:8]}{number}", "subnet": f"10.81.{number}.0/24"}
-    if compose and (compose.files or compose.profiles or compose.copy_from):
+    if compose and (compose.files or compose.profiles or compose.copy_from or compose.build):
         if template or not compose.files:
-            raise InputError(["--compose: allowed: instead of --from; --profile and --copy-from need it"])
+            raise InputError(
+                ["--compose: allowed: instead of --from; --build, --profile and --copy-from need it"]
+            )
+        _refuse_existing(name, project, [cluster, f"roles/{name}/system.yml"])  # before a long build
         files, subnet = from_compose(name, project, compose, _from_example(name))
         own["subnet"] = subnet or own["subnet"]
     else:
@@ -46,12 +50,16 @@ def new_files(
     files[cluster] = re.sub(
         r"(?m)^(testbed_id|subnet): \S+", lambda key: f"{key[1]}: {own[key[1]]}", files[cluster]
     )
-    for path in files:
-        if (project / path).exists():
-            raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])
+    _refuse_existing(name, project, files)
     settings = ansible_cfg().replace("[defaults]", f"[defaults]\ninventory = inventories/{name}")
     shared = {"ansible.cfg": settings, ".gitignore": "/runs/\n__pycache__/\n"}
     return files | {path: text for path, text in shared.items() if not (project / path).exists()}
+
+
+def _refuse_existing(name: str, project: Path, files: Iterable[str]) -> None:
+    for path in files:
+        if (project / path).exists():
+            raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])
 
 
 def _from_example(name: str) -> dict[str, str]:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Select the nodes of a condition: by name, group, role or state of their system, or at random."""
+"""Select the nodes of a condition: by name, service, group, role or state of their system, or at random."""
 
 from __future__ import annotations
 
@@ -105,10 +105,7 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random) -> list[str]
     """Return the selected nodes in the inventory's order; raises ValueError."""
     everyone = list(cluster.nodes)
     if isinstance(nodes, list):
-        wrong = [f"nodes: {not_allowed(node, everyone)}" for node in nodes if node not in cluster.nodes]
-        if wrong:
-            raise Mistakes(wrong)
-        return [node for node in everyone if node in nodes]
+        return _named(nodes, cluster)
     if not isinstance(nodes, Selection):
         return everyone
     pool = _pool(nodes, cluster)
@@ -121,13 +118,37 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random) -> list[str]
     return [node for node in pool if node in drawn]
 
 
+def _services(cluster: ClusterView) -> dict[str, list[str]]:
+    """Return the nodes of each Compose service."""
+    services: dict[str, list[str]] = {}
+    for node, container in cluster.containers.items():
+        if container.service:
+            services.setdefault(container.service, []).append(node)
+    return services
+
+
+def _named(names: list[str], cluster: ClusterView) -> list[str]:
+    """Return the nodes with these names, and all replicas of the services with them; raises ValueError."""
+    by_name = _services(cluster) | {node: [node] for node in cluster.nodes}
+    wrong = [f"nodes: {not_allowed(each, by_name)}" for each in names if each not in by_name]
+    wrong += [
+        f"nodes: given {each}, a job that ends before the run; allowed: a server"
+        for each in names
+        if each not in cluster.nodes and cluster.jobs.intersection(by_name.get(each, ()))
+    ]
+    if wrong:
+        raise Mistakes(wrong)
+    return [node for node in cluster.nodes if any(node in by_name[each] for each in names)]
+
+
 def _pool(nodes: Selection, cluster: ClusterView) -> list[str]:
     """Return the nodes to draw from; raises ValueError."""
     everyone, members = list(cluster.nodes), None
     if nodes.group is not None:
-        if nodes.group not in cluster.groups:
-            raise ValueError(f"nodes.group: {not_allowed(nodes.group, cluster.groups)}")
-        members = cluster.groups[nodes.group]
+        groups = {**_services(cluster), **cluster.groups}
+        if nodes.group not in groups:
+            raise ValueError(f"nodes.group: {not_allowed(nodes.group, groups)}")
+        members = groups[nodes.group]
     if nodes.role is not None:
         roles = sorted({role for roles_here in cluster.systems.values() for role in roles_here})
         if nodes.role not in roles:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
@@ -19,56 +18,19 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.compose import node_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.start_order import start_order
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.from_compose import ComposeRequest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import HOSTS_ONLY
-from ansible_collections.foundation.testbed.tests.support.own_files import compile_scenario, read_inventory
+from ansible_collections.foundation.testbed.tests.support.compose_files import convert, planned, write_compose
+from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from hypothesis import given
 from hypothesis import strategies as st
 
-SHOP = {
-    "app": {
-        "ports": [{"target": 80}],
-        "depends_on": {"migrate": {"condition": "service_completed_successfully"}},
-    },
-    "main_db": {"hostname": "pg", "tmpfs": ["/run"]},
-    "migrate": {"depends_on": {"main_db": {"condition": "service_healthy"}}},
-}
-
-
-@pytest.fixture(autouse=True)
-def own_cache(project, monkeypatch):
-    monkeypatch.setenv("XDG_CACHE_HOME", str(project / "cache"))
-
-
-def write_compose(**changes):
-    services = {
-        name: {"image": f"oci:{name}", **SHOP.get(name, {}), **changes.get(name, {})}
-        for name in SHOP | changes
-    }
-    Path("compose.json").write_text(json.dumps({"name": "shop", "services": services}))
-
-
-def convert(file="compose.json", **options):
-    warnings = []
-    for name, text in new_files(
-        "own", Path.cwd(), None, ComposeRequest([file], warn=warnings.append, **options)
-    ).items():
-        Path(name).parent.mkdir(parents=True, exist_ok=True)
-        Path(name).write_text(text)
-    return warnings
+pytestmark = pytest.mark.usefixtures("project")
 
 
 def plan_of(**fault):
     write_compose()
     convert()
-    return json.loads(
-        compile_scenario(
-            {"node_count": 3, "partition_tolerance": 3},
-            success_criteria={"data_consistency": 1},
-            conditions=[{"at": "1s", "for": "5s", **fault}],
-        ).text
-    )
+    return planned(**fault)
 
 
 def test_compose_resolves_variables_overrides_and_profiles():

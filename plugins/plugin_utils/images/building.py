@@ -1,0 +1,152 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Build the images of a Compose file's `build` keys with Docker, Podman or Buildah."""
+
+from __future__ import annotations
+
+import contextlib
+import subprocess
+import tempfile
+from collections.abc import Callable, Iterator
+from graphlib import TopologicalSorter
+from pathlib import Path
+from typing import Annotated
+
+from pydantic import Field, ValidationError
+
+from ...module_utils.values import quoted
+from ..inputs.hand_written import HandWritten
+from ..inputs.printable import printable
+from ..inputs.validation import InputError, joined, no_effect, problems_of
+from . import copies
+from .compose_inputs import REMOTE
+from .containers import Containers, Member
+from .origin import PROGRAMS
+from .programs import output_of
+from .service import Container, Platform, Text, Variables
+
+TIMEOUT_S, SHOWN_LINES = 3600, 15
+NOTHING_TO_BUILD = no_effect("--build", "no service has `build`")
+
+
+class Build(HandWritten):
+    """The keys of `build` that all three programs have."""
+
+    context: str = "."
+    dockerfile: str = "Dockerfile"
+    dockerfile_inline: str = ""
+    args: Variables = Field(default={})
+    labels: Variables = Field(default={})
+    additional_contexts: Variables = Field(default={})
+    tags: list[str] = Field(default=[])
+    platforms: Annotated[list[Platform], Field(max_length=1)] = Field(default=[])
+    target: str = ""
+    network: str = ""
+    shm_size: Text = ""
+    no_cache: bool = False
+    pull: bool = False
+
+    def located(self, folder: Path) -> Build:
+        """Return a copy in which local paths are absolute and without links."""
+        context = _place(self.context, folder)
+        file = self.dockerfile if REMOTE.match(context) else _place(self.dockerfile, Path(context))
+        more = {name: _place(path or "", folder) for name, path in self.additional_contexts.items()}
+        return self.model_copy(update={"context": context, "dockerfile": file, "additional_contexts": more})
+
+    @property
+    def paths(self) -> dict[str, Path]:
+        """What a located build reads on this machine, by key."""
+        places = {
+            "context": self.context,
+            "dockerfile": "" if self.dockerfile_inline else self.dockerfile,
+            **{f"additional_contexts.{name}": each or "" for name, each in self.additional_contexts.items()},
+        }
+        return {key: Path(place) for key, place in places.items() if place.startswith("/")}
+
+
+def _place(given: str, folder: Path) -> str:
+    return given if REMOTE.match(given.removeprefix("docker-")) else str(copies.absolute(given, folder))
+
+
+def build_command(program: str, build: Build, container: Container) -> list[str]:
+    """Return the command that builds a container's image. Pure."""
+    platform = container.platform if "/" in container.platform else "".join(build.platforms)
+    single = {
+        "file": build.dockerfile, "target": build.target, "network": build.network,
+        "shm-size": build.shm_size, "platform": platform,
+    }  # fmt: skip
+    named = {"build-arg": build.args, "label": build.labels, "build-context": build.additional_contexts}
+    pairs = ((flag, name, value) for flag, values in named.items() for name, value in values.items())
+    return [
+        program,
+        "build",
+        *["--format=docker", "--layers"] * (program != "docker"),  # the OCI format has no health check
+        *(f"--tag={name}" for name in (container.image, *build.tags)),
+        *(f"--{flag}={value}" for flag, value in single.items() if value),
+        *(f"--{flag}={name}={value}" for flag, name, value in pairs if value is not None),
+        *["--no-cache"] * build.no_cache,
+        *["--pull" if program == "docker" else "--pull-always"] * build.pull,
+        build.context,
+    ]
+
+
+def build_images(containers: Containers, report: Callable[[str], object]) -> int:
+    """Build each image after those of the services that it needs; returns how many. Raises InputError."""
+    order = TopologicalSorter({node: each.needs for node, each in containers.members.items()}).static_order()
+    members = {each.key: each for each in map(containers.on, order) if getattr(each.container, "build", None)}
+    builds = {key: _checked(member, containers) for key, member in members.items()}
+    program = _program() if builds else ""
+    for key, build in builds.items():
+        report(f"building {printable(members[key].container.image, 200)} with {program}")
+        if output := _failure(program, build, members[key].container):
+            problem = containers.source.located(f"{key}.build: {program} failed. Its last output:")
+            raise InputError([problem, *(f"  {printable(line, 300)}" for line in output[-SHOWN_LINES:])])
+    return len(builds)
+
+
+def _checked(member: Member, containers: Containers) -> Build:
+    given = getattr(member.container, "build", None)
+    try:
+        build = Build.model_validate({"context": given} if isinstance(given, str) else given)
+        problems = list(_path_problems(build := build.located(containers.folder), containers))[:1]
+    except ValidationError as error:
+        advice = f"or leave out --build, and run: {containers.build_command}"
+        problems = [f"{each}; {advice}" for each in problems_of(Build, error)]
+    if problems:
+        raise containers.source.refused(joined(f"{member.key}.build", each) for each in problems)
+    return build
+
+
+def _path_problems(build: Build, containers: Containers) -> Iterator[str]:
+    for key, path in build.paths.items():
+        if problem := copies.outside_problem(path, containers.allowed):
+            yield f"{key}: {problem}"
+        elif not path.exists():
+            yield f"{key}: given {quoted(str(path))}; allowed: a path that exists"
+
+
+def _program() -> str:
+    """Return the first program that works; Docker's client may have no daemon. Raises InputError."""
+    for program in PROGRAMS:
+        with contextlib.suppress(OSError):
+            output_of(program, "images", "--quiet", timeout_s=30)
+            return program
+    raise InputError(
+        ["--build: needs a running Docker, Podman or Buildah; run: apt-get install buildah crun"]
+    )
+
+
+def _failure(program: str, build: Build, container: Container) -> list[str]:
+    """Run a build, and return its output if it fails."""
+    with tempfile.TemporaryDirectory() as folder:
+        if build.dockerfile_inline:
+            (file := Path(folder, "Dockerfile")).write_text(build.dockerfile_inline, encoding="utf-8")
+            build = build.model_copy(update={"dockerfile": str(file)})
+        try:
+            done = subprocess.run(
+                build_command(program, build, container), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT, errors="replace", timeout=TIMEOUT_S, check=False,
+            )  # fmt: skip
+        except subprocess.TimeoutExpired:
+            return [f"no end within {TIMEOUT_S} s"]
+    return [*done.stdout.strip().splitlines(), f"exit status {done.returncode}"] if done.returncode else []

@@ -1,0 +1,55 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Give each replica of a Compose file's services a node. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from ..inputs.validation import Mistakes
+from .compose import Project, node_name
+from .containers import Member
+
+
+def nodes_by_service(project: Project, system: str) -> dict[str, list[str]]:
+    """Return the nodes of each service; several replicas are numbered from 1."""
+    return {
+        name: [
+            node_name(f"{name}-{n + 1}" if each.replicas > 1 else name, system) for n in range(each.replicas)
+        ]
+        for name, each in sorted(project.services.items())
+    }
+
+
+def members_of(
+    project: Project, system: str, serving: Collection[str], jobs: Collection[str], images: Mapping[str, str]
+) -> dict[str, Member]:
+    """Return what each node runs; `images` replace those of the file. Raises Mistakes."""
+    nodes, members = nodes_by_service(project, system), dict[str, Member]()
+    for name, service in sorted(project.services.items()):
+        if name in jobs and service.post_start:
+            raise Mistakes([f"services.{name}.post_start: given for a job; allowed: for a server"])
+        replaced = {"image": images[service.image], "build": None} if service.image in images else {}
+        needs = {node: how for other, how in service.depends_on.items() for node in nodes.get(other, ())}
+        for node in nodes[name]:
+            if twin := members.get(node):
+                raise Mistakes([f"services.{name}: its node would have the name of {twin.key}; rename one"])
+            members[node] = Member(
+                key=f"services.{name}",
+                container=service.model_copy(update=replaced, deep=True),
+                serves=name in serving,
+                is_job=name in jobs,
+                hostname=service.hostname or (node if service.replicas > 1 else name),
+                aliases=tuple(each for each in dict.fromkeys([name, *service.aliases]) if each != node),
+                address="".join(service.addresses),
+                needs={other: how.condition != "service_started" for other, how in needs.items()},
+                service=name,
+            )
+    _check_aliases(members, {node for own in nodes.values() if own[1:] for node in own})
+    return members
+
+
+def _check_aliases(members: Mapping[str, Member], replicas: set[str]) -> None:
+    for member in members.values():
+        if taken := replicas.intersection(member.aliases):
+            raise Mistakes([f"{member.key}: given the name {min(taken)!r}; allowed: one that no replica has"])
