@@ -11,6 +11,7 @@ import contextlib
 import errno
 import fcntl
 import os
+import stat
 import struct
 from pathlib import Path
 from typing import Optional
@@ -52,9 +53,32 @@ def mkfs_command(image: str) -> list[str]:
 def mount(paths: NodePaths) -> None:
     """Mount the node's disk, unless it is mounted or a plain folder; raises LabError."""
     if paths.disk_image.exists() and not os.path.ismount(paths.disk):
-        run(["mount", "-t", "ext4", "-o", "loop,noatime,discard", str(paths.disk_image), str(paths.disk)])
+        _mount_image(paths)
         with contextlib.suppress(LabError):  # avoids caching twice, which slows down syncs
             run(["losetup", "--direct-io=on", device(paths)])
+
+
+def _mount_image(paths: NodePaths) -> None:
+    command = ["mount", "-t", "ext4", "-o", "loop,noatime,discard", str(paths.disk_image), str(paths.disk)]
+    while True:
+        before = _loop_devices()
+        try:
+            run(command)
+            return
+        except LabError:
+            if _loop_devices() <= before:  # otherwise the kernel has just added the device that was missing
+                raise
+
+
+def _loop_devices() -> set[Path]:
+    """Return the kernel's loop devices, and create their files: /dev of a container gets no new ones."""
+    devices = set()
+    for folder in Path("/sys/block").glob("loop*"):
+        with contextlib.suppress(OSError):
+            major, minor = map(int, (folder / "dev").read_text(encoding="ascii").split(":"))
+            devices.add(file := Path("/dev", folder.name))
+            os.mknod(file, stat.S_IFBLK | 0o600, os.makedev(major, minor))
+    return devices
 
 
 def await_release(paths: NodePaths) -> None:

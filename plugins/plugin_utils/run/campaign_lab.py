@@ -101,11 +101,12 @@ def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]
     if variables.get("testbed_has_fixed_addresses"):
         raise LabUnusable("the Compose file has fixed addresses")
     original = lab_of(variables["testbed_id"], variables)
+    near = variables["testbed_gateway"] if variables.get("testbed_has_images") else ""
     try:
         copies.remove_copy(original, number)
         own = {
             "testbed_id": copies.copy_of(original, number).testbed_id,
-            "subnet": copies.free_subnet(original, number),
+            "subnet": copies.free_subnet(original, number, near),
         }
     except LabError as error:
         raise LabUnusable(str(error)) from None
