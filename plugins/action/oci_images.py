@@ -11,6 +11,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.service_nodes import remember_services
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems
+from ..plugin_utils.images.apparmor import profile_warnings
 from ..plugin_utils.images.building import NOTHING_TO_BUILD, build_images
 from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
@@ -24,6 +25,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         result = super().run(tmp, task_vars)
         _validation, given = self.validate_argument_spec({"build": {"type": "bool", "default": False}})
         of_systems = [each.containers for each in CLUSTER_SYSTEMS.values() if each.containers]
+        runs_here = task_vars["testbed_provider"] == "container"
         try:
             store = store_for(task_vars, self._templar)
             builds = given["build"] and not self._task.check_mode
@@ -31,7 +33,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 Display().warning(NOTHING_TO_BUILD)
             for containers in of_systems:
                 for node in () if self._task.check_mode else containers.members:
-                    containers.prepare(node, store, task_vars["testbed_provider"] == "container")
+                    image, _spec = containers.prepare(node, store, runs_here)
+                    for warning in profile_warnings(store.unpacked / image.id) if runs_here else ():
+                        Display().warning(warning)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         for name, system in CLUSTER_SYSTEMS.items():

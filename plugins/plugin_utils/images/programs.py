@@ -14,12 +14,16 @@ from ..inputs.printable import printable
 from .allowance import Allowance
 
 POLL_S = 0.2
+# Folders that a layer only implies get 0755, as in Docker.
+UMASK = 0o022
 
 
 def output_of(*command: object, timeout_s: float = 3600, watch: Callable[[], None] = lambda: None) -> bytes:
     """Run a program, and return its output; raises OSError. An error from `watch` ends the program."""
     try:
-        process = subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        process = subprocess.Popen(
+            list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.PIPE, umask=UMASK
+        )
     except FileNotFoundError:
         raise OSError(f"{command[0]} is missing; run: apt-get install skopeo umoci") from None
     with process:

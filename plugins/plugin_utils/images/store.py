@@ -10,6 +10,7 @@ import json
 import os
 import re
 import shutil
+import stat
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
 from hashlib import sha256
@@ -25,6 +26,9 @@ from .archives import checked_source
 from .layout import check_layers, check_types, is_gzipped
 from .origin import Origin, manifest_digest
 from .programs import output_of, size_watch
+
+# Names that Docker takes for an architecture, but skopeo does not.
+ARCHITECTURES = {"x86_64": "amd64", "x86-64": "amd64", "aarch64": "arm64", "i386": "386"}
 
 
 def user_cache() -> Path:
@@ -92,8 +96,8 @@ class Store:
 
     def _copy(self, origin: Origin, platform: str, work: Path) -> Image:
         name, digest = self._source(origin, work)
-        chosen = zip(("os", "arch", "variant"), platform.split("/"), strict=False)
-        skopeo = ["skopeo", *(f"--override-{key}={value}" for key, value in chosen)]
+        chosen = zip(("os", "arch", "variant"), platform.lower().split("/"), strict=False)
+        skopeo = ["skopeo", *(f"--override-{key}={ARCHITECTURES.get(value, value)}" for key, value in chosen)]
         verify = origin.verifies_tls
         # The copy to an OCI layout drops the health check.
         config = output_of(*skopeo, "inspect", "--config", "--raw", f"--tls-verify={verify}", name)
@@ -142,13 +146,28 @@ class Store:
     def unpack(self, image: Image) -> None:
         """Unpack an image for the nodes on this machine, unless that is done; raises OSError."""
         with self._alone() as work:
-            if not (self.unpacked / image.id).exists():
-                try:
-                    output_of("umoci", "raw", "unpack", f"--image={self.layout(image)}:image", work / "root")
-                except OSError:
+            root, mark = self.unpacked / image.id, self._mark(image)
+            # Releases up to 0.12 unpacked with the user's umask, which the mark's mode shows.
+            if root.exists() and stat.S_IMODE(mark.stat().st_mode) == 0o644:
+                return
+            try:
+                output_of("umoci", "raw", "unpack", f"--image={self.layout(image)}:image", work / "root")
+            except OSError:
+                if not root.exists():
                     self._discard(image)
-                    raise
-                (work / "root").rename(self.unpacked / image.id)
+                raise
+            if root.exists():  # nodes may be using it
+                _copy_folder_modes(work / "root", root)
+            else:
+                (work / "root").rename(root)
+            mark.chmod(0o644)
+
+
+def _copy_folder_modes(source: Path, target: Path) -> None:
+    for folder, _folders, _files in os.walk(source):
+        twin = target.resolve() / Path(folder).relative_to(source)
+        if twin.is_dir() and twin.resolve() == twin:
+            shutil.copymode(folder, twin)
 
 
 def store_for(task_vars: Mapping[str, Any], templar: Any) -> Store:

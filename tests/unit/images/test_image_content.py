@@ -5,16 +5,19 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
+from hashlib import sha256
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.root import resolve
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.runtime_config import Accounts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.images.apparmor import profile_warnings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.origin import find
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.service import Container
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.spec import merge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.store import Image, Store
-from ansible_collections.foundation.testbed.tests.support.oci_images import tar_of, write_image
+from ansible_collections.foundation.testbed.tests.support.oci_images import layout_files, tar_of, write_image
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -62,6 +65,50 @@ def test_unpacking_writes_nothing_outside_its_folder(store, tmp_path):
     write_image(tmp_path / "a.tar", [tar_of(files)])
     store.unpack(image := fetch(store, tmp_path))
     assert not list(outside.iterdir()) and resolve("/link/one", store.unpacked / image.id).exists()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root unpacks on the controller")
+def test_implied_folders_are_open_whatever_the_umask_is_or_was(store, tmp_path):
+    write_image(tmp_path / "a.tar", [tar_of({"implied/file": b""})])
+    before = os.umask(0o077)
+    try:
+        store.unpack(image := fetch(store, tmp_path))
+    finally:
+        os.umask(before)
+    implied = store.unpacked / image.id / "implied"
+    assert implied.stat().st_mode & 0o777 == 0o755
+    implied.chmod(0o700)  # as an earlier release has left them
+    (store.folder / f"{image.id}.checked").chmod(0o600)
+    store.unpack(image)
+    assert implied.stat().st_mode & 0o777 == 0o755
+
+
+@pytest.mark.parametrize(("given", "listed"), [("x86_64", "amd64"), ("aarch64", "arm64")])
+def test_a_platform_may_have_the_kernels_name(store, tmp_path, given, listed):
+    files = layout_files([tar_of({"file": b""})])
+    (image,) = json.loads(files["index.json"])["manifests"]
+    variant = {**image, "platform": {"os": "linux", "architecture": listed}}
+    index = json.dumps({"schemaVersion": 2, "manifests": [variant]}).encode()
+    files[f"blobs/sha256/{(own := sha256(index).hexdigest())}"] = index
+    image |= {
+        "mediaType": "application/vnd.oci.image.index.v1+json",
+        "digest": f"sha256:{own}",
+        "size": len(index),
+    }
+    files["index.json"] = json.dumps({"schemaVersion": 2, "manifests": [image]}).encode()
+    (tmp_path / "a.tar").write_bytes(tar_of(files))
+    assert store.fetch(find(Container(image="oci-archive:a.tar"), tmp_path), f"linux/{given}")
+
+
+def test_an_enforced_apparmor_profile_for_a_server_of_the_image_is_named(tmp_path):
+    (programs := tmp_path / "root/usr/sbin").mkdir(parents=True)
+    for name, mode in (("mysqld", "enforce"), ("named", "complain"), ("absent", "enforce")):
+        (folder := tmp_path / "profiles" / name).mkdir(parents=True)
+        for file, text in {"name": name, "mode": mode, "attach": f"/usr/sbin/{name}"}.items():
+            (folder / file).write_text(f"{text}\n")
+        (programs / name.replace("absent", "other")).touch()
+    (warning,) = profile_warnings(tmp_path / "root", tmp_path / "profiles")
+    assert "/usr/sbin/mysqld" in warning
 
 
 PATHS = st.lists(st.sampled_from(["a", "b", "c", "..", ".", ""]), max_size=5).map("/".join)
