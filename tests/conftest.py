@@ -29,10 +29,11 @@ def _forget_the_cluster():
 
 
 @pytest.fixture
-def project(tmp_path, monkeypatch):
+def project(tmp_path, tmp_path_factory, monkeypatch):
     """The current folder, an empty project with `roles/`. Its systems are forgotten after the test."""
     (tmp_path / "roles").mkdir()
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path_factory.mktemp("cache")))
     yield tmp_path
     for system in list(workload.ADDED_ROLES):
         workload.add_role(system, workload.ROLES / system)

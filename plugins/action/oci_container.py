@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ..module_utils.oci.life import PACKED_COPIES, PACKED_IMAGE
 from ..plugin_utils.images import copies
@@ -48,8 +49,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             "spec": spec | node_part(given["system"], task_vars["hostvars"][node]),
         }
         answer = ask_agent(self, "container", {**request, "compare_only": True})
+        if answer.get("shortfalls"):
+            key = f"{containers.source.name}: {containers.on(node).key}"
+            Display().warning(f"{key}: its node allows less: {printable(answer['shortfalls'], 500)}")
         if answer.get("failed") or not answer.get("changed") or self._task.check_mode:
             return answer
+        if answer.get("keeps_data"):  # a change would start all containers from scratch
+            return ask_agent(self, "container", {**request, "compare_only": False}) | {"changed": False}
         if not answer.get("has_image"):
             with tarfile.open(packed, "w") as archive:
                 archive.add(store.layout(image), ".")

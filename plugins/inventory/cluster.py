@@ -204,6 +204,7 @@ from ..plugin_utils.cluster.service_nodes import (
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, System, all_systems, read_system, role_name
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
+from ..plugin_utils.images.notes import new_notes
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
@@ -315,6 +316,7 @@ def system_of(name, stopping):
             raise
         Display().warning(str(error))
         return None
-    for warning in system.warnings:
+    notes = new_notes(system.containers, all_systems()[name]) if system.containers and not stopping else []
+    for warning in (*notes, *system.warnings):
         Display().warning(warning)
     return system

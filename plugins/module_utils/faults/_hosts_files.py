@@ -6,11 +6,13 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Optional
 
 from ..linux import mounts
+from ..oci.hosts import without
+from ..oci.installed import HOSTS as CONTAINER_HOSTS
 from ..oci.installed import SPEC
 from ._active import ActiveFaults
 
@@ -23,17 +25,6 @@ HOSTS, RESOLVER = Path("/etc/hosts"), Path("/etc/resolv.conf")
 DEAD_RESOLVER = "nameserver 192.0.2.1\noptions timeout:1 attempts:1\n"
 
 NamesOfFault = Mapping[str, Optional[str]]
-
-
-def without(line: str, names: Iterable[str]) -> str:
-    """Return a line of a hosts file without some names; empty if no name is left."""
-    entry, mark, comment = line.partition("#")
-    parts = entry.split()
-    lowered = {name.lower() for name in names}
-    kept = [part for part in parts[1:] if part.lower() not in lowered]
-    if len(kept) == len(parts[1:]):
-        return line
-    return " ".join([parts[0], *kept]) + (f" {mark}{comment}" if mark else "") if kept else ""
 
 
 def compose(base: str, faults: Sequence[NamesOfFault]) -> str:
@@ -69,10 +60,14 @@ def covered(path: Path) -> bool:
     )
 
 
-def base() -> str:
-    """Return the hosts file without the testbed's changes."""
-    kept = _before(HOSTS)
-    return (kept if kept.exists() and covered(HOSTS) else HOSTS).read_text(encoding="utf-8")
+def base(path: Optional[Path] = None) -> str:
+    """Return a hosts file, by default the node's, without the testbed's changes."""
+    kept = _before(path := path or HOSTS)
+    return (kept if kept.exists() and covered(path) else path).read_text(encoding="utf-8", errors="replace")
+
+
+def _hosts_files() -> list[Path]:
+    return [HOSTS, *filter(Path.exists, [CONTAINER_HOSTS])]
 
 
 def in_effect(trace: str, dns: bool) -> bool:
@@ -82,7 +77,7 @@ def in_effect(trace: str, dns: bool) -> bool:
         wanted = compose(base(), [record["names"] for record in active])
         return (
             any(record["trace"] == trace for record in active)
-            and covered(HOSTS)
+            and all(map(covered, _hosts_files()))
             and HOSTS.read_text(encoding="utf-8").rstrip("\n") == wanted.rstrip("\n")
             and (not dns or covered(RESOLVER))
         )
@@ -91,7 +86,7 @@ def in_effect(trace: str, dns: bool) -> bool:
 def traces() -> list[str]:
     """Return the trace of every record, or `MOUNT_TRACE` for mounts without any record."""
     active = records()
-    if not active and (covered(HOSTS) or covered(RESOLVER)):
+    if not active and any(map(covered, [*_hosts_files(), RESOLVER])):
         return [MOUNT_TRACE]
     return [record["trace"] for record in active]
 
@@ -99,7 +94,8 @@ def traces() -> list[str]:
 def bring_about() -> None:
     """Update the mounts to match the records; the caller holds the lock."""
     active = records()
-    _cover(HOSTS, compose(base(), [record["names"] for record in active]) if active else None)
+    for path in _hosts_files():
+        _cover(path, compose(base(path), [record["names"] for record in active]) if active else None)
     _cover(RESOLVER, DEAD_RESOLVER if any(record["dns"] for record in active) else None)
 
 

@@ -25,7 +25,7 @@ from ..fault_variant import Variant
 from ..oci import inside
 from ..oci.installed import main_process
 from ..values import Parameter, choice, flag, many, name, not_allowed
-from . import _hosts_files, _lookups
+from . import _hosts_files, _lookups, _service_names
 
 NSSWITCH = Path("/etc/nsswitch.conf")
 # How many names are looked up to see the effect.
@@ -54,8 +54,10 @@ def draw_wrong(
 ) -> dict[str, Optional[str]]:
     """Draw for each name the address of another node; raises ValueError if there is none."""
     wrong: dict[str, Optional[str]] = {}
+    holders = _service_names.holders(targets.cluster)
     for one in names:
-        others = [address for address in targets.cluster.nodes.values() if address != addresses.get(one)]
+        right = {addresses.get(each) for each in holders.get(one, [one])}
+        others = [address for address in targets.cluster.nodes.values() if address not in right]
         if not others:
             raise ValueError(
                 f"to: is required but missing: there is no other node that {one!r} could resolve to"
@@ -136,23 +138,24 @@ class NameService(Fault):
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:
         """Return each node's wrong answers, without one for its own name; raises ValueError."""
         addresses = {**targets.cluster.nodes, **targets.cluster.observers}
-        aliases = {node: each.aliases for node, each in targets.cluster.containers.items()}
-        addresses |= {alias: addresses[node] for node in aliases for alias in aliases[node]}
-        named = params.get("names", targets.cluster.nodes)
-        given = [each for one in named for each in (one, *aliases.get(one, ()))]
+        holders = _service_names.holders(targets.cluster)
+        addresses |= {alias: addresses[nodes[-1]] for alias, nodes in holders.items()}
+        given = _service_names.with_aliases(params.get("names", targets.cluster.nodes), targets.cluster)
         for one in given:
             if one not in addresses and "." not in one:
                 raise ValueError(f"names: {not_allowed(one, addresses)}; or a name with a domain")
         to = _address(params["to"], addresses) if "to" in params else None
         programs = {}
         for node in targets.chosen:
-            own = (node, *aliases.get(node, ()))
+            own = (node, *(alias for alias in holders if node in holders[alias]))
             names = [one for one in given if one not in own and (to is None or addresses.get(one) != to)]
             answers: Mapping[str, Optional[str]] = dict.fromkeys(names, to)
             if params["action"] == "wrong" and to is None:
                 answers = draw_wrong(names, targets, addresses)
             if answers:
                 programs[node] = {"names": dict(answers), "dns": params["dns"]}
+                if more := _service_names.in_container(node, answers, targets.cluster):
+                    programs[node]["in_container"] = more
         if not programs:
             raise ValueError("names: no name would resolve differently than before; allowed: other names")
         return programs
@@ -197,7 +200,7 @@ class NameService(Fault):
         with _hosts_files.ACTIVE.alone():
             record = {
                 "trace": self.trace,
-                "names": self.answers,
+                "names": {**self.answers, **self.program.get("in_container", {})},
                 "dns": self.program["dns"],
                 "since_ns": time.monotonic_ns(),
             }

@@ -168,6 +168,8 @@ class NodeGroup:
         for hierarchy in self.hierarchies:
             for controller, files in limit_files(hierarchy.version, limits).items():
                 if controller in hierarchy.controllers:
+                    if quota := files.get("cpu.cfs_quota_us"):
+                        _lower_inner_quota(hierarchy.mount_point / self.below, quota)
                     for name, value in files.items():
                         changed |= _write_if_other(hierarchy.mount_point / self.below / name, value)
             if "cpu" in hierarchy.controllers:
@@ -297,6 +299,13 @@ def _restrict_devices(folder: Path) -> None:
     (folder / "devices.deny").write_text("a", encoding="utf-8")
     for device in DEVICES:  # the kernel takes one rule at a time
         (folder / "devices.allow").write_text(f"c {device} rwm", encoding="utf-8")
+
+
+def _lower_inner_quota(folder: Path, quota: str) -> None:
+    """With cgroup v1, a node's quota cannot fall below that of its container."""
+    for path in folder.glob("*/cpu.cfs_quota_us"):
+        if int(path.read_text(encoding="utf-8")) > int(quota):
+            path.write_text(quota, encoding="utf-8")
 
 
 def _remove_tree(top: Path) -> None:

@@ -26,6 +26,12 @@ from .systemd_limits import limit_properties, systemd_view
 
 REBOOTED = 133
 """Exit status of systemd-nspawn when the node reboots and must be started again."""
+AS_IN_DOCKER = (
+    "etc/systemd/system/systemd-networkd.service.d/eth0.conf",
+    '[Service]\nExecStartPre=-+/bin/sh -c "ip link set host0 name eth0 && '
+    'ip link property add dev eth0 altname host0"\n',
+)
+"""The file that names a node's interface eth0, as images expect; host0 remains its second name."""
 
 
 @dataclass(frozen=True)
@@ -308,9 +314,9 @@ class Node:
         for namespace in self._network_namespaces():
             enter = ["nsenter", f"--net={namespace}"]
             links = {link["ifname"]: link for link in json.loads(run([*enter, "ip", "-j", "link", "show"]))}
-            if "host0" in links:
+            if link := links.get("host0") or links.get("eth0"):
                 run([*enter, "sysctl", "--quiet", "--write", "net.ipv4.tcp_orphan_retries=1"])
-                return int(links["host0"]["link_index"])
+                return int(link["link_index"])
         return None
 
     def _network_namespaces(self) -> Iterator[str]:
@@ -346,11 +352,15 @@ def answers_ssh(
 def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -> dict[str, tuple[str, int]]:
     """Return the text and mode of the files with the node's identity, by path below its root."""
     host_lines = "".join(f"{address} {name}\n" for name, address in sorted(hosts.items()))
+    runs_images = all(
+        any(Path(each, "usr/bin", name).exists() for each in spec.images) for name in ("crun", "umoci")
+    )
     network = (
         f"[Match]\nName=host0\n\n[Network]\nAddress={spec.address}/{spec.prefix_length}\n"
         f"Gateway={spec.gateway}\nLinkLocalAddressing=no\nLLDP=no\nIPv6AcceptRA=no\n"
     )
     return {
+        **({AS_IN_DOCKER[0]: (AS_IN_DOCKER[1], 0o644)} if runs_images else {}),
         "etc/hostname": (f"{spec.name}\n", 0o644),
         "etc/hosts": (f"127.0.0.1 localhost\n{host_lines}", 0o644),
         "etc/systemd/network/10-testbed.network": (network, 0o644),

@@ -5,22 +5,18 @@
 from __future__ import annotations
 
 import contextlib
-import os
-import signal
-import subprocess
-import tempfile
 import time
-from pathlib import Path
 
 from ..linux.files import read_json, write_json
 from ..linux.processes import Process, lives
-from .installed import FINISHED, HEALTH, PASSED, RUNTIME, Spec, main_process
-from .units import exec_command
+from . import commands
+from .installed import FINISHED, HEALTH, PASSED, Spec, main_process
 
 POLL_S = 0.1
 # Without a health check or a client, only its age tells a container from one in a crash loop.
 STEADY_S = 2
-CHECK_PID = RUNTIME / "check.pid"
+# Docker's default interval.
+LATEST_FIRST_CHECK_S = 30
 
 
 def trouble(spec: Spec) -> str:
@@ -34,6 +30,8 @@ def trouble(spec: Spec) -> str:
         )
     if process.stopped:
         return "the container is paused"
+    if error := commands.hook_error():
+        return error
     if not spec["health"]:
         is_steady = spec["serves"] or time.clock_gettime(time.CLOCK_BOOTTIME) - process.started_s >= STEADY_S
         return "" if is_steady else f"the container has not stayed up for {STEADY_S} s"
@@ -53,6 +51,13 @@ def _pause_s(spec: Spec, age_s: float, is_healthy: bool) -> float:
     return pace_s if spec["is_awaited"] and not PASSED.exists() else min(pace_s, POLL_S + age_s / 10)
 
 
+def _undisturbed_s(spec: Spec) -> float:
+    """Return how long a new container gets no check: one may create files before the server does, as root."""
+    health = spec["health"]
+    pace_s: float = health["start_interval" if health["start_period"] else "interval"]
+    return 0 if PASSED.exists() else min(pace_s, LATEST_FIRST_CHECK_S)
+
+
 def watch(spec: Spec) -> None:
     """Check every start of the container, forever."""
     while spec["health"]:
@@ -64,14 +69,15 @@ def watch(spec: Spec) -> None:
 
 def _watch_process(spec: Spec, process: Process) -> None:
     since_s, retries = time.monotonic(), spec["health"]["retries"]
-    failures = retries
-    while _survives(process, _pause_s(spec, time.monotonic() - since_s, failures < retries)):
-        error = _check(spec["health"]["timeout"])
+    failures, pause_s = retries, max(_pause_s(spec, 0, False), _undisturbed_s(spec))
+    while _survives(process, pause_s):
+        error = commands.run("health", "its health check", spec["health"]["timeout"])
         failures = failures + 1 if error else 0
         write_json(HEALTH, {"pid": process.pid, "error": error if failures >= retries else ""})
         if not (error or PASSED.exists()):
             PASSED.touch()
         since_s = time.monotonic() if failures == retries else since_s
+        pause_s = _pause_s(spec, time.monotonic() - since_s, failures < retries)
 
 
 def _survives(process: Process, seconds: float) -> bool:
@@ -79,22 +85,3 @@ def _survives(process: Process, seconds: float) -> bool:
     while lives(process) and time.monotonic() < deadline:
         time.sleep(POLL_S)
     return lives(process)
-
-
-def _check(timeout_s: float) -> str:
-    *command, name = exec_command("health")
-    CHECK_PID.unlink(missing_ok=True)
-    with tempfile.TemporaryFile(dir=RUNTIME) as output:
-        words = [*command, f"--pid-file={CHECK_PID}", name]
-        try:
-            status = subprocess.call(words, stdout=output, stderr=output, timeout=timeout_s)
-        except subprocess.TimeoutExpired:
-            _kill_group(CHECK_PID)
-            return f"its health check took more than {timeout_s:g} s"
-        text = os.pread(output.fileno(), 200, 0).decode(errors="replace").strip()
-    return f"its health check ended with status {status}. {text}".strip() if status else ""
-
-
-def _kill_group(pid_file: Path) -> None:
-    with contextlib.suppress(OSError, ValueError):
-        os.killpg(int(pid_file.read_text(encoding="ascii")), signal.SIGKILL)

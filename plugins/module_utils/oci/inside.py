@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar
 
 from ..linux import processes
-from .installed import SPEC, UNIT, main_process
+from .installed import HOSTS, SPEC, UNIT, main_process
 
 Result = TypeVar("Result")
 CLONE_FS, CLONE_NEWNS = 0x200, 0x20000
@@ -60,7 +60,8 @@ def inside(function: Callable[[], Result]) -> Optional[Result]:
 def sees(path: Path) -> bool:
     """Whether a file has the same words in the container as on the node; also true on a node without one."""
     own = inside(path.read_bytes)
-    return not SPEC.exists() if own is None else own.split() == path.read_bytes().split()
+    source = HOSTS if path == Path("/etc/hosts") and HOSTS.exists() else path
+    return not SPEC.exists() if own is None else own.split() == source.read_bytes().split()
 
 
 def set_read_only(path: str, read_only: bool) -> None:

@@ -18,8 +18,12 @@ ROOT, SPEC, NODE, COPIES = (HOME / name for name in ("root", "spec.json", "node"
 LAYER = HOME / "layer"
 """Everything that a reset erases."""
 CONFIG, FINISHED, PASSED = (LAYER / name for name in ("config.json", "finished", "passed"))
+HOOKS = LAYER / "hooks.json"
+"""Exists once `post_start` has begun, and has its error."""
 RUNTIME = Path("/run/testbed-container")
 PID, HEALTH = RUNTIME / "pid", RUNTIME / "health.json"
+HOSTS = Path("/run/testbed-container-hosts")
+"""The container's own /etc/hosts. One from before 0.13.0 has the node's until its next reset."""
 CRUN = ("/usr/bin/crun", f"--root={RUNTIME}", "--cgroup-manager=disabled")
 
 Spec = dict[str, Any]

@@ -11,32 +11,74 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from typing import Any
 
 from ..linux import processes, service_units
 from ..linux.files import read_json, write_json
-from . import health, root
-from .installed import CONFIG, COPIES, HOME, IMAGES, NODE, SPEC, UNIT, Spec, spec_of
-from .units import HEALTH_UNIT, LONGEST_WAIT_S, ROOT_UNIT, units
+from . import commands, grants, groups, health, hosts, root, sysctls
+from .installed import (
+    CONFIG,
+    COPIES,
+    HEALTH,
+    HOME,
+    HOOKS,
+    IMAGES,
+    NODE,
+    SPEC,
+    UNIT,
+    Spec,
+    main_process,
+    spec_of,
+)
+from .units import HEALTH_UNIT, LONGEST_WAIT_S, ROOT_UNIT, hook_names, units
 
 UNITS = Path("/etc/systemd/system")
 PACKED_IMAGE, PACKED_COPIES = HOME / "image.tar", HOME / "copies.tar"
 ARCHITECTURES = {"x86_64": ("amd64", "386"), "aarch64": ("arm64", "arm")}
-LOW_PORTS = Path("/proc/sys/net/ipv4/ip_unprivileged_port_start")
 
 
-def compare(spec: Spec) -> dict[str, bool]:
+def compare(spec: Spec) -> dict[str, Any]:
     """Return whether a container must be installed, and whether its image is here; raises ValueError."""
     allowed = ARCHITECTURES.get(os.uname().machine, [spec["architecture"]])
     if spec["architecture"] not in allowed:
         raise ValueError(f"image: given one for {spec['architecture']}; allowed on this node: {allowed[0]}")
     texts = {name: (UNITS / name).exists() and (UNITS / name).read_text("utf-8") for name in units(spec)}
-    has_image = (IMAGES / spec["image_id"]).is_dir()
-    same = has_image and spec_of(spec["system"]) == spec and texts == units(spec) and CONFIG.exists()
-    return {"changed": not same, "has_image": has_image}
+    keeps_data = _keeps_data(spec)
+    return {
+        "changed": not (keeps_data and spec_of(spec["system"]) == spec and texts == units(spec)),
+        "has_image": (IMAGES / spec["image_id"]).is_dir(),
+        "keeps_data": keeps_data,
+        "shortfalls": ", ".join(grants.granted(spec)[1]),
+    }
+
+
+def is_same_container(installed: Spec, spec: Spec) -> bool:
+    """Whether two specs differ at most in the node's memory, and in the names that 0.12.0 lacked. Pure."""
+    neutral = dict.fromkeys(["node_memory"] if "names" in installed else ["node_memory", "names"])
+    return {**installed, **neutral} == {**spec, **neutral}
+
+
+def _keeps_data(spec: Spec) -> bool:
+    exists = CONFIG.exists() and (IMAGES / spec["image_id"]).is_dir()
+    return exists and is_same_container(spec_of(spec["system"]) or {}, spec)
 
 
 def install(spec: Spec) -> None:
-    """Replace the container with one that `renew` can create, from the archives that the controller sent."""
+    """Update the container in place, or replace it with one that `renew` can create."""
+    keeps_data = _keeps_data(spec)
+    if not keeps_data:
+        _replace_files(spec)
+    elif main_process() and not HOOKS.exists():  # up to 0.12.0, hooks left no record
+        write_json(HOOKS, "")
+    write_json(SPEC, spec)
+    for name, text in units(spec).items():
+        (UNITS / name).write_text(text, encoding="utf-8")
+    root.run("systemctl", "enable", "--quiet", *units(spec))
+    root.run("systemctl", "restart", *[ROOT_UNIT] * (not keeps_data), HEALTH_UNIT)
+
+
+def _replace_files(spec: Spec) -> None:
+    """Erase the container, and unpack the archives that the controller sent."""
     _kill()
     root.erase()
     HOME.mkdir(exist_ok=True)
@@ -45,11 +87,6 @@ def install(spec: Spec) -> None:
         _unpack_image(IMAGES / spec["image_id"])
     _extract(PACKED_COPIES, COPIES)
     NODE.write_text(f"{spec['node']}\n", encoding="utf-8")
-    write_json(SPEC, spec)
-    for name, text in units(spec).items():
-        (UNITS / name).write_text(text, encoding="utf-8")
-    root.run("systemctl", "enable", "--quiet", *units(spec))
-    root.run("systemctl", "restart", ROOT_UNIT, HEALTH_UNIT)
 
 
 def _extract(archive: Path, folder: Path) -> None:
@@ -79,15 +116,38 @@ def _kill() -> None:
 def boot(spec: Spec) -> None:
     """Prepare the node after a boot or an installation."""
     root.mount(spec)
-    if spec["opens_low_ports"]:
-        LOW_PORTS.write_text("0", encoding="ascii")
+    if CONFIG.exists():
+        _prepare_node(spec)
+
+
+def _prepare_node(spec: Spec) -> None:
+    hosts.provide()
+    sysctls.apply(spec)
+    groups.create(spec)
 
 
 def renew(spec: Spec) -> None:
     """Kill the container, and give it the files of its image again."""
     _kill()
     root.erase()
-    root.create(spec)
+    root.create(grants.granted(spec)[0])
+    try:
+        _prepare_node(spec)
+    except (OSError, RuntimeError):
+        root.erase()  # the container must not start without its settings
+        raise
+
+
+def settle(spec: Spec) -> None:
+    """Wait for the hooks and the first health check of a new container, as a run waits less."""
+    deadline = time.monotonic() + LONGEST_WAIT_S
+    while hook_names(spec) and commands.hooks_pending() and time.monotonic() < deadline and not _has_ended():
+        time.sleep(health.POLL_S)
+    if error := commands.hook_error():
+        raise RuntimeError(f"{spec['node']}: {error}")
+    deadline = min(deadline, time.monotonic() + health.LATEST_FIRST_CHECK_S)
+    while spec["health"] and not HEALTH.exists() and time.monotonic() < deadline and not _has_ended():
+        time.sleep(health.POLL_S)
 
 
 def wait(spec: Spec) -> None:
@@ -122,7 +182,8 @@ def main(verb: str) -> int:
     try:
         if not (spec := read_json(SPEC)):
             raise RuntimeError("this node has no container yet; run `testbed up`")
-        {"boot": boot, "renew": renew, "wait": wait, "watch": health.watch}[verb](spec)
+        verbs = {"boot": boot, "renew": renew, "settle": settle, "wait": wait}
+        {**verbs, "watch": health.watch, "hooks": commands.run_hooks}[verb](spec)
     except (OSError, RuntimeError, ValueError) as error:
         print(error, file=sys.stderr)
         return 1

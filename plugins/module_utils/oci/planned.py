@@ -23,6 +23,10 @@ class PlannedContainer:
     in_memory: Sequence[str] = ()
     service: str = ""
     """The name of the Compose service, which its replicas share; empty without a Compose file."""
+    numbered: Sequence[str] = ()
+    """The names that Compose gives the container, such as shop-api-1."""
+    links: Sequence[tuple[str, str]] = ()
+    """Names that only this container knows, each with a node."""
 
     def on_node(self, key: str, path: str) -> str:
         """Return the node's path for one in the container; raises ValueError if that is not on the disk."""

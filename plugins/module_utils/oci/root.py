@@ -7,10 +7,12 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
+from collections.abc import Iterator
 from pathlib import Path
 
 from ..linux import mounts
 from ..linux.files import write_json
+from . import groups, hosts
 from .installed import CONFIG, COPIES, IMAGES, LAYER, ROOT, Spec
 from .runtime_config import Accounts, process, runtime_config
 
@@ -36,7 +38,9 @@ def resolve(path: str, root: Path = ROOT) -> Path:
 
 def run(*command: object) -> None:
     """Run a command; raises RuntimeError."""
-    done = subprocess.run(list(map(str, command)), capture_output=True, errors="replace", check=False)
+    done = subprocess.run(
+        list(map(str, command)), capture_output=True, errors="replace", check=False, umask=0o022
+    )
     if done.returncode:
         raise RuntimeError(f"{command[0]}: {(done.stderr or done.stdout).strip()[-500:]}")
 
@@ -55,11 +59,11 @@ def _mount_layer(spec: Spec) -> None:
 
 
 def _protect(spec: Spec) -> None:
-    """Mount the read-only volumes, and the writable ones below them."""
+    """Mount the read-only volumes, and the writable ones below them or in a read-only container."""
     protected: list[Path] = []
     for volume in spec["volumes"]:
         path = resolve(volume["target"])
-        if volume["read_only"] or any(map(path.is_relative_to, protected)):
+        if volume["read_only"] or spec.get("read_only") or any(map(path.is_relative_to, protected)):
             mounts.bind(str(path), str(path))
             mounts.remount(str(path), volume["read_only"])
             protected.append(path)
@@ -86,19 +90,25 @@ def create(spec: Spec) -> None:
         folder.mkdir(parents=True, exist_ok=True)
     _mount_layer(spec)
     _vacated("/etc/hostname").write_text(f"{spec['hostname']}\n", encoding="utf-8")
-    for name in ("/etc/hosts", "/etc/resolv.conf"):
+    for name in ("/etc/hosts", "/etc/resolv.conf", "/.dockerenv"):
         _vacated(name).touch()
+    hosts.create(spec)
     # Without this, glibc gives only the first address of a name that replicas share.
     settings = _text("/etc/host.conf")
     _vacated("/etc/host.conf").write_text(f"{settings}\nmulti on\n", encoding="utf-8")
     for volume in spec["volumes"]:
         _create_volume(volume)
+    for file in spec.get("files", ()):
+        _create_file(file)
     resolve(spec["working_dir"]).mkdir(parents=True, exist_ok=True)
+    binds = [*groups.binds(spec), *_binds_over_tmpfs(spec)]
     _protect(spec)
     accounts, resolver = Accounts(_text("/etc/passwd"), _text("/etc/group")), Path("/etc/resolv.conf")
     for name, own in spec["commands"].items():
         write_json(LAYER / f"{name}.json", process({**spec, **own}, accounts))
-    write_json(CONFIG, runtime_config(spec, accounts, str(resolver) if resolver.exists() else "/dev/null"))
+    write_json(
+        CONFIG, runtime_config(spec, accounts, str(resolver) if resolver.exists() else "/dev/null", binds)
+    )
     if spec["sync"]:
         run("sync", "--file-system", LAYER)
 
@@ -108,6 +118,22 @@ def _create_volume(volume: Spec) -> None:
         run("cp", "--archive", "--no-target-directory", COPIES / volume["copy"], _vacated(volume["target"]))
     else:
         (_vacated if volume["empty"] else resolve)(volume["target"]).mkdir(parents=True, exist_ok=True)
+
+
+def _create_file(file: Spec) -> None:
+    (path := _vacated(file["target"])).write_text(file["content"], encoding="utf-8")
+    os.chown(path, file["uid"], file["gid"])
+    path.chmod(file["mode"])
+
+
+def _binds_over_tmpfs(spec: Spec) -> Iterator[groups.Bind]:
+    """Copy what a tmpfs would hide, such as /run/secrets, and yield the mounts that show it again."""
+    hiding = set(map(resolve, spec["tmpfs"]))
+    given = [*(each for each in spec["volumes"] if each["empty"]), *spec.get("files", ())]
+    for number, each in enumerate(given):
+        if hiding.intersection((path := resolve(each["target"])).parents):
+            run("cp", "--archive", "--no-target-directory", path, copy := LAYER / f"mount{number}")
+            yield each["target"], str(copy), "bind,nodev" + ",ro" * each.get("read_only", False)
 
 
 def _vacated(target: str) -> Path:

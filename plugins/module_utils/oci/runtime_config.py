@@ -4,25 +4,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from ..values import not_allowed
-from .installed import ROOT, Spec
+from .groups import OWN_GROUP, Bind
+from .installed import HOSTS, ROOT, Spec
 
 # Docker's defaults without MKNOD: no control group keeps this container from the node's devices.
 CAPABILITIES = (
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "NET_RAW",
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
 )  # fmt: skip
+MORE_CAPABILITIES = {"IPC_LOCK": 14, "SYS_PTRACE": 19, "SYS_NICE": 23, "SYS_RESOURCE": 24}
+"""What `cap_add` may add, with the kernel's numbers."""
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 INIT = "/dev/init"
 KERNEL_MOUNTS = (
     ("/proc", "proc", "proc", "nosuid,noexec,nodev"),
     ("/sys", "sysfs", "sysfs", "nosuid,noexec,nodev,ro"),
-    ("/sys/fs/cgroup", "bind", "/sys/fs/cgroup", "rbind,rro"),  # runtimes size themselves by the limits
     ("/dev", "tmpfs", "tmpfs", "nosuid,mode=755,size=64m"),
     ("/dev/pts", "devpts", "devpts", "nosuid,noexec,newinstance,ptmxmode=0666,mode=0620"),
-    ("/dev/shm", "tmpfs", "shm", "nosuid,noexec,nodev,mode=1777,size=64m"),
+    ("/dev/mqueue", "mqueue", "mqueue", "nosuid,noexec,nodev"),
 )
 # crun mounts the root without `nodev`, and an image may bring device files. A hook must read its input.
 NO_DEVICES = {
@@ -67,14 +70,20 @@ def process(spec: Spec, accounts: Accounts) -> dict[str, Any]:
     """Return a process of the container; raises ValueError."""
     user, home = accounts.look_up(spec["user"], spec["group_add"])
     environment = {"PATH": PATH, "HOME": home, "HOSTNAME": spec["hostname"], **spec["environment"]}
-    every = [f"CAP_{name}" for name in CAPABILITIES]
-    low_ports = ["CAP_NET_BIND_SERVICE"]  # Docker lets any user listen on them
+    kept = (name for name in CAPABILITIES if not {name, "ALL"}.intersection(spec.get("cap_drop", ())))
+    every = [f"CAP_{name}" for name in sorted({*kept, *spec.get("cap_add", ())})]
+    low_ports = [name for name in every if name == "CAP_NET_BIND_SERVICE"]  # Docker lets any user have them
     own, passed_on = (low_ports, low_ports) if user["uid"] else (every, [])
     return {
         "args": spec["arguments"],
         "cwd": spec["working_dir"],
         "env": [f"{name}={value}" for name, value in environment.items()],
         "user": user,
+        "noNewPrivileges": spec.get("no_new_privileges", False),
+        "rlimits": [
+            {"type": f"RLIMIT_{name.upper()}", "soft": soft % 2**64, "hard": hard % 2**64}
+            for name, (soft, hard) in spec.get("ulimits", {}).items()
+        ],
         "capabilities": {
             "bounding": every, "effective": own, "permitted": own, "inheritable": passed_on,
             "ambient": passed_on,
@@ -82,20 +91,31 @@ def process(spec: Spec, accounts: Accounts) -> dict[str, Any]:
     }  # fmt: skip
 
 
-def runtime_config(spec: Spec, accounts: Accounts, resolver: str) -> dict[str, Any]:
+def runtime_config(
+    spec: Spec, accounts: Accounts, resolver: str, binds: Sequence[Bind] = ()
+) -> dict[str, Any]:
     """Return `config.json`. The container has the node's network and name service."""
-    files = {"/etc/hosts": "/etc/hosts", "/etc/resolv.conf": resolver}
+    files = {"/etc/resolv.conf": resolver}
     if spec["init"]:
         files[INIT] = "/usr/bin/tini-static"
         spec = {**spec, "arguments": [INIT, "--", *spec["arguments"]]}
     mounts = [
         *KERNEL_MOUNTS,
+        ("/dev/shm", "tmpfs", "shm", f"nosuid,noexec,nodev,mode=1777,size={spec.get('shm_size', '64m')}"),
         *((path, "tmpfs", "tmpfs", f"nosuid,noexec,{more},nodev") for path, more in spec["tmpfs"].items()),
         *((path, "bind", source, "bind,ro,rslave") for path, source in files.items()),
+        (
+            "/etc/hosts",
+            "bind",
+            str(HOSTS),
+            "bind,nosuid,noexec,rslave" + ",ro" * spec.get("read_only", False),
+        ),
+        *((path, "bind", source, options) for path, source, options in binds),
     ]
+    namespaces = ["ipc", "mount", "pid", "uts", *["cgroup"] * (OWN_GROUP in binds)]
     return {
         "ociVersion": "1.0.2",
-        "root": {"path": str(ROOT)},
+        "root": {"path": str(ROOT), "readonly": spec.get("read_only", False)},
         "hooks": {"createContainer": [NO_DEVICES]},
         "hostname": spec["hostname"],
         "process": process(spec, accounts),
@@ -104,7 +124,7 @@ def runtime_config(spec: Spec, accounts: Accounts, resolver: str) -> dict[str, A
             for path, kind, source, options in mounts
         ],
         "linux": {
-            "namespaces": [{"type": name} for name in ("ipc", "mount", "pid", "uts")],
+            "namespaces": [{"type": name} for name in namespaces],
             "rootfsPropagation": "rslave",
             "maskedPaths": MASKED,
             "readonlyPaths": READ_ONLY,

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from ..paths import AGENT
-from .installed import CRUN, FINISHED, LAYER, PID, ROOT, RUNTIME, UNIT, Spec
+from . import groups
+from .installed import CRUN, FINISHED, HOOKS, LAYER, PID, ROOT, RUNTIME, UNIT, Spec
 
 ROOT_UNIT = "foundation-testbed-container-root.service"
 HEALTH_UNIT = "foundation-testbed-container-health.service"
@@ -46,6 +47,11 @@ def exec_command(name: str) -> list[str]:
     return [*CRUN, "exec", f"--process={LAYER}/{name}.json", "main"]
 
 
+def hook_names(spec: Spec) -> list[str]:
+    """Return those of a spec's `commands` that come from `post_start`, in order."""
+    return sorted(name for name in spec["commands"] if name != "health")
+
+
 def units(spec: Spec) -> dict[str, str]:
     """Return the text of each unit by its name."""
     return {ROOT_UNIT: _ROOT, HEALTH_UNIT: _HEALTH, UNIT: _container(spec)}
@@ -55,23 +61,29 @@ def _container(spec: Spec) -> str:
     run = f"{' '.join(CRUN)} run --no-new-keyring --bundle={LAYER} --pid-file={PID}"
     # A program cannot open /dev/stdout if that is the journal's socket, so the output goes through a pipe.
     relay = "(trap '' TERM; exec cat)"
-    hooks = (" ".join(exec_command(name)) for name in spec["commands"] if name != "health")
+    prepare = "".join(f"test ! -e {each} || echo 0 >{each} || exit; " for each in groups.entries(spec))
+    if spec.get("stdin_open"):
+        prepare += f"rm -f {RUNTIME}/stdin; mkfifo {RUNTIME}/stdin; exec 0<>{RUNTIME}/stdin; "
+    hooks = [
+        f'ExecStartPost=-/bin/sh -c "test -e {HOOKS} || exec {COMMAND} hooks"',
+        "TimeoutStartSec=infinity",
+    ]
     job = [
         "Type=oneshot",
         f"TimeoutStartSec={LONGEST_WAIT_S}",
-        f'ExecStart=/bin/bash -o pipefail -c "{run} main 2>&1 | {relay}"',
+        f'ExecStart=/bin/bash -o pipefail -c "{prepare}{run} main 2>&1 | {relay}"',
         f"ExecStartPost=/bin/dd if=/dev/null of={FINISHED} conv=fsync status=none",
     ]
     server = [
         "Type=forking",
         f"PIDFile={PID}",
-        f'ExecStart=/bin/bash -c "exec {run} --detach main > >{relay} 2>&1"',
-        *(f"ExecStartPost={hook}" for hook in hooks),
+        f'ExecStart=/bin/bash -c "{prepare}exec {run} --detach main > >{relay} 2>&1"',
+        *(hooks if hook_names(spec) else ()),
         # Only the first process gets the stop signal, and systemd waits for the relay's last lines.
         f'ExecStop=-/bin/sh -c "test -z $$MAINPID || kill -{spec["stop_signal"]} $$MAINPID"',
         "KillSignal=SIGCONT",
     ]
-    own = "\n".join(job if spec["is_job"] else server)
+    own = "\n".join([*(job if spec["is_job"] else server), *groups.unit_settings(spec)])
     return f"""[Unit]
 Description=Container of {spec["system"]}
 After=network-online.target {ROOT_UNIT}
@@ -87,7 +99,6 @@ RestartSec=0.5
 RuntimeDirectory={RUNTIME.name}
 SyslogIdentifier={spec["node"]}
 LimitNOFILE=524288
-TasksMax=infinity
 
 [Install]
 WantedBy=multi-user.target

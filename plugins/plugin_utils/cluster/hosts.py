@@ -13,7 +13,8 @@ from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .client_values import NAMES
 from .description import Cluster, ResourceLimits
-from .service_nodes import Addresses, add_container_vars
+from .kept_addresses import existing_addresses, keep_addresses
+from .service_nodes import Addresses, add_container_vars, with_room
 from .systems import System
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
 
@@ -43,7 +44,9 @@ def expand(
     """
     nodes, topology = cluster.node_specs(), cluster.laid_out
     linked = group_names(topology)
-    addresses = _with_fixed(_addresses(cluster), {} if cluster.provider == "baremetal" else fixed or {})
+    addresses = _addresses(cluster)
+    if fixed and cluster.provider != "baremetal":
+        addresses = keep_addresses(addresses, fixed, existing_addresses(cluster, Path(state_dir)))
     hosts = [
         _host(
             cluster,
@@ -64,8 +67,9 @@ def expand(
         host["vars"] |= _client_variables(systems)
     for node in nodes:
         applications = cluster.applications if node.applications is None else node.applications
-        limits = node.resource_limits.over(cluster.resource_limits.over(DEFAULT_LIMITS))
         own = {name: systems[name] for name in applications}
+        usual = with_room(cluster.resource_limits.over(DEFAULT_LIMITS), node.name, own.values())
+        limits = node.resource_limits.over(usual)
         needed = {EXPORTER_PACKAGE, *(name for system in own.values() for name in system.node_packages)}
         for_load = {name for system in own.values() for name in system.load_packages} - needed
         host = _host(
@@ -133,14 +137,6 @@ def _addresses(cluster: Cluster) -> dict[str, str]:
     )
     observers = {name: str(cluster.subnet[2 + i]) for i, name in enumerate(cluster.observer_names)}
     return {**observers, **{name: str(cluster.subnet[first + i]) for i, name in enumerate(names)}}
-
-
-def _with_fixed(usual: Addresses, fixed: Addresses) -> dict[str, str]:
-    """Return the usual addresses with the fixed ones; a host whose address is taken gets a vacated one."""
-    free = (usual[name] for name in usual if fixed.get(name) and usual[name] not in fixed.values())
-    return {
-        name: fixed.get(name) or (next(free) if own in fixed.values() else own) for name, own in usual.items()
-    }
 
 
 def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ...module_utils.oci.installed import HOME, IMAGES, ROOT, UNIT
-from ..images.containers import RENEW, Containers
+from ..images.containers import RENEW, SETTLE, Containers
 from ..images.reading import Compose, ComposeFile, of_container, project_of
 from ..inputs.validation import Source
 
@@ -49,7 +49,7 @@ def complete(system: System, role: Path, source: Source) -> Containers | None:
     if system.compose and "self_contained" not in system.model_fields_set:
         system.self_contained = not (role / "tasks").exists()
     system.packages += PACKAGES
-    system.reset = [RENEW, *containers.start_steps, *system.reset]
+    system.reset = [RENEW, *containers.start_steps, *system.reset, SETTLE]
     system.data_paths = [str(HOME), str(IMAGES)]
     system.config_paths.append(f"/etc/systemd/system/{UNIT}")
     system.log_paths = [f"{ROOT}/{path.lstrip('/')}" for path in system.log_paths]

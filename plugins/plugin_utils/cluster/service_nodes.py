@@ -5,21 +5,25 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
 from ...module_utils.linux.files import read_json, write_json
 from ...module_utils.values import not_allowed
+from ..images.containers import Containers
 from ..images.store import user_cache
 from ..inputs.hand_written import as_declared
 from ..inputs.validation import Source
-from .description import Cluster
+from .description import Cluster, ResourceLimits
+from .service_names import name_vars
 from .systems import System
 
 Addresses = Mapping[str, str]
 """The node of each service, with its fixed address or an empty one."""
+FOR_THE_NODE = {"memory": 256 * 2**20, "cpus": 0, "pids": 256}
+"""What a node needs besides its container."""
 
 
 def named_systems(data: Any) -> list[str]:
@@ -83,6 +87,9 @@ def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: A
         nodes = {node for node in runs if name in runs[node]}
         if any(runs[node] != [name] for node in nodes):
             yield f"applications: given {name} and another system on one node; allowed: an image alone"
+        tuned = [each.key for each in containers.members.values() if each.container.sysctls]
+        if tuned and cluster.provider == "baremetal":
+            yield f"provider: given baremetal, which {tuned[0]}.sysctls would change; allowed: container, vm"
         if containers.nodes and not nodes == containers.nodes.keys() <= fixed.keys():
             yield f"nodes: given nodes for {name}; allowed: `applications: [{name}]` for the whole cluster"
     for node, address in ((node, address) for node, address in fixed.items() if address):
@@ -93,26 +100,35 @@ def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: A
             yield f"subnet: given {cluster.subnet}; allowed: one in which {node} can have {address}"
 
 
+def _containers_on(node: str, systems: Iterable[System]) -> Iterator[Containers]:
+    """Yield the containers that a node is part of; none for a former service, which is being stopped."""
+    for containers in filter(None, (each.containers for each in systems)):
+        if not containers.nodes or node in containers.nodes:
+            yield containers
+
+
+def with_room(limits: ResourceLimits, node: str, systems: Iterable[System]) -> ResourceLimits:
+    """Return a node's limits, raised so that its container can reach its own."""
+    own = (
+        pair for each in _containers_on(node, systems) for pair in each.on(node).container.resources.items()
+    )
+    return limits.model_copy(
+        update={key: max(getattr(limits, key), value + FOR_THE_NODE[key]) for key, value in own}
+    )
+
+
 def add_container_vars(hosts: list[dict[str, Any]], systems: Mapping[str, System]) -> None:
     """Give the nodes with a container their steps, and all hosts the lines for /etc/hosts."""
-    aliases = {}
+    members = {}
     for host in hosts:
-        for containers in filter(
-            None, (systems[name].containers for name in host["vars"]["testbed_applications"])
-        ):
-            if containers.nodes and host["name"] not in containers.nodes:
-                continue  # a former service, which is being stopped
-            member = containers.on(host["name"])
+        own = [systems[name] for name in host["vars"]["testbed_applications"]]
+        for containers in _containers_on(host["name"], own):
+            members[host["name"]] = member = containers.on(host["name"])
             host["vars"] |= {
                 "testbed_serves": member.serves,
                 "testbed_container_start": containers.start_steps,
             }
-            aliases[host["name"]] = member.aliases
-    lines = [
-        " ".join([host["vars"]["testbed_address"], host["name"], *aliases[host["name"]]])
-        for host in hosts
-        if host["name"] in aliases
-    ]
-    for host in hosts if lines else ():
-        host["vars"]["testbed_host_lines"] = lines
+    addresses = {host["name"]: host["vars"]["testbed_address"] for host in hosts}
+    for host in hosts if members else ():
+        host["vars"] |= name_vars(host["name"], members, addresses)
         host["vars"]["testbed_config_paths"].append("/etc/hosts")

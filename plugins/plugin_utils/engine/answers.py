@@ -19,7 +19,7 @@ RETURNED = {
     "objection": ("objection",),
     "vacant": ("taken",),
     "reset": (),
-    "container": ("has_image",),
+    "container": ("has_image", "keeps_data", "shortfalls"),
     "update": (),
     "keep_variables": (),
     "stage": ("staged", "armed", "ahead_s"),

@@ -5,27 +5,31 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from graphlib import CycleError, TopologicalSorter
 from itertools import combinations
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
-from pydantic import Field, model_validator
+from pydantic import BaseModel, BeforeValidator, Field, model_validator
 
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.values import not_allowed, quoted, text
 from ...module_utils.words import listed
 from ..inputs.fields import Strict
-from ..inputs.validation import Mistakes, word
-from .service import HostName, Service
+from ..inputs.validation import Mistakes
+from .compose_keys import unsupported, used_keys
+from .compose_service import GATEWAY, Service
+from .service import HostName
 
-LIMITS = "set resource_limits in cluster.yml"
-INSTEAD = {
-    **dict.fromkeys(("cpus", "mem_limit", "mem_reservation", "pids_limit"), LIMITS),
-    **dict.fromkeys(("configs", "secrets"), "use a bind mount"),
-    "env_file": "give the Compose file itself, or its resolved output",
-    "shm_size": "mount a tmpfs at /dev/shm",
-    "links": "use depends_on and the aliases of a network",
-}
+
+class FileSource(BaseModel):
+    """Where a secret or a config comes from. Its other keys, a name and labels, matter only in a swarm."""
+
+    file: str = ""
+    environment: Annotated[str, BeforeValidator(text(r"\w*", "the name of a variable"))] = ""
+    content: str = ""
+    external: Any = None
+    driver: str = ""
+    template_driver: str = ""
 
 
 class Project(Strict):
@@ -34,6 +38,11 @@ class Project(Strict):
     services: Annotated[dict[HostName, Service], Field(min_length=1, max_length=250)]
     networks: dict[str, dict[str, Any] | None] = Field(default={})
     volumes: dict[str, dict[str, Any] | None] = Field(default={})
+    secrets: dict[str, FileSource] = Field(default={})
+    configs: dict[str, FileSource] = Field(default={})
+    name: Annotated[str, BeforeValidator(text(r"[\w.-]*", "the name of a project"))] = ""
+    separator: Literal["-", "_"] = "-"
+    ignored_keys: list[str] = Field(default=[])
 
     @model_validator(mode="before")
     @classmethod
@@ -42,10 +51,13 @@ class Project(Strict):
         if isinstance(services := parts.get("services"), dict) and all(
             isinstance(each, dict) for each in services.values()
         ):
-            parts["services"] = {
-                name: _own_keys(each, f"{given.get('built_as', '')}{name}") for name, each in services.items()
-            }
-            if problems := list(_unsupported(parts["services"])):
+            prefix = f"{parts.get('name', '')}{parts.get('separator', '-')}"
+            parts["services"], parts["ignored_keys"] = {}, []
+            for name, service in services.items():
+                keys, ignored = used_keys(service)
+                parts["services"][name] = {"image": f"{prefix}{name}", **keys} if "build" in keys else keys
+                parts["ignored_keys"] += ignored
+            if problems := list(unsupported(parts["services"])):
                 raise Mistakes(problems)
         return parts
 
@@ -95,31 +107,41 @@ class Project(Strict):
         services = self.services.values()
         networks = [set(each.networks or ["default"]) for each in services]
         parts = {
-            **{key: any(getattr(each, key) for each in services) for key in ("ports", "expose", "labels")},
+            **{key: any(getattr(each, key) for each in services) for key in ("ports", "expose", "tty")},
+            **dict.fromkeys(sorted(self.ignored_keys), True),
+            **{
+                f"the service {name} with 0 replicas": not each.replicas
+                for name, each in self.services.items()
+            },
+            f"{GATEWAY} in extra_hosts": any(
+                GATEWAY in pair for each in services for pair in each.extra_hosts
+            ),
+            "the owner and mode of secrets and configs from files": any(
+                file.content is None and file.model_fields_set & {"uid", "gid", "mode"}
+                for each in services
+                for file in (*each.secrets, *each.configs)
+            ),
             "`required` and `restart` of depends_on": any(
-                how.restart or not how.required for each in services for how in each.depends_on.values()
+                (how.restart and other not in dict(each.linked)) or not how.required
+                for each in services
+                for other, how in each.depends_on.items()
             ),
             "the number of restarts": any(":" in each.restart for each in services),
             "the separation of networks": any(not one & other for one, other in combinations(networks, 2)),
         }
         return [name for name, is_set in parts.items() if is_set]
 
+    @property
+    def volume_names(self) -> dict[str, str]:
+        """Docker's name of each volume; two keys with the same name are one volume."""
+        return {
+            key: str((own or {}).get("name") or f"{self.name}_{key}") for key, own in self.volumes.items()
+        }
+
     def awaited(self, condition: str) -> set[str]:
         """Return the services that others wait for with this condition."""
         pairs = (pair for each in self.services.values() for pair in each.depends_on.items())
         return {name for name, how in pairs if how.condition == condition and name in self.services}
-
-
-def _own_keys(service: Mapping[str, Any], built_as: str) -> dict[str, Any]:
-    keys = {key: each for key, each in service.items() if each is not None and not str(key).startswith("x-")}
-    return {"image": built_as, **keys} if "build" in keys else keys
-
-
-def _unsupported(services: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
-    for name, service in services.items():
-        for key in (key for key in service if key not in Service.model_fields and service[key] is not False):
-            allowed = "the keys in docs/images.md" + (f"; {INSTEAD[key]}" if key in INSTEAD else "")
-            yield f"services.{word(name)}.{word(key)}: is not supported; allowed: {allowed}"
 
 
 def node_name(service: str, system: str) -> str:

@@ -36,6 +36,12 @@ class Inputs:
         for path in files:
             self._compose_file(path, files[0].parent, {**self.defaults, **os.environ})
 
+    @property
+    def compose_files(self) -> list[Path]:
+        """The Compose files, with those of `extends` and `include`."""
+        paths = (Path(path) for path, _folder in sorted(self._visited))
+        return [path for path in paths if self._read(path)]
+
     def _read(self, path: Path) -> str:
         """Return the text of a regular file. The files of /proc have no size, and may never end."""
         try:
@@ -139,6 +145,8 @@ def _pairs(data: Any) -> Iterator[tuple[Any, Any]]:
 
 def _without_value(environment: Any) -> set[str]:
     """Return the names for which Compose looks up the value, also in merged mappings."""
+    if isinstance(environment, str):  # of a secret or a config
+        return {environment}
     if isinstance(environment, list):
         return {each for each in environment if isinstance(each, str) and "=" not in each}
     return {name for name, value in _pairs(environment) if name and value in NULLS}

@@ -24,7 +24,7 @@ from .start_order import start_order
 from .store import Image, Store
 
 EVERY_NODE = "*"
-RENEW = f"{COMMAND} renew"
+RENEW, SETTLE = f"{COMMAND} renew", f"{COMMAND} settle"
 STEPS = {"start": f"systemctl start --no-block {UNIT}", "wait": f"{COMMAND} wait"}
 
 
@@ -42,12 +42,24 @@ class Member:
     needs: Mapping[str, bool] = field(default_factory=dict)
     service: str = ""
     """The name of the Compose service, which its replicas share; empty without a Compose file."""
+    numbered: tuple[str, ...] = ()
+    """The names that Compose gives the container, such as shop-api-1."""
+    domain: str = ""
+    links: tuple[tuple[str, str], ...] = ()
+    """Names that only this container knows, each with a node."""
+    extra_hosts: tuple[tuple[str, str], ...] = ()
 
     @property
     def planned(self) -> PlannedContainer:
         """What the planner needs to know."""
         return PlannedContainer(
-            self.serves, self.is_job, self.aliases, list(self.container.in_memory), self.service
+            self.serves,
+            self.is_job,
+            self.aliases,
+            list(self.container.in_memory),
+            self.service,
+            self.numbered,
+            self.links,
         )
 
 
@@ -64,6 +76,8 @@ class Containers:
     """The words of the Compose files, which include the variables that they use."""
     allowed: Sequence[Path] = ()
     """The paths from which nodes may get files."""
+    ignored: Sequence[str] = ()
+    """What the Compose file sets, but the testbed does not use."""
 
     @property
     def nodes(self) -> Mapping[str, Member]:

@@ -6,14 +6,12 @@ from __future__ import annotations
 
 import os
 import tarfile
-from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from hashlib import sha256
-from itertools import combinations, islice
+from itertools import islice
 from pathlib import Path
 
-from ...module_utils.values import quoted
-from .service import Container, Volume
+from .service import Container
 
 MOST_FILES, MOST_BYTES = 20_000, 256 * 2**20
 # A mount of the whole project leaves these out: they change often, and may have secrets.
@@ -58,6 +56,8 @@ def source_problem(path: Path, allowed: Sequence[Path]) -> str:
     """Return why a source cannot be copied; empty if it can."""
     given = f"given {str(path)!r}"
     try:
+        if path.name in ("docker.sock", "podman.sock") and (path.exists() or outside_problem(path, allowed)):
+            return f"{given}, Docker's socket; allowed: a file or a folder, as nodes have no Docker daemon"
         if path.exists() and not (path.is_file() or path.is_dir()):
             return f"{given}; allowed: a file or a folder"
         if problem := outside_problem(path, allowed):
@@ -67,45 +67,6 @@ def source_problem(path: Path, allowed: Sequence[Path]) -> str:
         return f"{given}; allowed: a path that can be read ({error})"
     too_large = len(sizes) > MOST_FILES or sum(sizes) > MOST_BYTES
     return f"{given}; allowed: at most {MOST_FILES:,} files and {MOST_BYTES >> 20} MiB" * too_large
-
-
-def shared_folders(containers: Sequence[tuple[str, str, Container]]) -> dict[str, str]:
-    """Return a problem for each service that may write to a folder which is also mounted elsewhere."""
-    mounts = [(name, each) for _, name, own in containers for each in own.volumes if each.source]
-    problems = {}
-    for pair in combinations(mounts, 2):
-        (name, volume), (other, theirs) = sorted(
-            pair, key=lambda each: (each[1].read_only, len(each[1].source))
-        )
-        if _overlap(volume, theirs) and (name != other or volume.source == theirs.source):
-            shown = (
-                min(os.path.relpath(volume.source), volume.source, key=len)
-                if volume.type == "bind"
-                else volume.source
-            )
-            is_missing = volume.type == "bind" and not os.path.lexists(volume.source)
-            what = "which does not exist and so is " * is_missing + "a folder"
-            problems[name] = (
-                f"given {quoted(shown)}, {what} that is shared with {other}; allowed: one of its own, or "
-                "`:ro` for all, as each node gets a copy"
-            )
-    return problems
-
-
-def shared_files(containers: Mapping[str, Container]) -> list[str]:
-    """Return the writable sources that are mounted more than once."""
-    binds = [each for own in containers.values() for each in own.volumes if each.type == "bind"]
-    count = Counter(each.source for each in binds)
-    return sorted(
-        {os.path.relpath(each.source) for each in binds if count[each.source] > 1 and not each.read_only}
-    )
-
-
-def _overlap(written: Volume, other: Volume) -> bool:
-    one, two = Path(written.source), Path(other.source)
-    if written.read_only or (written.type == "bind" and (one.is_file() or two.is_file())):
-        return False
-    return one.is_relative_to(two) or two.is_relative_to(one)
 
 
 def checksum(source: Path) -> str:

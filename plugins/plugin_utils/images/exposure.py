@@ -90,7 +90,7 @@ def mount_warnings(sources: Iterable[Path], boundary: Boundary) -> Iterator[str]
 
 def _sent_part(container: Container) -> dict[str, Any]:
     """Return the settings that reach a node."""
-    unused: dict[str, Any] = dict.fromkeys(("ports", "expose", "labels", "build"), True)
+    unused: dict[str, Any] = dict.fromkeys(("ports", "expose", "build"), True)
     return container.model_dump(exclude=unused | {"volumes": {"__all__": {"source"}}}, exclude_defaults=True)
 
 

@@ -8,6 +8,7 @@ from collections.abc import Collection, Mapping
 
 from ..inputs.validation import Mistakes
 from .compose import Project, node_name
+from .compose_service import GATEWAY
 from .containers import Member
 
 
@@ -26,12 +27,16 @@ def members_of(
 ) -> dict[str, Member]:
     """Return what each node runs; `images` replace those of the file. Raises Mistakes."""
     nodes, members = nodes_by_service(project, system), dict[str, Member]()
+    taken = {
+        alias for name, each in project.services.items() for alias in (name, *nodes[name], *each.aliases)
+    }
     for name, service in sorted(project.services.items()):
         if name in jobs and service.post_start:
             raise Mistakes([f"services.{name}.post_start: given for a job; allowed: for a server"])
         replaced = {"image": images[service.image], "build": None} if service.image in images else {}
         needs = {node: how for other, how in service.depends_on.items() for node in nodes.get(other, ())}
-        for node in nodes[name]:
+        for number, node in enumerate(nodes[name], 1):
+            numbered = (each.join([project.name, name, str(number)]) for each in "-_")  # Compose 2 and 1
             if twin := members.get(node):
                 raise Mistakes([f"services.{name}: its node would have the name of {twin.key}; rename one"])
             members[node] = Member(
@@ -44,6 +49,17 @@ def members_of(
                 address="".join(service.addresses),
                 needs={other: how.condition != "service_started" for other, how in needs.items()},
                 service=name,
+                numbered=()
+                if service.container_name
+                else tuple(each for each in numbered if each not in taken),
+                domain=service.domainname,
+                links=tuple(
+                    (alias, to)
+                    for other, alias in service.linked
+                    if alias != other
+                    for to in nodes.get(other, ())
+                ),
+                extra_hosts=tuple(pair for pair in service.extra_hosts if GATEWAY not in pair),
             )
     _check_aliases(members, {node for own in nodes.values() if own[1:] for node in own})
     return members

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import shlex
@@ -17,15 +16,16 @@ from pydantic import Field
 from ...module_utils.values import not_allowed
 from ...module_utils.words import listed
 from ..inputs.hand_written import HandWritten
-from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Mistakes, Source, parse_model
-from . import copies
+from ..inputs.validation import Mistakes, Source, parse_model
+from . import copies, sharing
 from .compose import Project
 from .compose_inputs import Inputs
+from .compose_source import MergedSource
 from .containers import EVERY_NODE, Containers, Member
 from .exposure import Boundary, input_warnings, mount_warnings
 from .members import members_of
-from .resolving import is_resolved, resolve, with_override
+from .mounted_files import attach_files
+from .resolving import is_resolved, resolve
 from .service import Container, Reference
 
 JOB = "service_completed_successfully"
@@ -49,9 +49,9 @@ def project_of(role: Path) -> Path:
 
 def of_container(container: Container, role: Path, source: Source) -> Containers:
     """Return the containers of a system with one image; raises InputError."""
-    containers = Containers({EVERY_NODE: Member("container", container)}, role, source)
-    # The user has written these paths for the testbed.
-    _check_volumes(containers, [Path("/")], Boundary(project_of(role), role))
+    # The user has written its paths for the testbed, so all are allowed.
+    containers = Containers({EVERY_NODE: Member("container", container)}, role, source, allowed=[Path("/")])
+    _check_volumes(containers, Boundary(project_of(role), role), {})
     return containers
 
 
@@ -60,38 +60,42 @@ class ComposeFile:
 
     def __init__(self, files: Sequence[Path], profiles: Sequence[str], variables: Mapping[str, str]):
         paths = [path.parent.resolve() / path.name for path in files]
-        self.files = paths if paths[1:] else with_override(paths[0])
-        self.folder, self.source = paths[0].parent, Source(os.path.relpath(paths[0]))
-        data, self._unset = resolve(self.files, profiles, variables)
-        with contextlib.suppress(InputError):  # only for the lines of errors
-            self.source = Source(self.source.name, read_source(paths[0])[1].lines)
-        if isinstance(data, dict):  # Compose 1 prints no name, and joins those of built images differently
-            default = re.sub(r"[^a-z0-9_-]", "", self.folder.name.lower())
-            data["built_as"] = f"{data['name']}-" if "name" in data else f"{default}_"
-        self.project = parse_model(Project, data, self.source)
+        self._resolved = resolve(paths, profiles, variables)
+        self.files, self.folder = self._resolved.files, paths[0].parent
+        self._inputs = None if is_resolved(self.files) else Inputs(self.files)
+        if self._inputs:
+            self._inputs.files |= set(self.files) - set(paths)
+        included = self._inputs.compose_files if self._inputs else []
+        self.source = MergedSource(os.path.relpath(paths[0]), files=[*included, *self.files])
+        self.project = parse_model(Project, self._resolved.data, self.source)
 
     def containers(self, system: str, settings: Compose, source: Source, project: Path) -> Containers:
         """Return one member for each replica; `source` is that of the settings. Raises InputError."""
         jobs = {*settings.jobs, *self.project.awaited(JOB)}
         if problems := list(self._setting_problems(settings, jobs)):
             raise source.refused(problems)
+        consented = [copies.absolute(path, self.folder) for path in settings.copy_from]
+        boundary, allowed = Boundary(project, self.folder, consented), [self.folder, *consented]
+        whole = self.project.model_copy(deep=True)
+        if problems := attach_files(whole, self.folder, allowed, self._resolved.values):
+            raise self.source.refused(problems)
         try:
-            members = members_of(self.project, system, settings.clients_use, jobs, settings.images)
+            members = members_of(whole, system, settings.clients_use, jobs, settings.images)
         except Mistakes as error:
             raise self.source.refused(error.problems) from None
-        build = shlex.join(
-            ["docker", "compose", *(f"--file={os.path.relpath(path)}" for path in self.files), "build"]
-        )
-        texts = [] if is_resolved(self.files) else [path.read_text("latin-1") for path in self.files]
-        words = frozenset(re.findall(r"\w+", " ".join(texts)))
-        boundary = Boundary(
-            project, self.folder, [copies.absolute(path, self.folder) for path in settings.copy_from]
-        )
-        allowed = [self.folder, *boundary.consented]
+        options = (f"--file={os.path.relpath(path)}" for path in self.files)
+        texts = [path.read_text("latin-1") for path in self.files] if self._inputs else []
         containers = Containers(
-            members, self.folder, self.source, list(self._warnings(boundary)), build, words, allowed
+            members,
+            self.folder,
+            self.source,
+            warnings=[f"{self.source.name}: {line}" for line in self._warnings(whole, boundary)],
+            build_command=shlex.join(["docker", "compose", *options, "build"]),
+            words=frozenset(re.findall(r"\w+", " ".join(texts))),
+            allowed=allowed,
+            ignored=[*whole.ignored, *self._resolved.left_out],
         )
-        _check_volumes(containers, allowed, boundary)
+        _check_volumes(containers, boundary, whole.volume_names)
         return containers
 
     def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
@@ -106,34 +110,34 @@ class ComposeFile:
             for name in sorted(set(getattr(settings, key)) - names):
                 yield f"compose.{key}: {not_allowed(name, names)}"
 
-    def _warnings(self, boundary: Boundary) -> Iterator[str]:
-        if ignored := self.project.ignored:
-            yield f"{self.source.name}: the testbed ignores {listed(ignored)}"
-        if self._unset:
-            yield f"{self.source.name}: variables that are not set are empty: {', '.join(self._unset)}"
-        if not is_resolved(self.files):
-            lines = input_warnings(Inputs(self.files), self.project.services.values(), boundary)
-            yield from (f"{self.source.name}: {line}" for line in lines)
+    def _warnings(self, project: Project, boundary: Boundary) -> Iterator[str]:
+        if unset := self._resolved.unset:
+            yield f"variables that are not set are empty: {', '.join(unset)}"
+        if self._inputs:
+            yield from input_warnings(self._inputs, project.services.values(), boundary)
 
 
-def _check_volumes(containers: Containers, allowed: Sequence[Path], boundary: Boundary) -> None:
-    by_key = {each.key: each.container for each in containers.members.values()}
-    for member in containers.members.values():
+def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Mapping[str, str]) -> None:
+    """Locate the bind mounts, protect the shared ones and add warnings; raises InputError."""
+    members, sources = containers.members, dict[Path, str]()
+    for member in reversed(list(members.values())):
         copies.locate(member.container, containers.folder)
-    sources = {path: key for key, container in reversed(by_key.items()) for path in copies.sources(container)}
-    mounts = [(node, each.key, each.container) for node, each in containers.members.items()]
-    problems = [*copies.shared_folders(mounts).items()]
-    problems += [(key, why) for path, key in sources.items() if (why := copies.source_problem(path, allowed))]
-    if problems:
-        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
-    containers.warnings.extend(
-        f"{containers.source.name}: {line}" for line in mount_warnings(sources, boundary)
-    )
-    if shared := copies.shared_files(by_key):
-        containers.warnings.append(
-            f"{containers.source.name}: each service gets its own copy of {listed(shared)}"
-        )
+        sources |= dict.fromkeys(copies.sources(member.container), member.key)
+    problems = [
+        (key, why)
+        for path, key in sources.items()
+        if (why := copies.source_problem(path, containers.allowed))
+    ]
+    shared = sharing.Sharing() if problems else sharing.decide(members, containers.folder, volume_names)
+    if problems := sorted([*problems, *shared.problems.items()]):
+        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in problems)
+    for node, paths in shared.read_only.items():
+        sharing.protect(members[node].container, paths)
+    warnings = list(mount_warnings(sources, boundary))
+    if shared.folders:
+        warnings.append(f"nodes cannot share {listed(sorted(shared.folders))}, and get read-only copies")
+    if files := sharing.shared_files(members):
+        warnings.append(f"each service gets its own copy of {listed(files)}")
     if missing := sorted(os.path.relpath(path) for path in sources if not path.exists()):
-        containers.warnings.append(
-            f"{containers.source.name}: bind mounts that do not exist are empty folders: {', '.join(missing)}"
-        )
+        warnings.append(f"bind mounts that do not exist are empty folders: {', '.join(missing)}")
+    containers.warnings.extend(f"{containers.source.name}: {line}" for line in warnings)

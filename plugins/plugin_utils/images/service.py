@@ -15,6 +15,7 @@ from pydantic import BeforeValidator, Field, model_validator
 
 from ...module_utils.values import parse_instant, quoted, text
 from ..inputs.hand_written import HandWritten
+from .limits import Limits
 
 
 def _text(value: Any) -> Any:
@@ -34,7 +35,8 @@ def _variables(value: Any) -> Any:
     return {name: rest if sign else None for name, sign, rest in (str(each).partition("=") for each in value)}
 
 
-def _target(value: Any) -> str:
+def parse_target(value: Any) -> str:
+    """Parse a path in a container at which something may be mounted; raises ValueError."""
     path: str = posixpath.normpath("/" + text(r"/[^\x00-\x1f]*", "an absolute path")(value).lstrip("/"))
     if path in ("/", "/etc/hosts", "/etc/resolv.conf") or re.match(r"/(proc|sys|dev(?!/shm$))(/|$)", path):
         raise ValueError(f"given {quoted(value)}; allowed: a path that the testbed does not provide itself")
@@ -62,15 +64,15 @@ def _restart(value: Any) -> str:
     return str(parse("no" if value is False else value))
 
 
-OCTET = r"(25[0-5]|(2[0-4]|1[0-9]|[1-9])?[0-9])"
+HOST_NAME = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}"
 Text = Annotated[str, BeforeValidator(_text)]
 # `| None` keeps HandWritten from taking a string for a list of one word.
 Words = Annotated[list[Text] | None, BeforeValidator(_words)]
 Variables = Annotated[dict[str, Text | None], BeforeValidator(_variables)]
 Seconds = Annotated[float, BeforeValidator(parse_instant)]
-HostName = Annotated[str, BeforeValidator(text(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}", "a host name"))]
+HostName = Annotated[str, BeforeValidator(text(HOST_NAME, "a host name"))]
 Reference = Annotated[str, BeforeValidator(text(r"\w[^\x00-\x1f]*", "an image, such as postgres:17"))]
-Platform = Annotated[str, BeforeValidator(text(r"linux(/\w+){0,2}", "a platform such as linux/amd64"))]
+Platform = Annotated[str, BeforeValidator(text(r"linux(/[\w-]+){0,2}", "a platform such as linux/amd64"))]
 
 
 class HealthCheck(HandWritten):
@@ -89,7 +91,7 @@ class Volume(HandWritten):
     """A volume, a bind mount or a tmpfs, in Compose's long or short form."""
 
     type: Literal["volume", "bind", "tmpfs"]
-    target: Annotated[str, BeforeValidator(_target)]
+    target: Annotated[str, BeforeValidator(parse_target)]
     source: str = ""
     read_only: bool = False
     consistency: str = ""
@@ -121,7 +123,7 @@ class Process(HandWritten):
     working_dir: str = ""
 
 
-class Container(Process):
+class Container(Process, Limits):
     """The keys that mean the same with and without a Compose file."""
 
     image: Reference
@@ -142,9 +144,10 @@ class Container(Process):
     def _mounts_fit(self) -> Container:
         for place, volume in enumerate(self.volumes):
             key = f"volumes[{place}]: given {quoted(volume.target)}"
-            if volume.type != "tmpfs" and f"{volume.target}/".startswith(
-                (*map("{}/".format, self.in_memory), "/dev/")
-            ):
+            # A bind mount may lie below a tmpfs, but not in its place.
+            path = volume.target if volume.type == "bind" else f"{volume.target}/"
+            hiding = () if volume.type == "bind" else map("{}/".format, self.in_memory)
+            if volume.type != "tmpfs" and (path in self.in_memory or path.startswith((*hiding, "/dev/"))):
                 raise ValueError(f"{key}; allowed: a path outside of any tmpfs")
             if volume.type == "bind" and not volume.source:
                 raise ValueError(f"{key} without a source; allowed: a bind mount with one")
@@ -159,77 +162,8 @@ class Container(Process):
         short = (
             each.partition(":") for each in ([self.tmpfs] if isinstance(self.tmpfs, str) else self.tmpfs)
         )
-        mounts = {_target(path): options or "mode=1777" for path, _, options in short}
+        mounts = {parse_target(path): options or "mode=1777" for path, _, options in short}
         for each in (each for each in self.volumes if each.type == "tmpfs"):
             mode, size = int(each.tmpfs.get("mode", 0o1777)), each.tmpfs.get("size", "50%")
             mounts[each.target] = f"mode={mode:o},size={size}" + ",ro" * each.read_only
         return mounts
-
-
-class Dependency(HandWritten):
-    """One entry of `depends_on`."""
-
-    condition: Literal["service_started", "service_healthy", "service_completed_successfully"]
-    required: bool = True
-    restart: bool = False
-
-
-class Network(HandWritten):
-    """A service's names and address in one network."""
-
-    aliases: list[HostName] = Field(default=[])
-    ipv4_address: Annotated[str, BeforeValidator(text(rf"{OCTET}(\.{OCTET}){{3}}", "an IPv4 address"))] = ""
-
-
-Replicas = Annotated[int, Field(ge=0, le=250)]
-
-
-class Deploy(HandWritten):
-    """The keys of `deploy` that Compose uses without a swarm."""
-
-    replicas: Replicas | None = None
-    resources: dict[str, None] = Field(default={})
-    placement: dict[str, None] = Field(default={})
-
-
-class Service(Container):
-    """A service as Compose has resolved it."""
-
-    hostname: HostName = ""
-    container_name: HostName = ""
-    depends_on: dict[str, Dependency] = Field(default={})
-    networks: dict[str, Network | None] = Field(default={})
-    profiles: list[str] = Field(default=[])
-    build: Any = None
-    ports: list[Any] = Field(default=[])
-    expose: list[Any] = Field(default=[])
-    labels: Any = None
-    scale: Replicas | None = None
-    deploy: Deploy = Deploy()
-
-    @model_validator(mode="after")
-    def _replicas_fit(self) -> Service:
-        if self.deploy.replicas not in (None, self.replicas):
-            raise ValueError(
-                f"scale: given {self.scale}; allowed: {self.deploy.replicas}, as deploy.replicas"
-            )
-        for key, own in (("container_name", self.container_name), ("networks", "".join(self.addresses))):
-            if own and self.replicas > 1:
-                raise ValueError(f"{key}: given {own!r} for {self.replicas} replicas; allowed: for one")
-        return self
-
-    @property
-    def replicas(self) -> int:
-        """How many containers the service has."""
-        return next(each for each in (self.scale, self.deploy.replicas, 1) if each is not None)
-
-    @property
-    def aliases(self) -> list[str]:
-        """The names by which others reach the service, besides its own."""
-        own = (name for each in self.networks.values() if each for name in each.aliases)
-        return list(filter(None, [self.hostname, self.container_name, *own]))
-
-    @property
-    def addresses(self) -> list[str]:
-        """The service's fixed addresses."""
-        return [each.ipv4_address for each in self.networks.values() if each and each.ipv4_address]

@@ -62,6 +62,7 @@ def merge(container: Container, image: Image, is_job: bool = False) -> Spec:
     restart = container.restart.partition(":")[0].replace("unless-stopped", "always")
     return {
         **main,
+        **container.spec_part,
         "image": f"{container.image} {image.digest}",
         "image_id": image.id,
         "architecture": str(image.config.get("architecture")),

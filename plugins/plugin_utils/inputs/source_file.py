@@ -124,6 +124,12 @@ class _Loader(TabLoader):
         return mapping
 
 
+def key_lines(text: str) -> dict[str, int]:
+    """Return the line of every key in a YAML text, whatever tags it has; raises YAMLError."""
+    root = _Loader(text).get_single_node()
+    return {} if root is None else _lines(root)
+
+
 def _lines(root: yaml.Node) -> dict[str, int]:
     """Return the line of every key and list item, by its path as error messages write it."""
     lines: dict[str, int] = {}

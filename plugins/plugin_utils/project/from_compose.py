@@ -16,8 +16,9 @@ import yaml
 
 from ..images.building import NOTHING_TO_BUILD, build_images
 from ..images.compose import Project
+from ..images.compose_service import Service
+from ..images.notes import new_notes
 from ..images.reading import JOB, Compose, ComposeFile
-from ..images.service import Service
 from ..inputs.validation import Source
 
 SYSTEM = """---
@@ -79,7 +80,7 @@ def from_compose(
         request.warn(NOTHING_TO_BUILD)
     if problems := list(containers.unbuilt()):
         raise file.source.refused(problems)
-    for warning in containers.warnings:
+    for warning in (*new_notes(containers, project / "roles" / name, again=True), *containers.warnings):
         request.warn(warning)
     nodes = [node for node, each in containers.members.items() if each.serves]
     lists = {key: _line(value) for key, value in settings}
@@ -121,9 +122,12 @@ def _stem(name: str) -> str:
 
 def _port(service: Service) -> int:
     given = (
-        each.get("target") if isinstance(each, dict) else each for each in (*service.ports, *service.expose)
+        f"{each.get('target')}/{each.get('protocol')}" if isinstance(each, dict) else each
+        for each in (*service.ports, *service.expose)
     )
-    matches = (re.match(r"\d+", str(each).rpartition(":")[2]) for each in given)
+    matches = (
+        re.match(r"\d+", str(each).rpartition(":")[2]) for each in given if not str(each).endswith("/udp")
+    )
     return next((int(match[0]) for match in matches if match), 0)
 
 

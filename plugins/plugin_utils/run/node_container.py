@@ -45,7 +45,7 @@ def containers_for(name: str, task_vars: Mapping[str, Any], templar: Any, loader
     containers = read_compose(system.compose, role, source, environment)
     if _layout(containers) != _layout(system.containers):
         raise source.refused(
-            ["options: given one that changes names, addresses or depends_on; allowed: others"]
+            ["options: given one that changes names, addresses, limits or depends_on; allowed: others"]
         )
     return containers
 
@@ -56,6 +56,10 @@ def node_part(system: str, variables: Mapping[str, Any]) -> Spec:
         "system": system,
         "address": variables["testbed_address"],
         "hosts": variables["testbed_host_lines"],  # a container keeps the /etc/hosts that it started with
+        "names": variables["testbed_container_names"],
+        "node_memory": variables["testbed_memory_bytes"]
+        if variables["testbed_provider"] == "container"
+        else None,
         "opens_low_ports": variables["testbed_provider"] != "baremetal",
         # A node without a disk of its own loses nothing in a power cut, and would sync that of this machine.
         "sync": variables["testbed_provider"] != "container"
@@ -76,4 +80,15 @@ def _text(value: Any) -> str:
 
 
 def _layout(containers: Containers) -> list[Any]:
-    return [(each.key, each.planned, each.address, each.needs) for each in containers.members.values()]
+    return [
+        (
+            each.key,
+            each.planned,
+            each.address,
+            each.needs,
+            each.container.resources,
+            each.domain,
+            each.extra_hosts,
+        )
+        for each in containers.members.values()
+    ]

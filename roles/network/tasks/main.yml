@@ -9,6 +9,15 @@
     ansible_remote_tmp: /tmp # Ansible would warn that it creates its usual folder
   when: testbed_host_lines is defined
 
+- name: Forget the addresses that services no longer have
+  ansible.builtin.lineinfile:
+    path: /etc/hosts
+    regexp: "{{ testbed_stale_host_line }}"
+    state: absent
+  vars:
+    ansible_remote_tmp: /tmp
+  when: testbed_stale_host_line is defined and testbed_provider != 'baremetal'
+
 - name: Set up the topology
   ansible.builtin.import_tasks: topology.yml
   when: inventory_hostname in groups['nodes']

@@ -68,3 +68,20 @@ def test_a_second_up_keeps_the_container_and_a_reset_empties_it(project):
     assert "restart" not in felt(N1)
     call(project, "reset")
     call(project, "ssh", "n1", f"cd {ROOT} && test -e hook -a ! -e layer -a ! -e usr/share/data/volume")
+
+
+def test_a_hook_does_not_run_again_after_a_kill(project):
+    before = call(project, "ssh", "n1", f"stat -c%y {ROOT}/hook")
+    run_fault(project, FAULTS["kill"][0])
+    assert call(project, "ssh", "n1", f"stat -c%y {ROOT}/hook") == before
+
+
+def test_a_hook_that_fails_is_named_and_leaves_the_container_running(project):
+    file = project / "roles/witness/system.yml"
+    file.write_text((text := file.read_text()).replace("touch /hook", "touch /no/hook"))
+    try:
+        assert "post_start[0] ended with status 1. touch:" in call(project, "up", status=2)
+        call(project, "ssh", "n1", "systemctl is-active container")
+    finally:
+        file.write_text(text)
+        call(project, "up")

@@ -1,0 +1,100 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run `docker compose config`, which needs no daemon."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import json
+import os
+import subprocess
+import tempfile
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+PROGRAMS = (("docker", "compose"), ("docker-compose",))
+TIMEOUT_S = 60
+ERRORS = (OSError, ValueError, yaml.YAMLError, subprocess.TimeoutExpired)
+
+
+@dataclass(frozen=True)
+class ComposeProgram:
+    """Compose in a folder, with further variables; its methods raise one of `ERRORS`.
+
+    A process keeps each answer for as long as the `contents` of the files are the same.
+    """
+
+    folder: Path
+    variables: tuple[tuple[str, str], ...]
+    contents: tuple[bytes, ...]
+
+    def project(self, options: Sequence[str]) -> tuple[Any, str]:
+        """Return the resolved project, and Compose's warnings."""
+        output, warnings = _run(self, *options, "config", *["--format=json"] * (not is_first_version()))
+        return unescaped(yaml.safe_load(output) if is_first_version() else json.loads(output)), warnings
+
+    def profiles(self, options: Sequence[str]) -> list[str]:
+        """Return all profiles of a project."""
+        return sorted(_run(self, *options, "config", "--profiles")[0].split())
+
+    def values(self, names: Iterable[str]) -> dict[str, str]:
+        """Return those variables that have a value in the environment or in `.env`, as Compose reads it."""
+        return _values(self, *sorted(names))
+
+
+@functools.cache
+def _values(compose: ComposeProgram, *names: str) -> dict[str, str]:
+    if not names:
+        return {}
+    service = {"image": "none", "environment": {name: f"${{{name}:-}}" for name in names}}
+    with tempfile.TemporaryDirectory() as folder:
+        (file := Path(folder, "variables.yaml")).write_text(
+            json.dumps({"services": {"one": service}}), "utf-8"
+        )
+        project, _ = compose.project([f"--file={file}", f"--project-directory={compose.folder}"])
+    return {name: value for name, value in project["services"]["one"]["environment"].items() if value}
+
+
+@functools.cache
+def _run(compose: ComposeProgram, *words: str) -> tuple[str, str]:
+    done = subprocess.run(
+        [*_program()[0], *words], cwd=compose.folder, env={**os.environ, **dict(compose.variables)},
+        stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", timeout=TIMEOUT_S, check=False,
+    )  # fmt: skip
+    if done.returncode:
+        reason = " ".join(line for line in done.stderr.splitlines() if "level=warning" not in line)
+        raise ValueError(f"Compose{' 1, which lacks newer keys,' * is_first_version()} refuses it: {reason}")
+    return done.stdout, done.stderr
+
+
+def is_first_version() -> bool:
+    """Whether this is Compose 1, which prints YAML, no project name, and the services of all profiles."""
+    return _program()[1].startswith(b"1.")
+
+
+@functools.cache
+def _program() -> tuple[Sequence[str], bytes]:
+    """Return the command of Compose, and its version; raises OSError."""
+    for program in PROGRAMS:
+        with contextlib.suppress(OSError, subprocess.CalledProcessError):
+            return program, subprocess.check_output(
+                [*program, "version", "--short"], stderr=subprocess.DEVNULL, timeout=TIMEOUT_S
+            )
+    raise OSError(
+        "needs Docker Compose, but no daemon; run `apt-get install --no-install-recommends docker-compose`, "
+        "or give the output of `docker compose config --format json` as a .json file"
+    )
+
+
+def unescaped(value: Any) -> Any:
+    """Return a copy in which `$$`, as Compose prints a dollar sign, is `$`."""
+    if isinstance(value, dict):
+        return {key: unescaped(each) for key, each in value.items()}
+    if isinstance(value, list):
+        return list(map(unescaped, value))
+    return value.replace("$$", "$") if isinstance(value, str) else value

@@ -1,0 +1,71 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn `secrets` and `configs` into bind mounts and files, as Compose does without a swarm."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from ...module_utils.values import not_allowed, quoted
+from . import copies
+from .compose import FileSource, Project
+from .compose_service import MountedFile, Service
+from .service import Volume, parse_target
+
+FOLDERS = {"secrets": "/run/secrets", "configs": "/"}
+
+
+def attach_files(
+    project: Project,
+    folder: Path,
+    allowed: Sequence[Path],
+    values_of: Callable[[set[str]], Mapping[str, str]],
+) -> list[str]:
+    """Give each service its secrets and configs, and return the problems; `values_of` looks up variables."""
+    problems, uses = [], list(_uses(project))
+    values = values_of(
+        {each.environment for each in (*project.secrets.values(), *project.configs.values())} - {""}
+    )
+    for name, kind, used in uses:
+        sources = getattr(project, kind)
+        try:
+            if used.source not in sources:
+                raise ValueError(not_allowed(used.source, sources))
+            used.target = parse_target(posixpath.join(FOLDERS[kind], used.target or used.source))
+            if path := _local(used, sources[used.source]).file:
+                _mount(project.services[name], used, copies.absolute(path, folder), allowed)
+            else:
+                used.content = _content(sources[used.source], values)
+        except ValueError as error:
+            problems.append(f"services.{name}.{kind}: {error}")
+    return problems
+
+
+def _uses(project: Project) -> Iterator[tuple[str, str, MountedFile]]:
+    for name, service in project.services.items():
+        yield from (
+            (name, kind, each) for kind in FOLDERS for each in getattr(service, kind) if service.replicas
+        )
+
+
+def _local(used: MountedFile, source: FileSource) -> FileSource:
+    if source.external or source.driver or source.template_driver:
+        given = f"given {quoted(used.source)}, which is external or has a driver"
+        raise ValueError(f"{given}; allowed: one with file, environment or content")
+    return source
+
+
+def _mount(service: Service, used: MountedFile, path: Path, allowed: Sequence[Path]) -> None:
+    if problem := copies.source_problem(path, allowed):
+        raise ValueError(problem)
+    if not path.exists():
+        raise ValueError(f"given {str(path)!r}; allowed: a file that exists")
+    service.volumes.append(Volume(type="bind", source=str(path), target=used.target, read_only=True))
+
+
+def _content(source: FileSource, values: Mapping[str, str]) -> str:
+    if source.environment and source.environment not in values:
+        raise ValueError(f"given the variable {source.environment}; allowed: one that has a value in .env")
+    return values.get(source.environment, source.content)
