@@ -29,7 +29,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         try:
             store = store_for(task_vars, self._templar)
             builds = given["build"] and not self._task.check_mode
-            if builds and not sum(build_images(each, Display().display) for each in of_systems):
+            if builds and not sum(
+                build_images(each, Display().display, Display().warning) for each in of_systems
+            ):
                 Display().warning(NOTHING_TO_BUILD)
             for containers in of_systems:
                 for node in () if self._task.check_mode else containers.members:

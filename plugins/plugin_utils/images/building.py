@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
+from fnmatch import fnmatch
 from graphlib import TopologicalSorter
 from pathlib import Path
 from typing import Annotated
@@ -80,7 +82,8 @@ def build_command(program: str, build: Build, container: Container) -> list[str]
     return [
         program,
         "build",
-        *["--format=docker", "--layers"] * (program != "docker"),  # the OCI format has no health check
+        # The OCI format has no health check, and the cache ignores a changed ARG in an ENV (buildah#5501).
+        *["--format=docker", f"--layers={not build.args}".lower()] * (program != "docker"),
         *(f"--tag={name}" for name in (container.image, *build.tags)),
         *(f"--{flag}={value}" for flag, value in single.items() if value),
         *(f"--{flag}={name}={value}" for flag, name, value in pairs if value is not None),
@@ -90,12 +93,17 @@ def build_command(program: str, build: Build, container: Container) -> list[str]
     ]
 
 
-def build_images(containers: Containers, report: Callable[[str], object]) -> int:
+def build_images(
+    containers: Containers, report: Callable[[str], object], warn: Callable[[str], object]
+) -> int:
     """Build each image after those of the services that it needs; returns how many. Raises InputError."""
     order = TopologicalSorter({node: each.needs for node, each in containers.members.items()}).static_order()
     members = {each.key: each for each in map(containers.on, order) if getattr(each.container, "build", None)}
     builds = {key: _checked(member, containers) for key, member in members.items()}
     program = _program() if builds else ""
+    if exposed := sorted({path for each in builds.values() for path in _private_folders(each)}):
+        shown = printable(", ".join(map(os.path.relpath, exposed)), 500)
+        warn(f"{containers.source.name}: builds may copy secrets from {shown}; add them to .dockerignore")
     for key, build in builds.items():
         report(f"building {printable(members[key].container.image, 200)} with {program}")
         if output := _failure(program, build, members[key].container):
@@ -123,6 +131,19 @@ def _path_problems(build: Build, containers: Containers) -> Iterator[str]:
             yield f"{key}: {problem}"
         elif not path.exists():
             yield f"{key}: given {quoted(str(path))}; allowed: a path that exists"
+
+
+def _private_folders(build: Build) -> Iterator[Path]:
+    """Yield the project's private folders at the top of a context, unless `.dockerignore` names them."""
+    for context in filter(Path.is_dir, build.paths.values()):
+        file = context / ".dockerignore"
+        patterns = [
+            each.removeprefix("**/").strip("/")
+            for each in (file.read_text("latin-1") if file.is_file() else "").split()
+        ]
+        for name in copies.OF_THE_PROJECT if context == Path.cwd() else [".git"]:
+            if (context / name).is_dir() and not any(fnmatch(name, each) for each in patterns):
+                yield context / name
 
 
 def _program() -> str:

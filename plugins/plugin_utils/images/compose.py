@@ -138,6 +138,11 @@ class Project(Strict):
             key: str((own or {}).get("name") or f"{self.name}_{key}") for key, own in self.volumes.items()
         }
 
+    @property
+    def file_variables(self) -> set[str]:
+        """The variables that secrets and configs come from."""
+        return {each.environment for each in (*self.secrets.values(), *self.configs.values())} - {""}
+
     def awaited(self, condition: str) -> set[str]:
         """Return the services that others wait for with this condition."""
         pairs = (pair for each in self.services.values() for pair in each.depends_on.items())

@@ -24,11 +24,8 @@ def attach_files(
     values_of: Callable[[set[str]], Mapping[str, str]],
 ) -> list[str]:
     """Give each service its secrets and configs, and return the problems; `values_of` looks up variables."""
-    problems, uses = [], list(_uses(project))
-    values = values_of(
-        {each.environment for each in (*project.secrets.values(), *project.configs.values())} - {""}
-    )
-    for name, kind, used in uses:
+    problems, values = [], values_of(project.file_variables)
+    for name, kind, used in _uses(project):
         sources = getattr(project, kind)
         try:
             if used.source not in sources:

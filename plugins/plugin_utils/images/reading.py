@@ -115,6 +115,8 @@ class ComposeFile:
             yield f"variables that are not set are empty: {', '.join(unset)}"
         if self._inputs:
             yield from input_warnings(self._inputs, project.services.values(), boundary)
+        elif names := self._resolved.values(project.file_variables):
+            yield f"nodes get variables of this machine's environment: {', '.join(sorted(names))}"
 
 
 def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Mapping[str, str]) -> None:

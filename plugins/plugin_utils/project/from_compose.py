@@ -76,7 +76,7 @@ def from_compose(
         ],
     )
     containers = file.containers(name, settings, Source(file.source.name), project.resolve())
-    if request.build and not build_images(containers, request.report):
+    if request.build and not build_images(containers, request.report, request.warn):
         request.warn(NOTHING_TO_BUILD)
     if problems := list(containers.unbuilt()):
         raise file.source.refused(problems)

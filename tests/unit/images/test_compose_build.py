@@ -34,7 +34,7 @@ def test_podman_builds_once_for_all_replicas_if_docker_has_no_daemon(install, pr
     write_compose(app={"image": None, "scale": 2, "build": build})
     convert(build=True)
     flags = f"--tag=shop-app --file={project}/Dockerfile --target=last --build-arg=A=1"
-    assert Path("calls").read_text() == f"podman build --format=docker --layers {flags} {project}\n"
+    assert Path("calls").read_text() == f"podman build --format=docker --layers=false {flags} {project}\n"
 
 
 @pytest.mark.parametrize(
@@ -71,3 +71,12 @@ def test_a_build_that_fails_says_why(install, scripts, message):
 def test_the_option_warns_if_there_is_nothing_to_build(install):
     write_compose()
     assert "--build: has no effect, as no service has `build`" in convert(build=True)
+
+
+def test_a_private_folder_in_the_context_is_named_unless_it_is_ignored(install):
+    install(docker=RECORDS)
+    for name in (".git", "runs"):
+        Path(name).mkdir()
+    Path(".dockerignore").write_text("**/.git\n")
+    write_compose(app={"build": "."})
+    assert "may copy secrets from runs;" in convert(build=True)[0]

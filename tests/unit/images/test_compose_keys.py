@@ -84,7 +84,7 @@ def test_secrets_and_configs_come_from_files_variables_and_text(monkeypatch):
     Path("password").touch()
     variable = {"source": "variable", "target": "token", "uid": "7", "mode": "0400"}
     write_compose(TOP, app={"secrets": ["file", variable], "configs": ["inline"]})
-    convert()
+    assert "this machine's environment: OWN_TOKEN" in convert()[-1]
     container = members()["app"].container
     assert [(each.target, each.read_only) for each in container.volumes] == [("/run/secrets/file", True)]
     assert container.spec_part["files"] == [
