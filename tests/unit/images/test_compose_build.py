@@ -78,5 +78,5 @@ def test_a_private_folder_in_the_context_is_named_unless_it_is_ignored(install):
     for name in (".git", "runs"):
         Path(name).mkdir()
     Path(".dockerignore").write_text("**/.git\n")
-    write_compose(app={"build": "."})
+    write_compose(app={"image": None, "build": "."})
     assert "may copy secrets from runs;" in convert(build=True)[0]
