@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import shlex
@@ -17,14 +16,16 @@ from pydantic import Field
 from ...module_utils.values import not_allowed
 from ...module_utils.words import listed
 from ..inputs.hand_written import HandWritten
-from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Source, parse_model
-from . import copies
-from .compose import Project, node_name
+from ..inputs.validation import Mistakes, Source, parse_model
+from . import copies, sharing
+from .compose import Project
 from .compose_inputs import Inputs
+from .compose_source import MergedSource
 from .containers import EVERY_NODE, Containers, Member
 from .exposure import Boundary, input_warnings, mount_warnings
-from .resolving import is_resolved, resolve, with_override
+from .members import members_of
+from .mounted_files import attach_files
+from .resolving import is_resolved, resolve
 from .service import Container, Reference
 
 JOB = "service_completed_successfully"
@@ -48,9 +49,9 @@ def project_of(role: Path) -> Path:
 
 def of_container(container: Container, role: Path, source: Source) -> Containers:
     """Return the containers of a system with one image; raises InputError."""
-    containers = Containers({EVERY_NODE: Member("container", container)}, role, source)
-    # The user has written these paths for the testbed.
-    _check_volumes(containers, [Path("/")], Boundary(project_of(role), role))
+    # The user has written its paths for the testbed, so all are allowed.
+    containers = Containers({EVERY_NODE: Member("container", container)}, role, source, allowed=[Path("/")])
+    _check_volumes(containers, Boundary(project_of(role), role), {})
     return containers
 
 
@@ -59,68 +60,48 @@ class ComposeFile:
 
     def __init__(self, files: Sequence[Path], profiles: Sequence[str], variables: Mapping[str, str]):
         paths = [path.parent.resolve() / path.name for path in files]
-        self.files = paths if paths[1:] else with_override(paths[0])
-        self.folder, self.source = paths[0].parent, Source(os.path.relpath(paths[0]))
-        data, self._unset = resolve(self.files, profiles, variables)
-        with contextlib.suppress(InputError):  # only for the lines of errors
-            self.source = Source(self.source.name, read_source(paths[0])[1].lines)
-        if isinstance(data, dict):  # Compose 1 prints no name, and joins those of built images differently
-            default = re.sub(r"[^a-z0-9_-]", "", self.folder.name.lower())
-            data["built_as"] = f"{data['name']}-" if "name" in data else f"{default}_"
-        self.project = parse_model(Project, data, self.source)
+        self._resolved = resolve(paths, profiles, variables)
+        self.files, self.folder = self._resolved.files, paths[0].parent
+        self._inputs = None if is_resolved(self.files) else Inputs(self.files)
+        if self._inputs:
+            self._inputs.files |= set(self.files) - set(paths)
+        included = self._inputs.compose_files if self._inputs else []
+        self.source = MergedSource(os.path.relpath(paths[0]), files=[*included, *self.files])
+        self.project = parse_model(Project, self._resolved.data, self.source)
 
     def containers(self, system: str, settings: Compose, source: Source, project: Path) -> Containers:
-        """Return one member for each service; `source` is that of the settings. Raises InputError."""
-        services, jobs = self.project.services, {*settings.jobs, *self.project.awaited(JOB)}
+        """Return one member for each replica; `source` is that of the settings. Raises InputError."""
+        jobs = {*settings.jobs, *self.project.awaited(JOB)}
         if problems := list(self._setting_problems(settings, jobs)):
             raise source.refused(problems)
-        nodes, members = {name: node_name(name, system) for name in services}, dict[str, Member]()
-        for name, service in sorted(services.items()):
-            if nodes[name] in members:
-                twin = members[nodes[name]].key
-                raise self.source.refused(
-                    [f"services.{name}: its node would have the name of {twin}; rename one"]
-                )
-            if name in jobs and service.post_start:
-                raise self.source.refused(
-                    [f"services.{name}.post_start: given for a job; allowed: for a server"]
-                )
-            needs = {nodes[other]: how for other, how in service.depends_on.items() if other in nodes}
-            replaced = (
-                {"image": settings.images[service.image], "build": None}
-                if service.image in settings.images
-                else {}
-            )
-            members[nodes[name]] = Member(
-                key=f"services.{name}",
-                container=service.model_copy(update=replaced),
-                serves=name in settings.clients_use,
-                is_job=name in jobs,
-                hostname=service.hostname or name,
-                aliases=tuple(
-                    each for each in dict.fromkeys([name, *service.aliases]) if each != nodes[name]
-                ),
-                address="".join(service.addresses),
-                needs={node: how.condition != "service_started" for node, how in needs.items()},
-            )
-        build = shlex.join(
-            ["docker", "compose", *(f"--file={os.path.relpath(path)}" for path in self.files), "build"]
-        )
-        texts = [] if is_resolved(self.files) else [path.read_text("latin-1") for path in self.files]
-        words = frozenset(re.findall(r"\w+", " ".join(texts)))
-        boundary = Boundary(
-            project, self.folder, [copies.absolute(path, self.folder) for path in settings.copy_from]
-        )
+        consented = [copies.absolute(path, self.folder) for path in settings.copy_from]
+        boundary, allowed = Boundary(project, self.folder, consented), [self.folder, *consented]
+        whole = self.project.model_copy(deep=True)
+        if problems := attach_files(whole, self.folder, allowed, self._resolved.values):
+            raise self.source.refused(problems)
+        try:
+            members = members_of(whole, system, settings.clients_use, jobs, settings.images)
+        except Mistakes as error:
+            raise self.source.refused(error.problems) from None
+        options = (f"--file={os.path.relpath(path)}" for path in self.files)
+        texts = [path.read_text("latin-1") for path in self.files] if self._inputs else []
         containers = Containers(
-            members, self.folder, self.source, list(self._warnings(boundary)), build, words
+            members,
+            self.folder,
+            self.source,
+            warnings=[f"{self.source.name}: {line}" for line in self._warnings(whole, boundary)],
+            build_command=shlex.join(["docker", "compose", *options, "build"]),
+            words=frozenset(re.findall(r"\w+", " ".join(texts))),
+            allowed=allowed,
+            ignored=[*whole.ignored, *self._resolved.left_out],
         )
-        _check_volumes(containers, [self.folder, *boundary.consented], boundary)
+        _check_volumes(containers, boundary, whole.volume_names)
         return containers
 
     def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
         services = self.project.services
         allowed = {
-            "clients_use": services.keys() - jobs,
+            "clients_use": {name for name, each in services.items() if each.replicas} - jobs,
             "jobs": set(services),
             "images": {each.image for each in services.values()},
             "profiles": {name for each in services.values() for name in each.profiles},
@@ -129,33 +110,36 @@ class ComposeFile:
             for name in sorted(set(getattr(settings, key)) - names):
                 yield f"compose.{key}: {not_allowed(name, names)}"
 
-    def _warnings(self, boundary: Boundary) -> Iterator[str]:
-        if ignored := self.project.ignored:
-            yield f"{self.source.name}: the testbed ignores {listed(ignored)}"
-        if self._unset:
-            yield f"{self.source.name}: variables that are not set are empty: {', '.join(self._unset)}"
-        if not is_resolved(self.files):
-            lines = input_warnings(Inputs(self.files), self.project.services.values(), boundary)
-            yield from (f"{self.source.name}: {line}" for line in lines)
+    def _warnings(self, project: Project, boundary: Boundary) -> Iterator[str]:
+        if unset := self._resolved.unset:
+            yield f"variables that are not set are empty: {', '.join(unset)}"
+        if self._inputs:
+            yield from input_warnings(self._inputs, project.services.values(), boundary)
+        elif names := self._resolved.values(project.file_variables):
+            yield f"nodes get variables of this machine's environment: {', '.join(sorted(names))}"
 
 
-def _check_volumes(containers: Containers, allowed: Sequence[Path], boundary: Boundary) -> None:
-    by_key = {each.key: each.container for each in containers.members.values()}
-    for container in by_key.values():
-        copies.locate(container, containers.folder)
-    sources = {path: key for key, container in reversed(by_key.items()) for path in copies.sources(container)}
-    problems = [*copies.shared_folders(by_key).items()]
-    problems += [(key, why) for path, key in sources.items() if (why := copies.source_problem(path, allowed))]
-    if problems:
-        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
-    containers.warnings.extend(
-        f"{containers.source.name}: {line}" for line in mount_warnings(sources, boundary)
-    )
-    if shared := copies.shared_files(by_key):
-        containers.warnings.append(
-            f"{containers.source.name}: each service gets its own copy of {listed(shared)}"
-        )
+def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Mapping[str, str]) -> None:
+    """Locate the bind mounts, protect the shared ones and add warnings; raises InputError."""
+    members, sources = containers.members, dict[Path, str]()
+    for member in reversed(list(members.values())):
+        copies.locate(member.container, containers.folder)
+        sources |= dict.fromkeys(copies.sources(member.container), member.key)
+    problems = [
+        (key, why)
+        for path, key in sources.items()
+        if (why := copies.source_problem(path, containers.allowed))
+    ]
+    shared = sharing.Sharing() if problems else sharing.decide(members, containers.folder, volume_names)
+    if problems := sorted([*problems, *shared.problems.items()]):
+        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in problems)
+    for node, paths in shared.read_only.items():
+        sharing.protect(members[node].container, paths)
+    warnings = list(mount_warnings(sources, boundary))
+    if shared.folders:
+        warnings.append(f"nodes cannot share {listed(sorted(shared.folders))}, and get read-only copies")
+    if files := sharing.shared_files(members):
+        warnings.append(f"each service gets its own copy of {listed(files)}")
     if missing := sorted(os.path.relpath(path) for path in sources if not path.exists()):
-        containers.warnings.append(
-            f"{containers.source.name}: bind mounts that do not exist are empty folders: {', '.join(missing)}"
-        )
+        warnings.append(f"bind mounts that do not exist are empty folders: {', '.join(missing)}")
+    containers.warnings.extend(f"{containers.source.name}: {line}" for line in warnings)
