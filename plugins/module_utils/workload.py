@@ -67,6 +67,8 @@ class Workload:
     """Operations that change nothing: without an answer they count as failed, not as unknown."""
     returns_value: ClassVar[frozenset[str]]
     """Operations that return a value, which replaces the one sent in the history."""
+    returns_plain: ClassVar[frozenset[str]] = frozenset()
+    """Those of them whose value is never a list of objects. It does not hold for subclasses."""
     refusals: ClassVar[frozenset[str]] = frozenset()
     """Errors that a healthy system returns, such as a failed comparison or a name that is taken."""
     final_read: ClassVar[str] = "read"

@@ -20,7 +20,7 @@ class Counter(Workload):
     """
 
     mix = {"increment": 0.5, "count": 0.5}
-    read_only = returns_value = frozenset({"count"})
+    read_only = returns_value = returns_plain = frozenset({"count"})
     refusals = frozenset({"conflict"})
     final_read = "count"
     initial = 0

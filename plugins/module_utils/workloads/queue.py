@@ -24,7 +24,7 @@ class Queue(Workload):
 
     mix = {"enqueue": 0.45, "dequeue": 0.55}  # so that little is left at the end
     read_only = frozenset()
-    returns_value = frozenset({"dequeue"})
+    returns_value = returns_plain = frozenset({"dequeue"})
     refusals = frozenset({"conflict"})
     final_read = "dequeue"
     drains = True

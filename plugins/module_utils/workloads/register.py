@@ -44,7 +44,7 @@ class Register(Workload):
     """
 
     mix = {"read": 0.5, "write": 0.3, "cas": 0.2}
-    read_only = returns_value = frozenset({"read"})
+    read_only = returns_value = returns_plain = frozenset({"read"})
     refusals = frozenset({"mismatch"})
     can_be_chained = True
     retention = LastValue(values_of("write", "cas"))

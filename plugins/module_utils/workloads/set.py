@@ -20,7 +20,7 @@ class Set(Workload):
     """
 
     mix = {"add": 0.5, "elements": 0.5}
-    read_only = returns_value = frozenset({"elements"})
+    read_only = returns_value = returns_plain = frozenset({"elements"})
     final_read = "elements"
     initial = ()
     can_be_chained = True

@@ -17,7 +17,7 @@ class UniqueIds(Workload):
 
     mix = {"new_id": 1.0}
     read_only = frozenset()
-    returns_value = frozenset({"new_id"})
+    returns_value = returns_plain = frozenset({"new_id"})
     ignores = frozenset({"final_read_timeout"})
     can_be_chained = True
     criteria = {"unique-ids": "Sources that returned an id twice. Unknown if there was no id."}

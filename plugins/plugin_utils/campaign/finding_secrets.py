@@ -20,7 +20,7 @@ Keys = tuple[Any, ...]
 _READY_MADE = {key for client in TYPES.values() for key in client.model_fields}
 _TEXTS = ("user", "password", "database", "virtual_host", "headers", "environment")
 """The settings of ready-made clients in which a number means its text."""
-_PLACEHOLDER = re.compile(r"(?<!\$)\$(key|value|filler|token|[1-3])")
+_PLACEHOLDER = re.compile(r"(?<!\$)\$(key|flat_key|value|filler|token|[1-3])")
 
 
 @dataclass

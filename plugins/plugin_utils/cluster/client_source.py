@@ -28,6 +28,7 @@ def client_source(name: str) -> str:
         "states": system.states,
         "read_only": sorted({"read"}.union(*(workload.read_only for workload in workloads))),
         "returns_value": sorted({f for workload in workloads for f in workload.returns_value}),
+        "returns_plain": sorted({f for each in workloads for f in vars(each).get("returns_plain", ())}),
         "refusals": sorted({error for workload in workloads for error in workload.refusals}),
         "probes": ["read", "write"] if "write" in operations else ["read"],
     }

@@ -19,7 +19,7 @@ from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of, word
 from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
 
-PLACEHOLDERS = ("$key", "$value", "$filler", "$1", "$2", "$3", "$$")
+PLACEHOLDERS = ("$key", "$flat_key", "$value", "$filler", "$1", "$2", "$3", "$$")
 # In a saved plan, the keys of a mapping are text.
 StatusKey = Annotated[Status, BeforeValidator(lambda given: int(given) if str(given).isdecimal() else given)]
 Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isinstance(given, str) else given)]

@@ -200,7 +200,12 @@ class Trial:
         for error, _count in errors.most_common(1):
             return printable(error)
         for checker in checkers_of(self._promised(workload)).values():
-            check = checker(operations, 0, False)
+            try:
+                check = checker(operations, 0, False)
+            except (TypeError, ValueError, LookupError, AttributeError) as problem:
+                return printable(
+                    f"a result has the wrong form for the check ({problem}); see docs/workloads.md"
+                )
             if check.verdict != "pass":
                 reason = check.anomalies[0].message if check.anomalies else check.reason
                 return printable(f"the client or the server is wrong: {reason}")

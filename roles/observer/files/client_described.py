@@ -21,7 +21,7 @@ from ....plugins.module_utils.load.clients import ThreadClient
 from ....plugins.module_utils.load.filler import VALUE_SIZE, filler
 from .client_connection import Completion, event_loop_policy, place_of
 
-PLACEHOLDER = re.compile(r"\$(\$|key|value|filler|[1-3])")
+PLACEHOLDER = re.compile(r"\$(\$|key|flat_key|value|filler|[1-3])")
 STATUS_TIMEOUT_S = 1.0
 STAND_INS = {"read": "health", "health": "read"}
 Data = dict[str, Any]
@@ -39,6 +39,8 @@ class _Arguments(Data):
     def __missing__(self, name: str) -> Any:
         if name == "filler":  # made on demand, as reads need none
             return filler(self[VALUE_SIZE])
+        if name == "flat_key":
+            return self["key"].replace("/", "_")
         raise Failed(f"system.yml uses ${name}, but the value has no such part")
 
 
@@ -122,6 +124,10 @@ class Described:
         """Close all connections."""
         raise NotImplementedError
 
+    def explain(self, reason: str, operation: Data, node: str) -> str:
+        """Return the error of an operation as the history has it."""
+        return reason
+
     def operation(self, f: str) -> Data | None:
         """Return the description of an operation, or of the one that stands in for it."""
         operations: dict[str, Data] = self.description["operations"]
@@ -148,7 +154,8 @@ class Described:
         except Exception as error:
             self.nodes.append(self.nodes.pop(0))
             certain = isinstance(error, Failed) or f in self.description["read_only"]
-            return Completion("fail" if certain else "info", value, reason_of(error), node)
+            reason = self.explain(reason_of(error), operation, node)
+            return Completion("fail" if certain else "info", value, reason, node)
 
     @classmethod
     async def ask_own_server(cls, *names: str) -> list[Completion]:

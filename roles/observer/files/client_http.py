@@ -13,7 +13,7 @@ from typing import Any, Callable
 
 from ....plugins.module_utils.load.client_settings import FRAMING_HEADERS
 from ....plugins.module_utils.load.client_variables import TOKENS
-from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of
+from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of, place_of
 from .client_described import (
     Data,
     Described,
@@ -95,26 +95,50 @@ class _Pool(StickyClient):
             raise
 
 
-def value_at(path: str, text: str) -> Any:
-    """Return a part of a JSON text, such as `.items.0.value`; raises ValueError if it has none."""
+def _pick(part: Any, names: list[str], skip_missing: bool = False) -> tuple[list[Any], bool]:
+    """Return the values at a place, and whether a `*` has stood for each entry of a list."""
     try:
-        part = json.loads(text)
-        for name in filter(None, path.split(".")):
+        for place, name in enumerate(names, 1):
+            if name == "*" and (part is None or isinstance(part, list)):
+                picked = (_pick(entry, names[place:], skip_missing)[0] for entry in part or ())
+                return [value for values in picked for value in values], True
             part = part[int(name) if isinstance(part, list) else name]
-        return part
+    except (ValueError, LookupError, TypeError):
+        if skip_missing:
+            return [], False
+        raise
+    return [part], False
+
+
+def _names(path: str) -> list[str]:
+    return [name for name in path.split(".") if name]
+
+
+def value_at(path: str, text: str) -> Any:
+    """Return a part of a JSON text, such as `.items.0.id` or `.items.*.id`; raises ValueError."""
+    try:
+        values, is_list = _pick(json.loads(text), _names(path))
     except (ValueError, LookupError, TypeError):
         raise ValueError(f"no JSON value at {path} in the answer {excerpt(text)}") from None
+    return values if is_list else values[0]
 
 
 def error_in(text: str, paths: list[str]) -> str:
     """Return the first error at one of these places of an answer; empty if there is none."""
     for path in paths:
         name = path.rpartition(".")[2]
-        if name.isdecimal() or name in text:  # most answers need not be parsed
+        if name.isdecimal() or name == "*" or name in text:  # most answers need not be parsed
             with contextlib.suppress(ValueError):
-                if error := value_at(path, text):
+                for error in filter(None, _pick(json.loads(text), _names(path), skip_missing=True)[0]):
                     return f"{path} in the answer: {excerpt(as_text(error))}"
     return ""
+
+
+def _refuse_objects(path: str, answer: Any) -> None:
+    """Raise ValueError for a list of objects, which the checks cannot compare with what was written."""
+    if isinstance(answer, list) and dict in map(type, answer):
+        entries = path if "*" in _names(path) else f"{path.rstrip('.')}.*"
+        raise ValueError(f"a list of objects; pick a field, as in `value: {entries}.id`")
 
 
 def _is_usable(login: asyncio.Task[str | Failed]) -> bool:
@@ -149,7 +173,20 @@ class Client(Described):
             "confirmation": operation.get("pattern") if confirms else None,
             "errors_at": [] if about_node else self.description["errors_at"],
             "repeatable": writes and operation["method"] not in NEVER_REPEATED,
+            "plain": f in self.description["returns_plain"] and not operation.get("pattern"),
         }
+
+    def explain(self, reason: str, operation: Data, node: str) -> str:
+        """Add the request's URL. It keeps its placeholders, so that equal errors are counted together."""
+        request = self.description["login"] if reason.startswith("login: ") else operation
+        host, port = place_of(self.endpoints[node], self.description["port"])
+        path = request["path"].partition("?")[0]  # the query may hold a secret
+        if reason == "refused":
+            reason = "connection refused"
+        elif reason == "status 404" and "$key" in path:
+            reason += "; keys have slashes, try $flat_key"
+        scheme = "https" if self.description["tls"] else "http"
+        return f"{reason} ({request['method']} {scheme}://{host}:{port}{path})"
 
     async def perform(self, operation: Data, key: str, value: Any) -> Any:
         """Send the request, and interpret its answer."""
@@ -186,6 +223,8 @@ class Client(Described):
         if error := error_in(text, operation["errors_at"]):
             raise OSError(error)
         answer = value_at(operation["value"], text) if operation["value"] else text
+        if operation["plain"]:
+            _refuse_objects(operation["value"], answer)
         if operation["confirmation"] and not re.search(operation["confirmation"], as_text(answer)):
             raise OSError("the answer does not match the pattern")
         return answer if operation["value"] or operation["pattern"] else None

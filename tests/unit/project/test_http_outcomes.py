@@ -65,7 +65,8 @@ def test_the_body_decides_whether_a_write_with_status_200_happened(http, answer,
 def test_a_read_with_an_error_returns_no_value(http):
     http.answer = '{"value": null, "error": "no quorum"}'
     describe(http.ports, {})
-    assert send(("read", "k", None))[0][:3] == ("fail", None, ".error in the answer: 'no quorum'")
+    (done,) = send(("read", "k", None))
+    assert done[:2] == ("fail", None) and done.error.startswith(".error in the answer: 'no quorum' (GET ")
 
 
 def test_a_health_check_may_count_errors_and_match_the_whole_body(http):
@@ -160,5 +161,6 @@ def test_a_user_who_denies_the_repetition_gets_the_refusal(behind_nginx):
 
 
 def test_nginx_does_not_repeat_the_cas_of_the_scaffold(behind_nginx):
-    assert send_cas(behind_nginx, {})[::2] == ("info", "status 502") and behind_nginx.value == 2
+    done = send_cas(behind_nginx, {})
+    assert done.type == "info" and done.error.startswith("status 502 (POST ") and behind_nginx.value == 2
     assert send(CAS)[0][::2] == ("fail", "mismatch")
