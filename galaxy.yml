@@ -20,6 +20,7 @@ build_ignore:
   - ".*"
   - "*.tar.gz"
   - Makefile
+  - action.yml
   - ansible.cfg
   - bin
   - dist
@@ -27,6 +28,7 @@ build_ignore:
   - molecule
   - pipeline.yml
   - pyproject.toml
+  - python
   - requirements/constraints.txt
   - requirements/dev.txt
   - runs

@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from typing import Any, Optional
 
 from ..fault import fault_id
+from ..linux.files import Lines
 from ..paths import AD_HOC_PREFIX, run_dir, run_of_unit, unit_name
 from ..run_clock import TOO_LATE, iso
 from ..values import text
@@ -60,6 +61,11 @@ def fault(
     if check:
         return {"changed": True, "until": iso(time.time_ns() + int(for_s * 1e9))}
     return _begin(own, wait_s)
+
+
+def ledger(check: bool, run: str) -> Answer:
+    """Return the entries of a run's ledger so far; none if there is no such run."""
+    return {"entries": Lines(run_dir(run) / "ledger.jsonl").records()}
 
 
 def require_names(type: str, id: str) -> None:

@@ -25,7 +25,7 @@ from . import deployment as deployed
 from . import format_1, lock, monitoring, records, resetting, staging, system
 from . import heal as healing
 from . import preflight as checks
-from .ad_hoc import fault
+from .ad_hoc import fault, ledger
 from .claim import NodeBusy, claimed
 from .comeback import await_comeback, time_for_step_s
 from .enrolment import NotEnrolled, require
@@ -313,11 +313,12 @@ def collected(check: bool, run: str) -> Answer:
     return {"changed": True}
 
 
+AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset)
 OF_A_RUN = (keep_variables, preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task
-    for task in (*OF_A_CAMPAIGN, *OF_A_RUN, fault, heal, fault_info, healthy, deployment, container, last_up)
+    for task in (*OF_A_CAMPAIGN, *OF_A_RUN, *AD_HOC, heal, healthy, deployment, container, last_up)
 }
 
 

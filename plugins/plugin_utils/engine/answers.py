@@ -30,6 +30,10 @@ RETURNED = {
     "collect": ("finished",),
     "fetch": ("piece",),
     "collected": (),
+    "fault": ("run", "until", "evidence"),
+    "fault_info": ("faults", "lock"),
+    "healthy": ("health",),
+    "ledger": ("entries",),
     "clock": ("wall_ns",),
 }  # fmt: skip
 """What the agent's tasks may return; everything else in an answer is dropped."""

@@ -44,9 +44,7 @@ class ProviderAction(FaultAction):
                 return allowed
             if self._task.check_mode:
                 return {"changed": True}
-            fault = {**common, "node": node, "start_s": 0.0, "end_s": for_s, **program}
-            run, ahead_s = f"{prefix}-{time.time_ns() // 10**6}", AHEAD_S + switch.check_ahead_s
-            job = client.start(run, [fault], {node: switch.settings}, ahead_s=ahead_s)
+            job = start_program(client, switch, common, for_s, program)
             outcome = self._outcome(client, job, min(for_s, 1.0), switch)
         except LabError as error:
             return {"failed": True, "msg": str(error)}
@@ -90,7 +88,21 @@ class ProviderAction(FaultAction):
     @staticmethod
     def _where(common: Answer, task_vars: Any) -> tuple[PowerClient, str, str]:
         node, client = task_vars["inventory_hostname"], power_client(common["testbed_id"], task_vars)
-        return client, node, f"adhoc-{common['id']}-{node}"
+        return client, node, run_prefix(common["id"], node)
+
+
+def run_prefix(fault: str, node: str) -> str:
+    """Return how the name of an ad hoc fault's run starts."""
+    return f"adhoc-{fault}-{node}"
+
+
+def start_program(
+    client: PowerClient, switch: Switch, common: Answer, for_s: float, program: Answer
+) -> Answer:
+    """Start the power program of one ad hoc fault, and return its job; raises LabError."""
+    fault = {**common, "node": switch.name, "start_s": 0.0, "end_s": for_s, **program}
+    run = f"{run_prefix(common['id'], switch.name)}-{time.time_ns() // 10**6}"
+    return client.start(run, [fault], {switch.name: switch.settings}, ahead_s=AHEAD_S + switch.check_ahead_s)
 
 
 def until(job: Answer) -> str | None:

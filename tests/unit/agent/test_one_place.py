@@ -36,6 +36,7 @@ OTHER_MEANINGS = {
 EXCEPT = (
     "module_utils/faults/_",
     "scenario/short_forms.py",
+    "scripting/short_forms.py",
     "chaos_toolkit/",
     "histories/",
     "campaign/format_2.py",

@@ -1,0 +1,109 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn the arguments of `Lab.fault` into each node's part of an ad hoc fault. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.values import not_allowed, parse_duration, quoted
+from ..inputs.validation import InputError
+from ..plan.faults import at_most
+from ..run.fault_action import allowed_keys, own_program, read_common
+from .short_forms import spell_out
+
+# The whole ledger of the longest fault must fit into one answer.
+LONGEST_S = 3600.0
+RESERVED = ("for", "id", "state", "testbed_id")
+
+
+@dataclass(frozen=True)
+class Planned:
+    """A fault's type, its lease, each node's part, and the nodes that it takes down."""
+
+    kind: str
+    lease_s: float
+    programs: dict[str, dict[str, Any]]
+    down: frozenset[str]
+
+
+def parse_time(key: str, given: object) -> float:
+    """Return a duration in seconds; raises InputError."""
+    try:
+        if (seconds := parse_duration(given)) > LONGEST_S:
+            raise ValueError(f"given {quoted(given)}; allowed: at most 1h")
+    except ValueError as error:
+        raise InputError([f"{key}: {error}"]) from None
+    return seconds
+
+
+def plan_fault(
+    kind: str,
+    names: Sequence[str],
+    lease: str,
+    parameters: Mapping[str, Any],
+    cluster: ClusterView,
+    down: Collection[str] = (),
+) -> Planned:
+    """Check and plan a fault, while the nodes in `down` are down already; raises InputError."""
+    lease_s = parse_time("lease", lease)
+    try:
+        kind, given = spell_out(kind, parameters)
+        given = {**_checked(kind, given, cluster), "for": lease}
+        chosen = _choose(names, cluster)
+        parts = {node: own_program(kind, given, node, chosen, cluster) for node in chosen}
+        condition = parts[chosen[0]][0]
+        if names and (key := condition.kind.names_nodes(condition.params)):
+            raise ValueError(f"nodes: given together with {key}; allowed: one of them")
+        programs = {node: program for node, (_condition, program) in parts.items() if program is not None}
+        if not condition.kind.takes_down(condition.params):
+            return Planned(kind, lease_s, programs, frozenset())
+        if not names:
+            raise ValueError("nodes: is required but missing; the fault takes them down")
+        max_down = read_common(kind, given).max_down
+        at_most(cluster.max_down if max_down is None else max_down, {*down, *programs}, "nodes")
+        return Planned(kind, lease_s, programs, frozenset(programs))
+    except (InputError, ValueError) as error:
+        raise InputError([_in_python(str(error))]) from None
+
+
+def _in_python(message: str) -> str:
+    """Return the error of an Ansible task in the terms of `Lab.fault`."""
+    message = re.sub(r"foundation\.testbed\.\w+: ", "", message)
+    return message.replace("hosts: ", "nodes: ").replace("`max_down: ", "`max_down=")
+
+
+def _checked(kind: str, given: dict[str, Any], cluster: ClusterView) -> dict[str, Any]:
+    """Return the parameters, with the nodes of each service among the peers."""
+    allowed = {"lease", *allowed_keys(fault_class(kind))}.difference(RESERVED)
+    for key in sorted(set(given) - allowed):
+        raise ValueError(f"{key}: unknown key; {not_allowed(key, allowed)}")
+    if "peers" not in given:
+        return given
+    peers, by_name = given["peers"], _nodes_by_name(cluster)
+    peers = peers if isinstance(peers, list) else [peers]
+    return {**given, "peers": [node for peer in peers for node in by_name.get(str(peer), [peer])]}
+
+
+def _nodes_by_name(cluster: ClusterView) -> dict[str, list[str]]:
+    """Return the nodes that the name of each node or service stands for."""
+    services: dict[str, list[str]] = {}
+    for node, container in cluster.containers.items():
+        for alias in container.aliases:
+            services.setdefault(alias, []).append(node)
+    return services | {node: [node] for node in cluster.nodes}
+
+
+def _choose(names: Sequence[str], cluster: ClusterView) -> list[str]:
+    """Return the named nodes, or all. A job has ended, so it is never among them."""
+    allowed = {
+        name: nodes for name, nodes in _nodes_by_name(cluster).items() if cluster.jobs.isdisjoint(nodes)
+    }
+    for name in names:
+        if name not in list(allowed):
+            raise ValueError(f"nodes: {not_allowed(name, allowed)}")
+    return [node for node in cluster.nodes if any(node in allowed[name] for name in names or allowed)]
