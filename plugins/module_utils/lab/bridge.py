@@ -120,7 +120,8 @@ def _refuse_dropping_firewall(name: str) -> None:
     ):
         return
     rules = run(["iptables", "-S", "FORWARD"]).splitlines()
-    if "-P FORWARD DROP" in rules and not any(name in rule and "ACCEPT" in rule for rule in rules):
+    accepting = " ".join(rule for rule in rules if "ACCEPT" in rule)
+    if "-P FORWARD DROP" in rules and name not in accepting and "tb-+" not in accepting:  # + matches any lab
         owner = "Docker" if any("DOCKER" in rule for rule in rules) else "this machine"
         raise LabError(
             f"{owner}'s firewall drops forwarded packets, including bridged ones (FORWARD policy DROP, "

@@ -1,0 +1,46 @@
+---
+# See docs/pipeline.md. Inputs reach the steps only as environment variables, so no shell interprets them.
+name: Foundation Testbed
+description: Create the project's lab, break it under load, and keep the reports.
+inputs:
+  run:
+    description: Commands, one on each line, such as `testbed search shop`. They run as root, without a shell.
+    required: true
+  inventory:
+    description: As in `testbed -i`. By default `local`, or the project's only one.
+    default: ""
+  working-directory:
+    description: The folder with `inventories/` and `roles/`.
+    default: .
+  artifact:
+    description: The name of the artifact with `runs/` and `findings/`; empty for none.
+    default: testbed
+runs:
+  using: composite
+  steps:
+    - id: install
+      name: Check the inputs, and install the testbed
+      shell: bash
+      run: exec /usr/bin/python3 "$GITHUB_ACTION_PATH/bin/github_action.py" install
+      env:
+        TESTBED_INPUTS: ${{ toJSON(inputs) }}
+    - name: Create the lab, and run the commands
+      shell: bash
+      run: exec /usr/bin/python3 "$GITHUB_ACTION_PATH/bin/github_action.py" test
+      env:
+        TESTBED_INPUTS: ${{ toJSON(inputs) }}
+    - name: Remove the lab
+      if: always() && steps.install.outcome == 'success'
+      shell: bash
+      run: exec /usr/bin/python3 "$GITHUB_ACTION_PATH/bin/github_action.py" remove
+      env:
+        TESTBED_INPUTS: ${{ toJSON(inputs) }}
+    - name: Keep the reports
+      if: always() && steps.install.outcome == 'success' && inputs.artifact != ''
+      uses: actions/upload-artifact@v6
+      with:
+        name: ${{ inputs.artifact }}
+        path: |
+          ${{ steps.install.outputs.project }}/runs
+          ${{ steps.install.outputs.project }}/findings
+          !${{ steps.install.outputs.project }}/runs/latest
