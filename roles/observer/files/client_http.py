@@ -184,7 +184,7 @@ class Client(Described):
         if reason == "refused":
             reason = "connection refused"
         elif reason == "status 404" and "$key" in path:
-            reason += "; keys have slashes, try $flat_key"
+            reason += "; try `missing` or $flat_key" if request["method"] == "GET" else "; try $flat_key"
         scheme = "https" if self.description["tls"] else "http"
         return f"{reason} ({request['method']} {scheme}://{host}:{port}{path})"
 

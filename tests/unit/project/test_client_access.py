@@ -141,17 +141,18 @@ def test_an_expired_token_is_renewed_without_failing_the_operation(guarded):
 
 def test_an_operation_has_certainly_failed_if_its_login_has(guarded):
     VALUES["secret"] = "wrong"
-    assert send(WRITE)[0][::2] == ("fail", "login: status 403")
+    (done,) = send(WRITE)
+    assert done.type == "fail" and done.error.startswith("login: status 403 (POST ")
 
 
 def test_a_token_that_the_server_repeats_is_hidden(guarded):
     guarded.answer = "bad token1"
-    assert send(WRITE)[0].error.endswith("'bad (hidden)'")
+    assert "'bad (hidden)' (GET " in send(WRITE)[0].error
 
 
 def test_an_answer_with_the_token_in_another_place_is_not_repeated(guarded):
     describe(guarded, login=LOGIN | {"value": ".jwt"})
-    assert send(WRITE)[0].error == "login: the answer has no token at .jwt"
+    assert send(WRITE)[0].error.startswith("login: the answer has no token at .jwt (POST ")
 
 
 def test_a_secret_reaches_the_server_but_no_error_plan_or_agent(redis):

@@ -97,7 +97,7 @@ def test_an_error_names_the_url_without_its_query_and_is_the_same_for_all_keys(h
 def test_a_404_for_a_key_in_the_path_suggests_the_flat_key(http, path, suggests):
     http.status = 404
     describe(http, path=path)
-    assert ("try $flat_key" in send(READ)[0].error) == suggests
+    assert ("or $flat_key" in send(READ)[0].error) == suggests
 
 
 def test_a_failed_login_names_its_own_url(http):

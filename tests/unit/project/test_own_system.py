@@ -88,7 +88,7 @@ def test_a_new_system_needs_a_new_and_plain_name(project, change, name):
 @pytest.mark.parametrize(
     ("old", "new", "title", "words"),
     [
-        (", missing: [404]", "", "read a missing key", "it returns fail (status 404); expected ok"),
+        (", missing: [404]", "", "read a missing key", "fail (status 404; try `missing` or $flat_key)"),
         ("$value}", "$1}", "write", "fail (system.yml uses $1, but the value has no such part)"),
         (".value", ".data", "read what was written", "no JSON value at .data in the answer"),
         ("    read:", "    health: {path: /up}\n    read:", "health", "(status 404); expected ok"),
@@ -98,7 +98,8 @@ def test_a_new_system_needs_a_new_and_plain_name(project, change, name):
 )
 def test_the_trial_explains_a_wrong_description(change, trial, old, new, title, words):
     change(old, new)
-    assert words in dict(asyncio.run(trial()._one_at_a_time()))[title]
+    problem = dict(asyncio.run(trial()._one_at_a_time()))[title]
+    assert words in re.sub(r" \(\w+ http://[^)]*\)", "", problem)
 
 
 def test_the_trial_checks_the_promise_in_system_yml(change, trial):
