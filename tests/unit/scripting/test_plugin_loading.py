@@ -44,3 +44,9 @@ def test_a_lab_lists_its_nodes_and_survives_bad_input(tmp_path):
             lab.fault("kill", "{{ 1 }}")
     with pytest.raises(LabError, match="closed"):
         lab.heal()
+
+
+def test_the_wheel_has_the_plugin_at_its_top_and_all_else_in_the_collection():
+    wheel = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
+    folders = {name: f"ansible_collections/foundation/testbed/{name}" for name in wheel["only-include"]}
+    assert wheel["sources"] == folders | {"python": ""}
