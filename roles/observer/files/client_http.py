@@ -67,6 +67,11 @@ class _Connection(Connection):
         if self._in_body and not self._has_length:
             self.on_message_complete()
 
+    def connection_lost(self, error: Exception | None) -> None:
+        if error is None:  # uvloop reports no end of a TLS stream that lacks its closing alert
+            self.eof_received()
+        super().connection_lost(error)
+
 
 class _Pool(StickyClient):
     connection = _Connection

@@ -10,6 +10,7 @@ import ssl
 from pathlib import Path
 
 import pytest
+import uvloop
 from ansible_collections.foundation.testbed.plugins.module_utils.load import client_variables
 from ansible_collections.foundation.testbed.plugins.module_utils.load.client_variables import (
     VALUES,
@@ -66,6 +67,12 @@ def secured(request):
 def test_a_client_with_the_right_certificates_is_answered(secured, change):
     VALUES["pem"] = (FILES / "client.key").read_text()
     describe(*secured, tls=TLS | change)
+    assert send(WRITE)[0].type == "ok"
+
+
+def test_tls_also_works_on_the_event_loop_of_the_generators(secured, monkeypatch):
+    monkeypatch.setattr("asyncio.run", uvloop.run)
+    describe(*secured, tls=TLS)
     assert send(WRITE)[0].type == "ok"
 
 
