@@ -55,6 +55,7 @@ def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = 
     }
     main = [*agent.split(), "resume" if resumed else "run", str(run_dir(run))]
     if forked:
+        properties["Type"] = "exec"  # or the main process may not be in all of its control groups yet
         main = ["/usr/bin/env", "--ignore-signal=TERM", "flock", ALIVE, "true"]
         properties["ExecStopPost"] = f"/bin/sh -c 'test -e {CLEAN} || exec {properties['ExecStopPost']}'"
     return [

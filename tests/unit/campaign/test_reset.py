@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import forking, resetting
+from ansible_collections.foundation.testbed.plugins.module_utils.agent.unit import unit_command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.resetting import (
     ResetStep,
@@ -68,3 +69,8 @@ def test_a_reset_is_finished_when_the_controller_is_gone(tmp_path):
 def test_a_forked_agent_joins_its_unit_in_every_hierarchy(wanted, only_v2, groups):
     joined = forking.groups_to_join("3:pids:/\n0::/ssh", wanted, only_v2)
     assert list(joined) == [forking.CGROUPS / each for each in groups]
+
+
+def test_the_unit_of_a_forked_agent_has_started_only_once_its_control_groups_are_set():
+    program = {"run": "r", "load": [], "faults": [], "duration_s": 1}
+    assert "--property=Type=exec" in unit_command(program, forked=True)
