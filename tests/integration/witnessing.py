@@ -27,6 +27,13 @@ SYSTEM = {
         "stop_signal": "SIGINT",
     },
     "options": {"greeting": {"about": "", "variable": "witness_greeting", "type": "word", "words": ["hi"]}},
+    "actions": {
+        "hide": {
+            "command": "mv /usr/share/data/kept /usr/share/data/hidden",
+            "undo": "mv /usr/share/data/hidden /usr/share/data/kept",
+            "in_container": True,
+        }
+    },
     "ports": {"client": 80},
     "workloads": ["unique_ids"],
     "client": {
@@ -35,6 +42,7 @@ SYSTEM = {
     },
 }
 READ_ONLY = {"type": "storage", "action": "read_only", "path": "/usr/share/data"}
+AT_A_SYNC = {"type": "crash_point", "path": "/usr/share/data", "point": "sync written"}
 # Each fault, and what the witness feels.
 FAULTS = {
     "read-only": (READ_ONLY, "EROFS"),
@@ -55,6 +63,9 @@ FAULTS = {
     "full disk": ({"type": "disk_fill", "target": 95}, "full disk"),
     "slow disk": ({"type": "disk", "action": "slow", "iops": 5}, "slow disk"),
     "power": ({"type": "power", "action": "crash", "lose_unsynced": True}, "restart"),
+    "failed call": ({**AT_A_SYNC, "action": "fail"}, "EIO"),
+    "crash point": ({**AT_A_SYNC, "action": "kill_after"}, "restart"),
+    "action": ({"type": "action", "name": "hide"}, "ENOENT"),
     "clock": ({"type": "clock", "action": "step", "offset": "+60s"}, "clock"),
 }
 

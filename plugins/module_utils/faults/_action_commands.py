@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 import subprocess
 import threading
@@ -15,7 +16,6 @@ from typing import Any, Optional
 from ..fault import ClusterView
 from ..linux.files import read_all, read_json, sync, write_json
 from ..load.client_variables import without_values
-from ..oci.installed import CRUN
 from ..paths import AGENT, STATE
 
 OWED = STATE / "actions"
@@ -31,9 +31,9 @@ KEPT_BYTES, SHOWN_CHARACTERS = 8192, 200
 def planned(declared: Mapping[str, Any], system: str, node: str, cluster: ClusterView) -> dict[str, Any]:
     """Return the `command` and the `undo` of an action on a node, as lists of arguments. Pure."""
     peers = " ".join(address for name, address in cluster.endpoints(system).items() if name != node)
-    variables = [f"TESTBED_NODE={node}", f"TESTBED_ADDRESS={cluster.nodes[node]}", f"TESTBED_PEERS={peers}"]
-    inside = [*CRUN, "exec", *(f"--env={each}" for each in variables), "main"]
-    start = inside if declared["in_container"] else ["env", *variables]
+    variables = {"TESTBED_NODE": node, "TESTBED_ADDRESS": cluster.nodes[node], "TESTBED_PEERS": peers}
+    inside = ["/usr/bin/python3", str(AGENT), "enter", json.dumps(variables)]
+    start = inside if declared["in_container"] else ["env", *map("=".join, variables.items())]
     operation = ["/usr/bin/python3", str(AGENT), "operate", system, declared["operation"]]
     return {
         "command": operation if declared["operation"] else [*start, *shlex.split(declared["command"])],

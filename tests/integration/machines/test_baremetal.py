@@ -194,6 +194,7 @@ def test_an_image_runs_on_the_hosts_and_leaves_nothing(metal, untouched, tmp_pat
     try:
         call(tmp_path, "up", *ENROL)
         assert_felt(tmp_path, "10.94.0.11", "no names")
+        assert_felt(tmp_path, "10.94.0.11", "crash point")
         assert_felt(tmp_path, "10.94.0.11", "read-only")
     finally:
         call(tmp_path, "down")

@@ -21,6 +21,6 @@ def project(tmp_path_factory):
         yield folder
 
 
-@pytest.mark.parametrize("name", ["clock", "read-only", "no names"])
+@pytest.mark.parametrize("name", ["clock", "read-only", "no names", "crash point"])
 def test_the_container_feels_the_fault(project, name):
     assert_felt(project, "10.84.44.11", name, seconds=20)
