@@ -12,6 +12,9 @@ reset:
   - find /var/lib/patroni /var/lib/etcd -mindepth 1 -delete
   - systemctl start etcd.service patroni.service
 chain_episodes: true
+actions:
+  checkpoint: {operation: checkpoint}
+  restart: {command: systemctl restart patroni.service, stops_node: true, rolling: true, takes: 12s}
 workloads: [set]
 promises: {set: eventual} # an old primary may still answer reads
 states: [leader]
@@ -32,5 +35,6 @@ client:
     health: {sql: SELECT 1 FROM sets WHERE false}
     leader: {sql: SELECT NOT pg_is_in_recovery(), returns: value}
     version: {sql: SHOW server_version, returns: value, pattern: '(\S+)'}
+    checkpoint: {sql: CHECKPOINT}
     add: {sql: ["INSERT INTO sets VALUES ($key, $value, $filler)"]}
     elements: {sql: SELECT v FROM sets WHERE k = $key, returns: list}

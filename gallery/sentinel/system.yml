@@ -12,6 +12,11 @@ reset:
   - find /var/lib/redis -mindepth 1 -delete
   - in_order: systemctl start redis-server.service redis-sentinel.service
 chain_episodes: true
+actions:
+  snapshot: redis-cli -e bgsave schedule
+  rewrite_log: redis-cli -e bgrewriteaof
+  save_settings: sh -c 'redis-cli -e config rewrite && redis-cli -e -p 26379 sentinel flushconfig'
+  restart: {command: systemctl restart redis-server.service, stops_node: true, rolling: true, takes: 3s}
 workloads: [set, counter]
 promises: {set: eventual, counter: eventual} # an old primary may still answer reads
 states: [leader]

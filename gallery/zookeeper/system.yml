@@ -13,6 +13,13 @@ reset:
   - rm -rf /var/lib/zookeeper/version-2
   - systemctl start zookeeper.service
 chain_episodes: true
+actions:
+  purge:
+    command: >-
+      java -Xmx50m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp /usr/share/java/zookeeper.jar
+      org.apache.zookeeper.server.PurgeTxnLog /var/lib/zookeeper -n 3
+    takes: 4s
+  restart: {command: systemctl restart zookeeper.service, stops_node: true, rolling: true, takes: 6s}
 workloads: [register]
 sized_workloads: [register]
 promises: {register: linearizable writes} # a read comes from one node's own data

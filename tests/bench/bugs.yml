@@ -83,6 +83,14 @@
     workload: {type: register, promise: linearizable, clients: [{to: each, options: {sync: true}}]}
   kinds: [stale]
 
+- id: ZOOKEEPER-4394
+  link: https://github.com/apache/zookeeper/pull/2152
+  version: "3.8.0"
+  cluster: zookeeper
+  scenario: {workload: {type: register, promise: linearizable writes}}
+  kinds: [log error Digests are not matching]
+  note: Together with ZOOKEEPER-4712.
+
 - id: etcd-20418
   link: https://github.com/etcd-io/etcd/issues/20418
   version: "3.4.23"
@@ -186,11 +194,6 @@
   link: https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/
   version: "3.4.23"
   needs: a check of progress during a fault
-
-- id: ZOOKEEPER-4394
-  link: https://github.com/apache/zookeeper/pull/2152
-  version: "3.8.0"
-  needs: a way to count any exception in the log as a finding
 
 - id: ZOOKEEPER-4744
   link: https://issues.apache.org/jira/browse/ZOOKEEPER-4744
