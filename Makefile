@@ -21,7 +21,7 @@ export MOLECULE_GLOB ?= molecule/*/molecule.yml
 # Tests start Python thousands of times.
 unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
-TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
+TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH="$(CURDIR)/.collections" python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
 MACHINES = $(PYTEST) --timeout=1800
@@ -30,7 +30,7 @@ NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 
-.PHONY: help demo search gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo search shop gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -44,6 +44,13 @@ search: SCENARIO = minikv_early_commit
 search: setup-run ## Create a lab with a small Raft store, and find its planted bug (BUDGET=4m)
 	@$(TESTBED) up
 	@$(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)
+
+shop: INVENTORY = inventories/shop
+shop: SCENARIO = shop
+shop: BUDGET = 15m
+shop: setup-shop ## Find the two bugs of the example shop, a Compose application (BUDGET=15m)
+	@test -e examples/shop/image.tar || PYTHONPATH=.collections python tests/support/shop_image.py
+	@cd examples/shop && trap '$(TESTBED) down' EXIT && $(TESTBED) up && $(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)
 
 gallery: setup-run ## Run each finding of docs/findings.md and its control once; resumes (ARGS='etcd --runs 5')
 	@PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running $(ARGS)
@@ -157,6 +164,9 @@ apart: setup-dev setup-vm
 
 setup-run:
 	@bin/setup $(if $(shell grep -rls '^provider: vm' $(INVENTORY)),vm,run)
+
+setup-shop:
+	@bin/setup shop
 
 setup-vm:
 	@bin/setup vm

@@ -12,4 +12,5 @@
         compose: "{{ compose | default(omit) }}"
         profiles: "{{ profiles | default(omit) }}"
         copy_from: "{{ copy_from | default(omit) }}"
+        load: "{{ load | default(omit) }}"
         build: "{{ testbed_build | default(omit) }}"

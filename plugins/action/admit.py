@@ -21,6 +21,11 @@ class ActionModule(Step):
 
     def take(self):
         run, answers = self.the_run, self.take_answers()
+        if run.plan.has_checks:
+            return {
+                "failed": True,
+                "msg": "given a system with named checks; allowed: with the module carry_out",
+            }
         if not admit(run, answers, InventoryProvider(self.task_vars), ansible_user()):
             from ..plugin_utils.run.conclude import conclude_run  # slow import, only needed here
 

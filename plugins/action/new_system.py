@@ -31,13 +31,14 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _validation, options = self.validate_argument_spec(
             {"name": {"type": "str", "required": True}, "template": {"type": "str"}}
-            | {"build": {"type": "bool", "default": False}}
+            | {"build": {"type": "bool", "default": False}, "load": {"type": "str"}}
             | {key: {"type": "list", "elements": "str", "default": []} for key in COMPOSE_KEYS}
         )
         compose = ComposeRequest(
             *(options[key] for key in COMPOSE_KEYS),
             warn=Display().warning,
             build=options["build"] and not self._task.check_mode,
+            load=options["load"],
             report=Display().display,
         )
         try:
@@ -53,7 +54,8 @@ class ActionModule(ActionBase):
             hint = "change the role" if options["template"] else "search for FILL IN"
             hint = f"It works as it is; {hint} to make it yours"
             if compose.files:
-                hint = f"Describe your client at FILL IN in roles/{options['name']}/system.yml"
+                what = "Say what must be true" if compose.load else "Describe your client"
+                hint = f"{what} at FILL IN in roles/{options['name']}/system.yml"
             Display().display(NEXT.format(options["name"], EXAMPLES_DIR.with_name("docs"), scenario, hint))
         diff = [{"before": "", "after": text, "after_header": name} for name, text in files.items()]
         return {**result, "changed": True, **({"diff": diff} if self._task.diff else {})}

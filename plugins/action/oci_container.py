@@ -20,7 +20,7 @@ from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.node_container import containers_for, node_part
+from ..plugin_utils.run.node_container import containers_for, node_part, with_assertions
 from ..plugin_utils.run.node_task import ask_agent, checked_arguments
 
 
@@ -44,6 +44,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         node, store = task_vars["inventory_hostname"], store_for(task_vars, self._templar)
         containers = containers_for(given["system"], task_vars, self._templar, self._loader)
         image, spec = containers.prepare(node, store, task_vars["testbed_provider"] == "container")
+        spec = with_assertions(spec, given["system"])
         request = {
             "testbed_id": given["testbed_id"],
             "spec": spec | node_part(given["system"], task_vars["hostvars"][node]),

@@ -53,6 +53,7 @@ class ClusterView:
     - `with_recovery_step`: the systems whose `system.yml` has one.
     - `own_disks`: the containers that have a disk of their own, or will be created with one.
     - `actions`: by system, the `actions` of its `system.yml`, with all their keys.
+    - `own_tests`: by system, the load and the checks in its `system.yml`.
     """
 
     testbed_id: str
@@ -92,6 +93,7 @@ class ClusterView:
     promises: Mapping[str, Mapping[str, Optional[str]]] = field(default_factory=dict)
     sized: Mapping[str, Collection[str]] = field(default_factory=dict)
     actions: Mapping[str, Mapping[str, Mapping[str, Any]]] = field(default_factory=dict)
+    own_tests: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:

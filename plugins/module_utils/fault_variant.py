@@ -33,6 +33,7 @@ class Variant:
     - `is_outage`: it takes a majority or all members down, which the cluster and the system must allow.
     - `needs`: returns why it cannot be drawn on a node, from the `ClusterView` and the node; empty if it can.
     - `among`: the nodes that it can be drawn on; by default all members.
+    - `is_pair`: it hits the connection between two nodes; in an application, only one that is used.
     - `is_action`: it is an operator's action, during which the sweep looks for crash points.
     - `in_sweep`: only the sweep uses it. It `LISTS` the crash points, or `ACTS` at the `point` and the
       `occurrence` that the sweep adds, possibly `BEFORE_POWER_CUT`. The sweep tries them in their order.
@@ -55,6 +56,7 @@ class Variant:
     among: Sequence[str] = ()
     is_action: bool = False
     in_sweep: str = ""
+    is_pair: bool = False
 
     def with_outages(self) -> tuple[Variant, Variant, Variant]:
         """Return this variant of one node, and the same for a majority and for all members."""

@@ -39,6 +39,10 @@ options:
     elements: str
     default: []
     version_added: 0.7.0
+  load:
+    description: A shell command that is the load of the Compose file's services, which then need no client.
+    type: str
+    version_added: 0.13.0
   build:
     description: Whether to build the images of services with C(build) first, with Docker, Podman or Buildah.
     type: bool

@@ -9,7 +9,7 @@ module: serve_lab
 short_description: Apply the faults that a Python program asks for (internal)
 description:
   - Runs on the controller for as long as a C(foundation_testbed.Lab) is open, and then reverts its faults.
-version_added: 0.12.0
+version_added: 0.13.0
 author: Foundation Testbed contributors (@foundation)
 options:
   descriptor:

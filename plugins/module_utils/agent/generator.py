@@ -4,11 +4,16 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 from pathlib import Path
+from typing import Any
 
+from ..checks.command_load import CommandLoad
 from ..load import locust
 from ..load.main import run_load
+from .checking import Notes
+from .recover import ledger_of
 from .staging import await_program, read_staged
 from .system import client_module, warm_up
 
@@ -16,6 +21,8 @@ from .system import client_module, warm_up
 def generate(folder: str, generator: str) -> int:
     """Run one load generator of the run staged in `folder`."""
     wanted = next(part for part in read_staged(Path(folder))["load"] if part["generator"] == generator)
+    if "command" in wanted:
+        return _run_commands(Path(folder), wanted)
     adapter = None if "locustfile" in wanted else client_module(wanted["system"])
     for group in wanted["clients"] if adapter else ():
         warm_up(wanted["system"], group["endpoints"], group.get("options"))
@@ -24,3 +31,9 @@ def generate(folder: str, generator: str) -> int:
         command = [*locust.command(), folder, generator]
         os.execvp(command[0], command)
     return run_load(wanted, program["start_wall_ns"], folder, adapter)
+
+
+def _run_commands(folder: Path, wanted: dict[str, Any]) -> int:
+    program = await_program(folder, "load", wanted["generator"])
+    ledger = ledger_of(folder, program)
+    return asyncio.run(CommandLoad(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add).run())

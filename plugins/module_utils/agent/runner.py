@@ -20,7 +20,7 @@ from ..linux.cpu_time import machine_cpu
 from ..linux.files import Lines, sync, write_json
 from ..record_format import FORMAT
 from ..run_clock import TOO_LATE, RunClock
-from . import enrolment, exits, system
+from . import checking, enrolment, exits, system
 from .comeback import recover_from_outage
 from .helpers import Helpers, end
 from .ledger import OVER, STOPPED_EARLY, Ledger
@@ -151,6 +151,8 @@ class Agent:
             self._disturb(faults),
             *(self._generate(load) for load in self.program["load"] if not self.resumed),
         ]
+        if "checks" in self.program:
+            work.append(checking.watch(self.program["checks"], self.ledger, self.program["duration_s"]))
         stop = asyncio.Event()
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, self._stop_soon, stop)

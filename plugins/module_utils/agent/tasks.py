@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Optional
 
-from ..linux.files import read_json
+from ..linux.files import Lines, read_json
 from ..linux.tools import add_system_tools
 from ..load import client_variables, locust
 from ..monitor import prometheus as metrics
@@ -26,6 +26,7 @@ from . import format_1, lock, monitoring, records, resetting, staging, system
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
+from .checking import ask_checks
 from .claim import NodeBusy, claimed
 from .comeback import await_comeback, time_for_step_s
 from .enrolment import NotEnrolled, require
@@ -190,11 +191,13 @@ def _armed(folder: Path) -> Answer:
     return {"changed": True, **answer}
 
 
-def progress(check: bool, run: str) -> Answer:
+def progress(check: bool, run: str, with_health: bool = False) -> Answer:
     """Return whether the run's agent has finished, and one line of progress for each load generator."""
     done = (run_dir(run) / "done.json").exists()
     lines = (path.read_text(encoding="utf-8") for path in run_dir(run).glob("progress.*.json"))
-    return {"done": done, "generators": "\n".join(lines)}
+    samples = Lines(run_dir(run) / "samples.jsonl").records() if with_health else []
+    health = {"healthy": samples[-1].get("healthy")} if samples else {}
+    return {"done": done, "generators": "\n".join(lines), **health}
 
 
 def heal(check: bool, run: Optional[str] = None) -> Answer:
@@ -315,7 +318,9 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset)
-OF_A_RUN = (keep_variables, preflight, update, stage, arm, progress, ask_state, collect, fetch, collected)
+OF_A_RUN = (
+    keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks, collect, fetch, collected
+)  # fmt: skip
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task
     for task in (*OF_A_CAMPAIGN, *OF_A_RUN, *AD_HOC, heal, healthy, deployment, container, last_up)

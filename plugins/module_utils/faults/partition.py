@@ -81,7 +81,7 @@ class Partition(Fault):
         ),
         Variant(
             "cut", "{nodes} cut off from each other", [{}], chance=SOMETIMES, hidden_by=[POWER],
-            fewest_members=3, count=lambda _members: 2,
+            fewest_members=3, count=lambda _members: 2, is_pair=True,
             aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
         ),
         Variant(

@@ -25,6 +25,8 @@ PID, HEALTH = RUNTIME / "pid", RUNTIME / "health.json"
 HOSTS = Path("/run/testbed-container-hosts")
 """The container's own /etc/hosts. One from before 0.13.0 has the node's until its next reset."""
 CRUN = ("/usr/bin/crun", f"--root={RUNTIME}", "--cgroup-manager=disabled")
+ASSERTIONS, ASSERTIONS_INSIDE = LAYER / "assertions", "/dev/antithesis"
+"""The folder for the output of Antithesis's SDKs, on the node and in the container."""
 
 Spec = dict[str, Any]
 """A service merged with its image; `plugin_utils/images/spec.py` makes it."""

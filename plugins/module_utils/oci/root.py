@@ -13,7 +13,7 @@ from pathlib import Path
 from ..linux import mounts
 from ..linux.files import write_json
 from . import groups, hosts
-from .installed import CONFIG, COPIES, IMAGES, LAYER, ROOT, Spec
+from .installed import ASSERTIONS, ASSERTIONS_INSIDE, CONFIG, COPIES, IMAGES, LAYER, ROOT, Spec
 from .runtime_config import Accounts, process, runtime_config
 
 MOST_LINKS = 40
@@ -103,6 +103,8 @@ def create(spec: Spec) -> None:
     resolve(spec["working_dir"]).mkdir(parents=True, exist_ok=True)
     binds = [*groups.binds(spec), *_binds_over_tmpfs(spec)]
     _protect(spec)
+    if spec.get("assertions"):
+        binds.append(_create_assertions(spec["assertions"]))
     accounts, resolver = Accounts(_text("/etc/passwd"), _text("/etc/group")), Path("/etc/resolv.conf")
     for name, own in spec["commands"].items():
         write_json(LAYER / f"{name}.json", process({**spec, **own}, accounts))
@@ -111,6 +113,15 @@ def create(spec: Spec) -> None:
     )
     if spec["sync"]:
         run("sync", "--file-system", LAYER)
+
+
+def _create_assertions(name: str) -> groups.Bind:
+    """Create the file for Antithesis's SDKs, in a folder that any user of the container can write to."""
+    ASSERTIONS.mkdir()
+    ASSERTIONS.chmod(0o1777)
+    (ASSERTIONS / name).touch()
+    (ASSERTIONS / name).chmod(0o666)
+    return ASSERTIONS_INSIDE, str(ASSERTIONS), "bind,nosuid,nodev,noexec"
 
 
 def _create_volume(volume: Spec) -> None:

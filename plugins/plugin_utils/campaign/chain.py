@@ -44,7 +44,7 @@ class Chain:
 def can_be_chained(plan: Plan, cluster: ClusterView) -> bool:
     """Whether the system and all workloads of a plan say that they need no empty start."""
     return plan.scenario.system in cluster.chaining and all(
-        not part.locustfile and workload_class(part.workload, part.system).can_be_chained
+        workload_class(part.workload, part.system).can_be_chained if part.has_workload else part.command
         for part in plan.load
     )
 
@@ -59,7 +59,10 @@ def extended(
     filler_bytes = (chain.filler_bytes if chain else 0) + _filler_bytes(plan, records)
     if filler_bytes > MOST_FILLER_BYTES:
         return None
-    earlier = [*(chain.earlier if chain else ()), *written_keys(plan, records)]
+    earlier = [
+        *(chain.earlier if chain else ()),
+        *(() if plan.runs_commands else written_keys(plan, records)),
+    ]
     until_s = {
         entry["node"]: min(max(number(entry.get("until_s"), 0.0), 0.0), records.run["wall_s"])
         for entry in records.ledger
@@ -86,6 +89,7 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         outcome.failures
         or outcome.unanswered
         or any(check.anomalies or check.detail.undecided for check in results.checks)
+        or any(check.verdict != "pass" for check in results.named_checks)
         or results.down
         or any(one.verdict == "unknown" for one in results.exits)
         or any(entry.get("event") == "error" for entry in records.ledger)

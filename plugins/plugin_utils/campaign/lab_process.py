@@ -123,4 +123,4 @@ def _serve(pipe: Connection, number: int, open_lab: OpenLab) -> None:
     except LabUnusable as error:
         pipe.send(error)
     except Exception:
-        pipe.send(LabCrashed(traceback.format_exc(-2)))
+        pipe.send(LabCrashed(traceback.format_exc(-2, chain=False)))

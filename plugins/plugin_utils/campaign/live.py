@@ -19,10 +19,17 @@ class Live:
     def __init__(self, user: User):
         self._user, self._drawn, self._shown_s = user, 0, time.monotonic()
 
+    @property
+    def is_due(self) -> bool:
+        """Whether it is time to show the state again."""
+        return time.monotonic() - self._shown_s >= (
+            FRAME_EVERY_S if self._user.terminal_size() else LINES_EVERY_S
+        )
+
     def show(self, lines: Sequence[str]) -> None:
         """Show the present state, if that is due."""
         size = self._user.terminal_size()
-        if time.monotonic() - self._shown_s < (FRAME_EVERY_S if size else LINES_EVERY_S):
+        if not self.is_due:
             return
         self._shown_s = time.monotonic()
         if size:

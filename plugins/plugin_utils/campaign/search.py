@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from ...module_utils.words import counted
+from ...module_utils.words import counted, listed
 from ..report.words import took
 from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
@@ -18,6 +18,7 @@ from ..strategy.outcome import Outcome, title_of
 from ..strategy.scenes import Scenes
 from ..strategy.space import Space
 from . import journal, resuming, words
+from .activity import activity
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
@@ -39,6 +40,8 @@ class Search:
         self._began_s = time.monotonic()
         self._started_s: dict[int, float] = {}
         """When each running episode was handed out, by its number."""
+        self._doing: dict[str, str] = {}
+        """The purpose and the plan of each running episode, by its name."""
         self._void_in_a_row = 0
 
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
@@ -76,6 +79,7 @@ class Search:
         summary.variants, summary.notes = space.variants, [*notes_of(space), *words.inherited(summary)]
         summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
         summary.workloads, summary.measured = list(space.subject.workloads), self._campaign.measuring.words
+        summary.runs_commands = space.subject.parsed.workload.runs_commands
         self._save()
         start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. This erases the data."
         self._live.say("\n".join([start, *words.notes(summary), minimum_words(space, summary)]))
@@ -100,6 +104,9 @@ class Search:
         )
         name, alone = f"{self._summary.scenario}-{episode.number}", episode.trial.purpose == "repeat"
         chain = draw_length(campaign.space, episode)
+        self._doing[name] = (
+            f"{episode.trial.purpose}: {campaign.space.plan_words(episode.plan) or 'no fault'}"
+        )
         return Job(name, campaign.scenario(episode), episode, plant and not alone, alone, chain)
 
     def _show_measured(self) -> None:
@@ -117,6 +124,7 @@ class Search:
         }  # fmt: skip
         episode = job.about.model_copy(update=own)
         self._campaign.record(episode)
+        self._doing.pop(job.name, None)
         inherited = self._summary.inherited
         kept = [each.records for each in inherited.findings] + [each.records for each in inherited.hangs]
         journal.store(self._folder, self._campaign, episode, records, kept)
@@ -134,7 +142,7 @@ class Search:
             for each in self._campaign.findings.values()
         ]
         lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
-        self._live.show(lines)
+        self._live.show([*lines, *(activity(self._folder, self._doing) if self._live.is_due else ())])
 
 
 def minimum_words(space: Space, summary: Summary) -> str:
@@ -153,4 +161,6 @@ def notes_of(space: Space) -> list[str]:
         drawn += (
             f" Crash points get {100 * (space.subject.search.crash_points or SWEEPING):g} % of the searching."
         )
+    if spared := sorted(space.services.spared):
+        drawn += f" No fault hits {listed(spared)}."
     return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]

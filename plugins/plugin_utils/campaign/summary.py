@@ -177,6 +177,8 @@ class Summary(BaseModel):
     timing: Timing = Timing()
     measured: str = ""
     """The `timing` in a sentence."""
+    runs_commands: bool = False
+    """Whether the load is that of `system.yml`, so that there is no history to check."""
     not_drawn: str = ""
     notes: list[str] = []
     totals: Totals = Totals()
@@ -215,6 +217,11 @@ class Summary(BaseModel):
         return self.totals.passed < max(self.min_episodes, 1) or bool(self.missing_variants)
 
     @property
+    def unseen(self) -> list[str]:
+        """The named checks that no episode has seen."""
+        return [name for name, count in self.totals.seen.items() if not count]
+
+    @property
     def is_mostly_void(self) -> bool:
         """Whether at least half of its episodes did not pass."""
         return 2 * self.totals.passed <= self.totals.searched > 0
@@ -224,7 +231,8 @@ class Summary(BaseModel):
         """Any finding fails it; it passes if it ran to its end, tried enough, and left no doubt."""
         if self.findings:
             return "fail"
-        return "unknown" if self.ended_early or self.hangs or self.is_mostly_void or self.is_short else "pass"
+        is_open = self.ended_early or self.hangs or self.is_mostly_void or self.is_short or self.unseen
+        return "unknown" if is_open else "pass"
 
     @property
     def status(self) -> ExitStatus:

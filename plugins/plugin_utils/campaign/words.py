@@ -8,10 +8,13 @@ import math
 import shlex
 from collections.abc import Iterator
 
+from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted
+from ..judge.named_checks import IT_FOUND, ONLY_CRASHES
 from ..records.results import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
+from ..strategy.outcome import CHECK
 from ..strategy.statistics import Tally, rate_ruled_out
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
@@ -35,7 +38,16 @@ def headline(summary: Summary) -> str:
 def progress(summary: Summary) -> list[str]:
     """Return the lines on the episodes, the void ones and the crash points."""
     void = f"void: {void_words(summary)}" * bool(summary.totals.void)
-    return [line for line in (headline(summary), void, summary.sweep.headline) if line]
+    return [
+        line for line in (headline(summary), _targets_line(summary), void, summary.sweep.headline) if line
+    ]
+
+
+def _targets_line(summary: Summary) -> str:
+    """Return how many services and connections of an application have had a fault of their own."""
+    kinds = {"service": summary.totals.services, "connection": summary.totals.connections}
+    parts = [f"{len(+counts)} of {counted(len(counts), kind)}" for kind, counts in kinds.items() if counts]
+    return f"faults on {' and '.join(parts)}" if parts else ""
 
 
 def further_words(summary: Summary) -> str:
@@ -77,7 +89,14 @@ def sentence(summary: Summary) -> str:
         return f"The system hung in {counted(len(summary.hangs), 'plan')}, neither confirmed nor explained."
     if not totals.searched:
         return "The budget ended before the first episode did."
+    if summary.unseen and not (summary.is_mostly_void or summary.is_short):
+        return _unseen_sentence(summary)
     return void_sentence(summary) if summary.is_mostly_void else _short_sentence(summary)
+
+
+def _unseen_sentence(summary: Summary) -> str:
+    names = [f'"{name.partition(": ")[2]}"' for name in summary.unseen]
+    return f"Never seen: {', '.join(names[:10])}{f' and {len(names) - 10} more' * (len(names) > 10)}."
 
 
 def void_sentence(summary: Summary) -> str:
@@ -129,6 +148,8 @@ def hang_text(hang: OpenHang, folder: str) -> str:
 def remarks(summary: Summary) -> Iterator[str]:
     """Yield why a campaign with findings ended early, or what one without any is worth."""
     totals = summary.totals
+    if summary.unseen and sentence(summary) != _unseen_sentence(summary):
+        yield _unseen_sentence(summary)
     if summary.findings:
         yield from filter(None, [summary.ended_early])
         return
@@ -150,9 +171,15 @@ def remarks(summary: Summary) -> Iterator[str]:
         )
         if untried := [*summary.untried, *(each for each in summary.workloads if not totals.workloads[each])]:
             yield f"Not in any judged episode: {', '.join(untried)}."
+        if unhit := [
+            name for each in (totals.services, totals.connections) for name in each if not each[name]
+        ]:
+            yield f"No fault of their own hit: {'; '.join(unhit)}."
         yield from filter(None, [summary.not_drawn])
         yield from summary.sweep.gaps()
-        if totals.unchecked:
+        if totals.unchecked and summary.runs_commands:
+            yield f"In {counted(totals.unchecked, 'episode')}, the load was too long to be tried again."
+        elif totals.unchecked:
             yield (
                 f"In {counted(totals.unchecked, 'episode')}, the recovery of some nodes was not checked, "
                 "mostly as they could not be read before the faults."
@@ -163,11 +190,12 @@ def remarks(summary: Summary) -> Iterator[str]:
             f"{name} {caught(Detection(violation=name, planted=planted, caught=totals.caught[name]))}"
             for name, planted in totals.planted.items()
         ]
-        yield (
-            f"An episode would have caught: {', '.join(shares)}."
-            if shares
-            else "No violation could be planted."
-        )
+        if shares:
+            yield f"An episode would have caught: {', '.join(shares)}."
+        elif not summary.runs_commands:
+            yield "No violation could be planted."
+        elif all(name.startswith(SOMETIMES) for name in totals.seen):
+            yield ONLY_CRASHES
 
 
 def rate_words(tally: Tally) -> str:
@@ -197,6 +225,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         seen += f" {counted(retried.runs, 'run')}"
     if len(finding.faults) < finding.drawn_faults:
         seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
+    if finding.kind.startswith(CHECK):
+        yield "found", finding.sentence.partition(IT_FOUND)[2]
     yield "seen", seen
     if finding.replayed > 1:
         yield "chain", f"its last episode alone did not fail; the plan comes from the last {finding.replayed}"

@@ -14,10 +14,12 @@ from .systems import all_systems, read_system
 
 
 def client_source(name: str) -> str:
-    """Return the `client.py` of a system whose client is described as data; empty for any other."""
+    """Return the `client.py` of a system with a ready-made client or with none; empty if it has its own."""
     system = read_system(name)
     if not system.client:
-        return ""
+        module = f"{COLLECTION}.plugins.module_utils.checks.no_client"
+        stands_in = not (all_systems()[name] / "files/client.py").exists()
+        return f"from {module} import adapter\nglobals().update(adapter({system.units!r}))\n" * stands_in
     workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
     operations = system.client.described or {f for workload in workloads for f in workload.mix}
     description = {

@@ -33,6 +33,7 @@ from .actions import AnyAction, CommandLine
 from .client_files import file_problems, files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
 from .metrics_path import checked_path
+from .own_tests import OwnTests
 from .reset_steps import KILL, InOrder, ResetStep, command_of
 from .system_options import Option
 from .system_warnings import system_warnings
@@ -68,7 +69,7 @@ class ClientOption(HandWritten):
     values: Annotated[list[bool | int | str], Field(min_length=1)]
 
 
-class System(HandWritten):
+class System(OwnTests):
     """What the testbed needs to know to deploy and judge a system (`roles/<system>/system.yml`)."""
 
     title: str
@@ -115,6 +116,26 @@ class System(HandWritten):
     def warnings(self) -> list[str]:
         """One line for each part of the system's files that is deprecated or has no effect."""
         return self._warnings
+
+    @model_validator(mode="before")
+    @classmethod
+    def _load_replaces_workloads(cls, given: Any) -> Any:
+        has_load = isinstance(given, dict) and (given.get("load") or given.get("antithesis"))
+        return {"workloads": [], **given} if has_load else given
+
+    @model_validator(mode="after")
+    def _can_be_tested(self) -> System:
+        if self.compose and not self.compose.clients_use and (self.workloads or self.client):
+            raise ValueError(
+                "compose.clients_use: is required but missing; the client talks to these services"
+            )
+        if self.antithesis is not None and not (self.container or self.compose):
+            raise ValueError("antithesis: given for a role; allowed: with compose or container")
+        if self.antithesis is not None and self.chain_episodes:
+            raise ValueError(
+                "chain_episodes: given with antithesis, which needs a fresh start; allowed: false"
+            )
+        return self
 
     @model_validator(mode="after")
     def _bound_to_options(self) -> System:
@@ -198,6 +219,9 @@ class System(HandWritten):
     def _named_files(self) -> dict[str, str]:
         own = self._files_of(self.client) if self.client else {}
         listed = {f"client_files[{place}]": name for place, name in enumerate(self.client_files)}
+        for key, command in self.observer_commands.items():
+            words = re.findall(r"[\w./-]+", " ".join(command))
+            listed |= {f"{key}: {word}": word for word in words if is_in(self._files, word)}
         return listed | {f"client.{key}": name for key, name in own.items()}
 
     def _files_of(self, client: Client) -> dict[str, str]:
@@ -226,7 +250,8 @@ class System(HandWritten):
     @property
     def load_packages(self) -> list[str]:
         """The packages of a host that generates load."""
-        return [*self.client_packages, *(self.client.packages if self.client else ())]
+        for_commands = ["curl"] * bool(self.observer_commands)
+        return [*self.client_packages, *for_commands, *(self.client.packages if self.client else ())]
 
     @property
     def node_packages(self) -> list[str]:
@@ -328,7 +353,7 @@ def read_system(name: str) -> System:
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
     system = parse_model(System, image_system.with_unit(data, source), source)
     system._containers = image_system.complete(system, folder, source)
-    system._files = folder / "files"
+    system._files, system._source = folder / "files", source
     if problems := list(file_problems(system._files, system._named_files())):
         raise source.refused(problems)
     warnings += source.warnings
@@ -338,7 +363,9 @@ def read_system(name: str) -> System:
         *_deprecated_imports(folder),
         *(system.containers.warnings if system.containers else ()),
     ]
-    if bool(system.client) == (folder / "files/client.py").exists():
+    operates = any(each.operation for each in system.actions.values())
+    needs_client = system.client or system.workloads or system.states or operates or not system.has_load
+    if needs_client and bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
         raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
     return system

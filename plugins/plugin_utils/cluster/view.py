@@ -87,6 +87,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
             system: each.model_dump(include={"actions"})["actions"] for system, each in descriptions.items()
         },
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],
+        own_tests=descriptions,
     )
 
 

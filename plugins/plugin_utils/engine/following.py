@@ -17,7 +17,7 @@ from .run import Run
 from .user import User
 from .watching import Progress, Watch, give_up_s, pause_s, read_progress
 
-HEED_EVERY_S, LINE_EVERY_S, LOOK_S = 0.05, 2.0, 60.0
+HEED_EVERY_S, LINE_EVERY_S, LOOK_S, HEALTH_EVERY_S = 0.05, 2.0, 60.0, 1.0
 
 
 def with_progress(plan: Plan) -> list[str]:
@@ -29,10 +29,19 @@ def follow_all(run: Run, hosts: Hosts, user: User) -> bool:
     """Show the run's progress; returns whether the run came to its planned end."""
     user.enter("during")
     names = with_progress(run.plan)
-    answers = hosts.each(lambda _run, host: follow(run, host, names, hosts.provider, user), run, names)
+    services = [name for name in run.plan.checks.nodes if name not in names and run.state.episode]
+
+    def watch(_run: Run, host: Host) -> Answer:
+        return (
+            _follow_health(run, host, user)
+            if host.name in services
+            else follow(run, host, names, hosts.provider, user)
+        )
+
+    answers = hosts.each(watch, run, [*names, *services])
     if not user.interrupted():
         user.enter("ending")
-    return not any(answer.get("stopped", True) for answer in answers.values())
+    return not any(answers[name].get("stopped", True) for name in names)
 
 
 def follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user: User) -> Answer:
@@ -71,6 +80,19 @@ def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user
         with run.editing() as state:
             state.begin_step("collect")
     return {"finished": finished, "stopped": stopped}
+
+
+def _follow_health(run: Run, host: Host, user: User) -> Answer:
+    """Post a service's health for the live view of a search, until the load ends or its power may be cut."""
+    cuts_s = [fault.start_s for fault in run.plan.faults if host.name in fault.power]
+    until_s, progress = run.start_wall_ns / 1e9 + min([run.plan.duration_s, *cuts_s]), Progress(run.folder)
+    while time.time() + 2 * HEALTH_EVERY_S < until_s and not user.interrupted():
+        _heed(user, HEALTH_EVERY_S)
+        healthy = host.ask("progress", {"run": run.name, "with_health": True}, LOOK_S).get("healthy")
+        progress.post_health(host.name, "down" if healthy is False else "up")
+    if cuts_s:
+        progress.post_health(host.name, "not watched")
+    return {}
 
 
 def _heed(user: User, seconds: float) -> None:

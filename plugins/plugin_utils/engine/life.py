@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from .checking import close_checks, open_checks
 from .collecting import collect_all
 from .ending import await_steady_state, end_faults
 from .following import follow_all
@@ -28,7 +29,7 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         answers = update(run, hosts, answers)
         if not answers:
             return False
-    if not admit(run, answers, hosts.provider, user):
+    if not (admit(run, answers, hosts.provider, user) and open_checks(run, hosts, user)):
         return True
     as_planned = False
     try:
@@ -37,5 +38,6 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         end_faults(run, hosts, user, early=not as_planned)
     if as_planned:
         await_steady_state(run, hosts, user)
+        close_checks(run, hosts, user)
     collect_all(run, hosts, user)
     return True

@@ -51,7 +51,7 @@ def _questions(run: Run, host: Host) -> dict[str, Any]:
     plan, settings = run.plan, host.settings
     locustfiles = (part.locustfile for part in plan.load if part.host == host.name and part.locustfile)
     generates = any(part.host == host.name and not part.locustfile for part in plan.active_load)
-    timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
+    timeout_s = max((part.operation_timeout_s for part in plan.load if part.command is None), default=0.0)
     return {
         "wanted": _deployment(run, host),
         "systems": settings.systems,

@@ -78,6 +78,8 @@ def stage(run: Run, host: Host) -> Answer:
     program |= after_outage(
         run.plan, host.name, host.settings.recovery_steps.get(run.plan.scenario.system, "")
     )
+    if "checks" in program:
+        program["checks"]["test_commands"] = state.test_commands
     if state.episode:
         program = as_episode(program, run.plan, run.earlier)
     return host.ask("stage", {"program": program})

@@ -57,7 +57,7 @@ def give_up_s(plan: Plan, reads_earlier_keys: bool = False) -> float:
     """Return how many seconds after the start instant to stop waiting for the load to end."""
     final_read_s = max((part.final_read_timeout_s for part in plan.load), default=0.0)
     patience_s = PATIENCE_S + final_read_s * reads_earlier_keys
-    if not plan.faults:
+    if not plan.faults or plan.runs_commands:
         return plan.duration_s + final_read_s + patience_s
     timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
     waits_s = max(final_read_s, min(plan.recovery_wait_s, LONGEST_WAIT_S))
@@ -82,6 +82,18 @@ class Progress:
         path.parent.mkdir(parents=True, exist_ok=True)
         if done or generators or not path.exists():
             write_json(path, {"done": done, "generators": generators})
+
+    def post_health(self, node: str, word: str) -> None:
+        """Save the health of a node's service."""
+        (self.folder / node).mkdir(parents=True, exist_ok=True)
+        write_json(self.folder / node / "health.json", word)
+
+    def health(self) -> dict[str, str]:
+        """Return the health of each service, by its node; raises OSError once the run is over."""
+        return {
+            path.parent.name: json.loads(path.read_bytes())
+            for path in sorted(self.folder.glob("*/health.json"))
+        }
 
     def read(self, hosts: Sequence[str]) -> tuple[bool, list[dict[str, Any]]]:
         """Return whether all hosts are done, and the last records of all generators."""

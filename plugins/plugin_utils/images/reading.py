@@ -35,7 +35,7 @@ class Compose(HandWritten):
     """`compose` in `system.yml`; `files` are relative to the role, all other paths to the first file."""
 
     files: Annotated[list[str], Field(min_length=1)]
-    clients_use: Annotated[list[str], Field(min_length=1)]
+    clients_use: list[str] = Field(default=[])
     jobs: list[str] = Field(default=[])
     profiles: list[str] = Field(default=[])
     copy_from: list[str] = Field(default=[])

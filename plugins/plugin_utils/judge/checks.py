@@ -28,10 +28,8 @@ def checkers_of(workload: type[Workload]) -> Mapping[str, Checker]:
 
 
 def workloads_of(plan: Plan) -> list[tuple[str, str]]:
-    """Return the workloads that sent operations, each with its system. A locustfile has no checks."""
-    return list(
-        dict.fromkeys((part.workload, part.system) for part in plan.active_load if not part.locustfile)
-    )
+    """Return the workloads that sent operations, each with its system."""
+    return list(dict.fromkeys((part.workload, part.system) for part in plan.active_load if part.has_workload))
 
 
 def promised(workload: str, system: str, plan: Plan) -> type[Workload]:

@@ -32,7 +32,7 @@ def lacks_of(node: NodeActs) -> list[str]:
         return [f"it could not apply the fault: {joined(check.get('reasons'))}"]
     error = node.first("error")
     lacks = [f"it failed with an error: {error.get('message')}"] if error else []
-    return lacks + _lacks_begin(node) + _lacks_hold(node) + _lacks_end(node) or _lacks_length(node)
+    return lacks + _lacks_begin(node) + lacks_hold(node) + _lacks_end(node) or _lacks_length(node)
 
 
 def _lacks_begin(node: NodeActs) -> list[str]:
@@ -89,7 +89,8 @@ def _lacks_end(node: NodeActs) -> list[str]:
     return lacks
 
 
-def _lacks_hold(node: NodeActs) -> list[str]:
+def lacks_hold(node: NodeActs) -> list[str]:
+    """Return what is missing in the evidence that a fault held on a node."""
     held = node.held()
     if not held:
         return ["no evidence was recorded while the fault was active"]

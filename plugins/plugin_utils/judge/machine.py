@@ -66,6 +66,12 @@ def starvation(plan: Plan, load: MachineLoad | None) -> str:
     )
 
 
+def severe_starvation(plan: Plan, load: MachineLoad | None) -> str:
+    """Return the `starvation` only if twice the time may not make up for it."""
+    is_severe = load and (load.steal > STARVED_SHARE or load.outside + load.steal > 1 - STARVED_SHARE)
+    return starvation(plan, load) if is_severe else ""
+
+
 def full_processors(load: MachineLoad | None) -> list[str]:
     """Return a sentence if the machine had no CPU time to spare."""
     if load is None or load.idle > 1 - FULL_SHARE:

@@ -47,7 +47,7 @@ def judge_recovery(
     judged = []
     for own in (own for own in records.load if own.get("recovery") is not None):
         probes = _Probes.model_validate(own["recovery"])
-        verdict, excuse = _blame(plan, records, faults, probes.waited_s, starvation)
+        verdict, excuse = blame_after(plan, records, faults, probes.waited_s, starvation)
         judged += [
             JudgedRecovery(kind=kind, verdict=verdict, reason=f"{sentence}{excuse}")
             for kind, sentence in _shortfalls(plan, probes)
@@ -57,9 +57,10 @@ def judge_recovery(
     return list({each.reason: each for each in judged}.values())
 
 
-def _blame(
+def blame_after(
     plan: Plan, records: RunRecords, faults: Sequence[JudgedFault], waited_s: float, starvation: str
 ) -> tuple[Verdict, str]:
+    """Return the verdict on something that did not work again after the faults, and why it is no failure."""
     if any(entry.get("event") == "recovery_step" and not entry.get("in_run") for entry in records.ledger):
         return "pass", " That was before the recovery_step, after which only the servers' health was checked."
     return blame(plan, faults, None, waited_s, starvation)

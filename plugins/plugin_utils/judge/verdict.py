@@ -24,6 +24,7 @@ from .abort import ended_early
 from .checks import run_checks
 from .client_errors import answered_meanwhile, program_errors, untested
 from .comeback import down_servers, recovery_steps
+from .command_load import command_problems, judge_rerun
 from .crashes import server_exits
 from .cut_members import applied_by, without_majority
 from .detection import would_have_caught
@@ -32,8 +33,9 @@ from .expectation import expected_notes, with_expectation
 from .faults import fault_notes, fault_results
 from .limit import load_steps
 from .load_proof import fault_load_problems, late_seconds, load_problems, load_results, overloaded, shortened
-from .machine import full_processors, machine_load, starvation
+from .machine import full_processors, machine_load, severe_starvation, starvation
 from .measured import switched_off
+from .named_checks import check_notes, named_checks
 from .recovery import judge_recovery
 from .unsettled import without_late_writes
 
@@ -114,7 +116,11 @@ def decide(
     down = (
         [] if stopped else down_servers(plan, records.ledger, faults, records.last_lines, evidence.starvation)
     )
-    recovery = [] if stopped or down else judge_recovery(plan, records, faults, evidence.starvation)
+    recovered = judge_rerun if plan.runs_commands else judge_recovery
+    recovery = [] if stopped or down else list(recovered(plan, records, faults, evidence.starvation))
+    named = (
+        [] if preflight else named_checks(plan, records.sightings, faults, severe_starvation(plan, machine))
+    )
     problems = list(preflight) or _problems(plan, records, evidence, aborted)
     doubts = [fault.reason for fault in faults if not fault.proved]
     if plan.expect:
@@ -123,6 +129,7 @@ def decide(
     judgements = [(one.verdict, one.reason) for one in down]
     judgements += [(one.verdict, one.reason) for one in exits]
     judgements += [(check.verdict, check.reason) for check in sorted(checks, key=lambda one: one.order)]
+    judgements += [(one.verdict, one.reason) for one in named]
     judgements += [(one.verdict, one.reason) for one in recovery]
     judgements += [(item.verdict, item.reason) for item in judged]
     judgements += [] if stopped else steady_state.after_verdicts(plan, steady, evidence.starvation)
@@ -134,13 +141,14 @@ def decide(
         run=name, scenario=plan.scenario.name, seed=plan.seed,
         verdict="fail" if failures else "unknown" if problems or doubts else "pass",
         reasons=list(dict.fromkeys([*failures, *problems, *([] if stopped else doubts)])),
-        criteria=judged, checks=list(checks), faults=faults,
+        criteria=judged, checks=list(checks), named_checks=named, faults=faults,
         recovery_s=measures.recovery_time(evidence).value, recovery=recovery,
         load=load,
         overhead_s=round(run["wall_s"] - plan.duration_s, 3) if "wall_s" in run else None,
         aborted=aborted, steady_state=steady, would_have_caught=records.would_have_caught or [],
         down=down, exits=exits, machine=machine,
         notes=[
+            *(() if stopped else check_notes(plan, named, records.sightings)),
             *chain_notes(run), *expected_notes(checks), *program_errors(records.operations),
             *(one.reason for one in down if one.verdict == "pass"), *recovery_steps(records.ledger),
             *(one.reason for one in exits if one.verdict == "pass"),
@@ -196,6 +204,9 @@ def _problems(plan: Plan, records: RunRecords, evidence: measures.Evidence, abor
     ]
     if aborted:  # records are missing because of the early end
         return [aborted, *(error for error in errors if STOPPED_EARLY not in error)]
+    if plan.runs_commands:
+        sent = command_problems(plan, records, evidence.faults)
+        return [*records.problems, *sent, *load_problems(plan, records, evidence.columns), *errors]
     return [
         *records.problems,
         *untested(plan, records.operations),

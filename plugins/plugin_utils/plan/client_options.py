@@ -78,7 +78,7 @@ def used_settings(plan: Mapping[str, Any], cluster: ClusterView) -> dict[str, di
     Of the operations, they name only those that the scenario has changed.
     """
     described, used = cluster.described.get(plan["scenario"]["system"]), {}
-    for client in (each for part in plan["load"] if not part.get("locustfile") for each in part["clients"]):
+    for client in (each for part in plan["load"] if part["mix"] for each in part["clients"]):
         settings = options = client["options"]
         if described:
             changed = ", ".join(options.get("operations", ()))

@@ -15,6 +15,7 @@ from ...module_utils.values import not_allowed
 from ..cluster.monitoring import at_interval, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
+from ..judge.criteria import GENERAL, all_criteria
 from ..records.plan import RECOVERY_WINDOW_S
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
@@ -22,11 +23,14 @@ from ..scenario.workload import ClientGroup
 from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults, has_outage
 from .load import compile_load, default_criteria, load_problems
+from .own_tests import naming_problems, planned_checks, tests_of
 from .value_size import value_size_problems
 
 
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
     """Return the plan (docs/records.md); raises InputError with a line for each problem."""
+    if misnamed := list(naming_problems(scenario.system, cluster)):
+        raise tests_of(scenario.system, cluster).source.refused(misnamed)
     scenario = _with_default_clients(scenario, cluster)
     faults, wrong = compile_faults(scenario, cluster)
     problems = [*_misfits(scenario, cluster), *wrong]
@@ -42,7 +46,9 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     for part in load if needs_step else ():
         part["step_s"] = time_for_step_s(scenario.recovery_wait)
         part["final_read_timeout_s"] += part["step_s"]
-    criteria = dict(scenario.success_criteria or default_criteria(load))
+    criteria = dict(
+        scenario.success_criteria or ({} if scenario.workload.runs_commands else default_criteria(load))
+    )
     limit = scenario.workload.find_limit and scenario.workload.find_limit.criterion
     if limit:
         bound = criteria.pop(limit, default_criteria(load).get(limit, 0.99))
@@ -83,6 +89,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
             (state.planned() for state in scenario.steady_state), "promql", cluster.scrape_interval_s
         ),
         "logs": logs,
+        **({"checks": checks} if (checks := planned_checks(scenario.system, cluster)) else {}),
         **({"exits": rules} if (rules := cluster.exit_rules.get(scenario.system)) else {}),
         "recovery_wait_s": scenario.recovery_wait,
         **({"recovery_step_in_run": True} if needs_step else {}),
@@ -142,6 +149,10 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         yield f"node_count: given {scenario.node_count}; allowed: {len(cluster.nodes)}, as the cluster has"
     if scenario.system not in cluster.workloads:
         yield f"system: {not_allowed(scenario.system, cluster.workloads)}"
+    elif scenario.workload.runs_commands:
+        yield from _command_misfits(scenario, cluster)
+    elif not cluster.workloads[scenario.system] and not scenario.locustfile:
+        yield "workload: given for a system without a client; allowed: none, or `engine: command`"
     elif scenario.locustfile:
         if "client" not in cluster.ports[scenario.system]:
             yield f"workload.engine: Locust needs `ports.client` in the system.yml of {scenario.system}"
@@ -174,6 +185,25 @@ def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
             yield f"workload.clients[{i}].options.{problem}"
 
 
+def _command_misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+    if not tests_of(scenario.system, cluster).has_load:
+        given = (
+            ".engine: given 'command'"
+            if "workload" in scenario.model_fields_set
+            else ": is required but missing"
+        )
+        yield f"workload{given}; the system.yml of {scenario.system} has no `load`"
+        return
+    of_histories = {
+        "data_consistency",
+        "detection_power",
+        "highest_rate",
+        *all_criteria().keys() - GENERAL.keys(),
+    }
+    for name in sorted(of_histories & scenario.success_criteria.keys()):
+        yield f"success_criteria.{name}: given with a command as the load; allowed: checks in system.yml"
+
+
 def _missing_operations(scenario: Scenario, mix: Mapping[str, float], cluster: ClusterView) -> Iterator[str]:
     for group in scenario.workload.clients:
         if operations := operations_of(group.options, scenario.system, cluster):
@@ -183,5 +213,7 @@ def _missing_operations(scenario: Scenario, mix: Mapping[str, float], cluster: C
 
 def _least_operations(scenario: Scenario, cluster: ClusterView) -> int:
     """Return how many operations must be answered: the scenario's minimum, but at most half of `max_rate`."""
+    if scenario.workload.runs_commands and "minimum_operations" not in scenario.workload.model_fields_set:
+        return 1
     half = cluster.max_rate * scenario.duration / 2
     return max(1, int(min(scenario.workload.minimum_operations, half)))

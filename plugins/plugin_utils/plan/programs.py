@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
+from hashlib import sha256
 from typing import Any
 
 from pydantic import BaseModel
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.load.recovery import overtime_s
-from ..records.plan import Plan, PlannedLoad, Program
+from ..records.plan import Plan, PlannedCheck, PlannedLoad, Program
 
 
 def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, systems: Sequence[str]) -> Program:
@@ -40,7 +41,34 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
         program["power_back_s"] = max(ends_s)
     if host == plan.observers[0].name:
         program.update(monitor=as_written(plan.monitor), provider_faults=provider_faults(plan))
+        if plan.runs_commands:  # probes would pass for its traffic
+            program["monitor"]["endpoints"] = {}
+    if host in (*plan.checks.nodes, *plan.asking_hosts) or (plan.runs_commands and program["load"]):
+        program["checks"] = checks_part(plan, host, run, plan.checks.named)
     return program
+
+
+def checks_part(plan: Plan, host: str, run: str, checks: Sequence[PlannedCheck]) -> Program:
+    """Return what a host needs to ask its share of some checks, and to run commands."""
+    addresses, is_member = (
+        {each.name: each.address for each in (*plan.nodes, *plan.observers)},
+        host in plan.checks.nodes,
+    )
+    nodes = {addresses[name]: name for name in plan.checks.nodes}
+    variables = {
+        "TESTBED_NODE": host, "TESTBED_ADDRESS": addresses[host], "TESTBED_ADDRESSES": " ".join(nodes),
+        "TESTBED_SEED": str(plan.seed), "TESTBED_DURATION": f"{plan.duration_s:g}",
+    }  # fmt: skip
+    return {
+        "system": plan.scenario.system,
+        "asked": [as_written(each) for each in checks if host in each.nodes and not each.log],
+        "assertions": plan.checks.assertions and is_member,
+        "nodes": nodes | ({"127.0.0.1": host} if is_member else {}),
+        "variables": variables,
+        "unique": sha256(f"{run}/{host}".encode()).hexdigest()[:8],
+        "recovery_wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
+        "calm_from_s": max((fault.end_s for fault in plan.faults), default=plan.duration_s / 2),
+    }
 
 
 def namespace_of(run: str, part: PlannedLoad) -> str:
@@ -64,7 +92,7 @@ def after_outage(plan: Plan, host: str, step: str) -> Program:
 
 def _recovery(plan: Plan, part: PlannedLoad) -> Program:
     """Return the probes of the recovery, which the first generator of each workload sends."""
-    if not plan.faults or part.index or part.locustfile or not part.peak:
+    if not plan.faults or part.index or not part.has_workload or not part.peak:
         return {}
     step_s = part.final_read_timeout_s if plan.recovery_step_in_run else 0.0
     probes = {

@@ -20,10 +20,11 @@ from ..inputs.text import read_text
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
 from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
-from ..records.plan import Plan, PlannedLoad, PlannedState
+from ..records.plan import Plan, PlannedChecks, PlannedLoad, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
 from .client_options import wrong_client_options
 from .compiler import plan_text
+from .own_tests import load_hosts, naming_problems, planned_checks, tests_of
 from .value_size import value_size_problems
 
 _HERE = "as in the inventory"
@@ -148,9 +149,22 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             yield from _unknown(f"faults[{i}].{key}", names, hosts)
         for key in ("when", "where", "until"):
             yield from _state(f"faults[{i}].{key}", getattr(fault, key), cluster)
+    if misnamed := list(naming_problems(system, cluster)):
+        raise tests_of(system, cluster).source.refused(misnamed)
+    checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})
+    if plan.checks != checks and (plan.checks != PlannedChecks() or checks.named or checks.assertions):
+        yield "checks: given others than those of system.yml; allowed: as compiled. Run the scenario instead"
     for i, part in enumerate(plan.load):
         yield from _unknown(f"load[{i}].host", [part.host], hosts)
-        if part.system != system or not (
+        if part.command is not None:
+            own = tests_of(system, cluster)
+            if (
+                not own.has_load
+                or (part.system, part.command) != (system, own.load.command if own.load else [])
+                or part.host not in load_hosts(system, cluster)
+            ):
+                yield f"load[{i}].command: given {quoted(part.command)}; allowed: the load of system.yml"
+        elif part.system != system or not (
             part.locustfile or part.workload in cluster.workloads.get(system, ())
         ):
             yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"

@@ -32,6 +32,8 @@ def unused_parts(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
 
 def _of_load(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     load = scenario.workload
+    if load.runs_commands:
+        return
     given, names = load.model_fields_set, [each.type for each in load.workloads]
     if load.types and "type" in given:
         yield no_effect("type", "types is given")
@@ -101,5 +103,5 @@ def _of_criteria(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
                 yield no_effect(key, f"any violation fails the run, even with {bound:g}")
             elif (at_least and bound <= 0) or (not at_least and criterion.unit == "ratio" and bound >= 1):
                 yield no_effect(key, f"every run meets {bound:g}")
-            elif criterion.unit == "ms" and bound >= timeout_ms:
+            elif criterion.unit == "ms" and bound >= timeout_ms and not scenario.workload.runs_commands:
                 yield f"{key}: requests that time out cannot fail it, as they count with {timeout_ms:g} ms"

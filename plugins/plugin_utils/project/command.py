@@ -135,11 +135,12 @@ def testbed() -> None:
 @click.option("--compose", multiple=True, type=click.Path(), help="Run the services of this Compose file.")
 @click.option("--profile", "profiles", multiple=True, metavar="NAME", help="Also those of this profile.")
 @click.option("--copy-from", multiple=True, type=click.Path(), help="Allow bind mounts from here too.")
+@click.option("--load", metavar="COMMAND", help="Use this command as the load, instead of a client.")
 @with_build
 @as_playbook
-def new(**given: Any) -> None:
+def new(load: str | None, **given: Any) -> None:
     """Write a small working system into this folder."""
-    play("new_system", **given)
+    play("new_system", load=load and {"__ansible_unsafe": load}, **given)  # a command is no template
 
 
 @testbed.command("try")

@@ -19,7 +19,7 @@ from ..images.compose import Project
 from ..images.compose_service import Service
 from ..images.notes import new_notes
 from ..images.reading import JOB, Compose, ComposeFile
-from ..inputs.validation import Source
+from ..inputs.validation import InputError, Source
 
 SYSTEM = """---
 # All keys: docs/images.md, docs/adding-a-system.md and docs/clients.md.
@@ -32,6 +32,21 @@ compose:
 ports: {{client: {port}}} # FILL IN: the port inside those containers
 chain_episodes: true # a search resets less often; remove this if your client relies on an empty start
 log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
+"""
+APPLICATION = """---
+# All keys: docs/applications.md and docs/images.md.
+title: {name}
+compose:
+  files: {files}
+  jobs: {jobs} # FILL IN: the services that run once and exit
+{more}chain_episodes: true # a search resets less often; remove this if your load relies on an empty start
+{load}# FILL IN: each check lists what it finds
+# always:
+#   no stock is negative: {{in: db, sql: SELECT * FROM stock WHERE amount < 0}}
+# eventually:
+#   every order is paid: {{http: "http://app:8080/unpaid"}}
+# sometimes:
+#   a payment was retried: {{log: retrying}}
 """
 CLUSTER = """---
 # Each service of the Compose file is a node. All keys: docs/cluster.md.
@@ -55,12 +70,15 @@ class ComposeRequest:
     warn: Callable[[str], object] = print
     build: bool = False
     report: Callable[[str], object] = print
+    load: str | None = None
 
 
 def from_compose(
     name: str, project: Path, request: ComposeRequest, example: Mapping[str, str]
 ) -> tuple[dict[str, str], str]:
     """Return the text of each file, and the subnet that fixed addresses need; raises InputError."""
+    if request.load is not None and not request.load.strip():
+        raise InputError(["--load: given ''; allowed: a shell command"])
     paths = [project / each for each in request.files]
     file = ComposeFile(paths, request.profiles, {})
     if not (serving := front_services(file.project)):
@@ -88,10 +106,15 @@ def from_compose(
     port = _port(file.project.services[serving[0]]) or 8080
     system, scenario = f"roles/{name}/system.yml", f"scenarios/{name}_killed.yml"
     client = example[system][example[system].index("\nworkloads:") + 1 :]
+    text, killed = SYSTEM.format(name=name, more=more, port=port, **lists) + client, example[scenario]
+    if request.load:
+        load = yaml.safe_dump({"load": "".join(request.load)}, width=10**6, allow_unicode=True)
+        text = APPLICATION.format(name=name, more=more, load=load, **lists)
+        killed = re.sub(r"(?m)^(workload|success_criteria):.*\n( .*\n)*", "", killed)
     return {
-        system: SYSTEM.format(name=name, more=more, port=port, **lists) + client,
+        system: text,
         f"inventories/{name}/cluster.yml": CLUSTER.format(name=name, tolerance=max(1, (len(nodes) - 1) // 2)),
-        scenario: example[scenario].replace("[n1]", _line(nodes[:1])),
+        scenario: killed.replace("[n1]", _line(nodes[:1])),
     }, _subnet(file.project)
 
 

@@ -37,10 +37,10 @@ def new_files(
     number = zlib.crc32(f"{project}/{name}".encode()) % 256  # keeps the labs of projects apart
     cluster = f"inventories/{name}/cluster.yml"
     own = {"testbed_id": f"{name.replace('_', '')[:8]}{number}", "subnet": f"10.81.{number}.0/24"}
-    if compose and (compose.files or compose.profiles or compose.copy_from or compose.build):
+    if compose and (compose.files or compose.profiles or compose.copy_from or compose.build or compose.load):
         if template or not compose.files:
             raise InputError(
-                ["--compose: allowed: instead of --from; --build, --profile and --copy-from need it"]
+                ["--compose: allowed: instead of --from; --build, --load, --profile and --copy-from need it"]
             )
         _refuse_existing(name, project, [cluster, f"roles/{name}/system.yml"])  # before a long build
         files, subnet = from_compose(name, project, compose, _from_example(name))

@@ -10,7 +10,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import BeforeValidator, Field, ValidationError
+from pydantic import BeforeValidator, Field, ValidationError, model_validator
 
 from ...module_utils.fault import Fault, fault_class, fault_kinds
 from ...module_utils.load.filler import MAX_VALUE_SIZE
@@ -185,10 +185,18 @@ class PlannedLoad(Strict):
     """The part of that time which is for a `recovery_step`, and ends when all nodes answer."""
     clients: Annotated[list[PlannedClient], Field(min_length=1)]
     locustfile: PlannedLocustfile | None = None
+    command: list[str] | None = None
+    """What the users run instead of operations; empty for the test commands of the host's image."""
+    endless: bool = False
     promise: str | None = None
     replicas: dict[str, str] | None = None
     """The nodes that are read at the end until they agree, if the promise asks for that."""
     value_size: Annotated[int, Field(ge=1, le=MAX_VALUE_SIZE)] | None = None
+
+    @property
+    def has_workload(self) -> bool:
+        """Whether it sends the operations of a workload through the system's client."""
+        return not self.locustfile and self.command is None
 
     @property
     def peak(self) -> float:
@@ -256,6 +264,32 @@ class PlannedLogs(Strict):
     errors: list[str]
 
 
+class PlannedCheck(Strict):
+    """A named check, which each of its nodes asks; `http` has a `host`, a `port` and a `path`."""
+
+    name: str
+    rule: Literal["always", "eventually", "sometimes"]
+    nodes: list[Name]
+    command: list[str] = Field(default=[])
+    sql: str = ""
+    http: dict[str, str | int] = Field(default={})
+    log: str = ""
+    database: str = ""
+    user: str = ""
+    violated_status: int = 0
+    every_s: Seconds
+    timeout_s: Seconds
+    within_s: Seconds
+
+
+class PlannedChecks(Strict):
+    """The named checks, and the `nodes` that note their connections and read `assertions`."""
+
+    named: list[PlannedCheck] = Field(default=[])
+    assertions: bool = False
+    nodes: list[Name] = Field(default=[])
+
+
 class Plan(Strict):
     """The whole plan. Parts with a default are missing from plans of earlier versions."""
 
@@ -272,7 +306,7 @@ class Plan(Strict):
     faults: list[PlannedFault]
     load: list[PlannedLoad]
     find_limit: PlannedCriterion | None = None
-    criteria: Annotated[list[PlannedCriterion], Field(min_length=1)]
+    criteria: list[PlannedCriterion]
     steady_state: list[PlannedSteadyState]
     recovery_wait_s: Seconds
     recovery_step_in_run: bool = False
@@ -286,7 +320,14 @@ class Plan(Strict):
     minimum_load: MinimumLoad
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])
     exits: ExitRules = ExitRules()
+    checks: PlannedChecks = PlannedChecks()
     monitor: PlannedMonitor
+
+    @model_validator(mode="after")
+    def _judges_something(self) -> Plan:
+        if not (self.criteria or self.runs_commands):
+            raise ValueError("criteria: given none; allowed: at least one")
+        return self
 
     @classmethod
     def read(cls, folder: Path) -> Plan:
@@ -315,6 +356,22 @@ class Plan(Strict):
     def served_by(self) -> list[str]:
         """Names of the members that clients talk to; only these have states."""
         return [node.name for node in self.nodes if node.name in self.monitor.endpoints]
+
+    @property
+    def runs_commands(self) -> bool:
+        """Whether the load is the one that `system.yml` brings along."""
+        return any(part.command is not None for part in self.load)
+
+    @property
+    def has_checks(self) -> bool:
+        """Whether there are named checks or assertions to judge."""
+        return bool(self.checks.named or self.checks.assertions)
+
+    @property
+    def asking_hosts(self) -> list[str]:
+        """Names of the hosts that ask checks or read assertions."""
+        asking = {node for each in self.checks.named if not each.log for node in each.nodes}
+        return sorted(asking.union(self.checks.nodes * self.checks.assertions))
 
     @property
     def active_load(self) -> list[PlannedLoad]:

@@ -146,6 +146,30 @@ class JudgedCheck(Part):
         return min((one.order for one in self.anomalies), default=(math.inf, 0.0))
 
 
+class NamedCheck(Part):
+    """A named check, a test command or an assertion, with the first thing that it found."""
+
+    name: str
+    rule: str
+    verdict: Verdict
+    is_seen: bool = False
+    """Whether it had an answer; for `sometimes`, whether it found something."""
+    is_own: bool = False
+    """Whether `system.yml` has it, unlike a test command or an assertion."""
+    reason: str = ""
+    node: str = ""
+    at_s: float | None = None
+    output: str = ""
+
+    @property
+    def result(self) -> str:
+        """The result in a word or two."""
+        seen = "seen" if self.rule == "sometimes" else "held"
+        return {"fail": "violated", "unknown": "undecided"}.get(
+            self.verdict, seen if self.is_seen else "not seen"
+        )
+
+
 class NodeEvidence(Part):
     """What one node recorded of a fault."""
 
@@ -370,6 +394,7 @@ class Results(Part):
     reasons: list[str] = []
     criteria: list[JudgedCriterion] = []
     checks: list[JudgedCheck] = []
+    named_checks: list[NamedCheck] = []
     faults: list[JudgedFault] = []
     recovery_s: float | None = None
     load: LoadResults = LoadResults()

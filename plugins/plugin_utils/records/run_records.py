@@ -21,6 +21,7 @@ from .history import Operation, read_with_parts
 from .last_lines import last_lines
 from .log_errors import log_errors
 from .plan import Plan
+from .sightings import CHECKS, Seen, read_sightings
 from .uncollected import uncollected
 
 if TYPE_CHECKING:
@@ -72,6 +73,7 @@ class RunRecords:
     last_lines: dict[str, list[str]] = field(default_factory=dict)
     """The end of the logs of each node whose server did not come back."""
     exits: dict[str, NodeExits] = field(default_factory=dict)
+    sightings: list[Seen] = field(default_factory=list)
     cpu: list[Entry] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
@@ -122,6 +124,9 @@ def read_run(folder: Path) -> RunRecords:
         records.log_errors = log_errors(folder, records.plan.logs, records.problems)
         if records.run.get("records_exits"):
             records.exits = read_exits(folder, records.plan, records.ledger, records.problems)
+        if records.plan.has_checks:
+            entries = [*records.ledger, *_lines(folder / CHECKS, [])]
+            records.sightings = read_sightings(folder, records.plan, entries, records.problems)
         down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
         records.last_lines = {
             node: last_lines(folder / "logs" / node) for node in records.plan.members if node in down

@@ -73,6 +73,8 @@ class RunState(_Record):
     began_wall_ns: int = 0
     steps: list[Step] = []
     steady_state: dict[str, Any] = {}
+    test_commands: list[tuple[str, str]] = []
+    """The nodes and the names of Antithesis's test commands that were chosen for the run."""
     refused: Refused | None = None
     clock_offset_ms: dict[str, float] = {}
     clock_error_ms: dict[str, float] = {}

@@ -12,7 +12,7 @@ from ..inputs.secrets import without_secrets
 from ..records.plan import Plan, PlannedFault, PlannedHost, PlannedLoad
 from ..records.results import MachineLoad
 from .fault_words import detail, on_state
-from .timeline import abort_words, load_words, scale_words, timeout_words
+from .timeline import abort_words, command_words, load_words, scale_words, timeout_words
 from .words import amount, condition, plainly, settings_words
 
 Entry = Mapping[str, Any]
@@ -85,6 +85,8 @@ def _hosts(hosts: Iterable[PlannedHost]) -> str:
 
 
 def _load(part: PlannedLoad, hosts: Sequence[str]) -> str:
+    if part.command is not None:
+        return command_words(part, hosts)
     mix = ", ".join(f"{name} {share / sum(part.mix.values()):.0%}" for name, share in part.mix.items())
     what = f"{part.locustfile.module}.py" if part.locustfile else f"{mix}; {part.keys} keys at once"
     clients = ", ".join(client.name for client in part.clients)

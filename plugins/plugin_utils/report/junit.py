@@ -72,6 +72,10 @@ def _cases(results: Results) -> list[Case]:
     """Return all cases; the case ``run`` has the reasons that belong to no other."""
     cases: list[Case] = [(f"criterion {one.name}", one.verdict, one.reason) for one in results.criteria]
     cases += [(f"check {one.name}", one.verdict, one.reason) for one in results.checks]
+    cases += [
+        (f"{one.rule}: {one.name}", "skipped" if one.result == "not seen" else one.verdict, one.reason)
+        for one in results.named_checks
+    ]
     cases += [(f"{one.server} on {one.node} comes back", one.verdict, one.reason) for one in results.down]
     cases += [(f"{one.server} on {one.node} keeps running", one.verdict, one.reason) for one in results.exits]
     cases += [(f"recovery: {one.kind}", one.verdict, one.reason) for one in results.not_recovered]

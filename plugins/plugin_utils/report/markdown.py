@@ -53,6 +53,8 @@ def _criteria(results: Results) -> Iterator[Sequence[str]]:
         anomalies = f"{len(check.anomalies)} anomalies in {check.detail.keys} keys"
         wanted = "as expected" if check.anomalies and check.verdict == "pass" else promised(check)
         yield f"check {check.name}", wanted or "no anomaly", anomalies, MARKS[check.verdict]
+    for named in results.named_checks:
+        yield named.name, named.rule, named.result, MARKS[named.verdict]
 
 
 def _faults(results: Results, plan: Plan | None) -> Iterator[Sequence[str]]:

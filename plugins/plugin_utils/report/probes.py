@@ -62,7 +62,8 @@ def _spans(node: str, slots: Mapping[int, list[str]], width_s: float) -> list[Sp
 def _outcome(probe: Entry) -> str:
     if probe.get("ok") is True:
         return "answered"
-    return "no answer" if _NO_ANSWER.search(str(probe.get("error"))) else "refused"
+    error = re.sub(r" \([A-Z]+ https?://.*", "", str(probe.get("error")))  # without its request
+    return "no answer" if _NO_ANSWER.search(error) else "refused"
 
 
 def _state(outcomes: list[str]) -> str:

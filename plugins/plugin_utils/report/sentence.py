@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from ...module_utils.words import listed
+from ...module_utils.words import counted, listed
 from ..checkers.totals import total_of
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
@@ -35,6 +35,10 @@ def sentence(results: Results, plan: Plan | None) -> str:
     if not results.anomalies and (crashed := [one for one in results.exits if one.verdict == "fail"]):
         nodes = list(dict.fromkeys(one.node for one in crashed if one.server == crashed[0].server))
         return f"{crashed[0].server} on {listed(nodes)} crashed{_after(faults)}."
+    if not results.anomalies and (
+        violated := [f'"{one.name}"' for one in results.named_checks if one.verdict == "fail"]
+    ):
+        return f"{system} violated {listed(violated[:3])}{_after(faults)}."
     if not results.anomalies and any(one.verdict == "fail" for one in results.recovery):
         return f"{system} did not recover{_after(faults)}."
     if results.verdict == "unknown":
@@ -104,6 +108,8 @@ def _facts(results: Results) -> list[str]:
             facts.append(MEASURED[name].format(actual=amount(measured[name].actual, measured[name].unit)))
         elif measured[name].actual == 1.0 and not weaker:
             facts.append("no data was lost or contradicted")
+    if held := sum(one.result == "held" for one in results.named_checks):
+        facts.append(f"{counted(held, 'check')} held")
     if weaker:
         facts.append(f"it kept the promise{'s' * (len(weaker) > 1)} {listed(weaker)}")
     return facts

@@ -54,6 +54,14 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
         keys = f"of {check.detail.keys} keys"
         wanted = "as expected" if check.anomalies and check.verdict == "pass" else "0 anomalies"
         yield f"check {check.name}", wanted, str(len(check.anomalies)), keys, check.verdict
+    for named in sorted(results.named_checks, key=lambda one: one.verdict == "pass"):
+        yield (
+            printable(named.name, 50),
+            named.rule,
+            named.result,
+            "",
+            named.verdict if named.result != "not seen" else "-",
+        )
     for one in results.down:
         yield (
             f"{one.server} on {one.node}",

@@ -47,6 +47,9 @@ def _head(plan: Plan, settings: Settings | None) -> Iterator[str]:
     if scenario.options:
         yield "options   " + ", ".join(f"{name}={value}" for name, value in scenario.options.items())
     for part, hosts in plan.workloads():
+        if part.command is not None:
+            yield f"load      {command_words(part, hosts)}"
+            continue
         yield (
             f"load      {part.workload} on {part.system}: {load_words(part)} from {', '.join(hosts)}, "
             f"{timeout_words(part)}, clients: {', '.join(client.name for client in part.clients)}"
@@ -87,6 +90,12 @@ def load_words(part: PlannedLoad) -> str:
     return f"{span} operations/s{why}"
 
 
+def command_words(part: PlannedLoad, hosts: Sequence[str]) -> str:
+    """Describe a load of commands. Their text is left out, as it may have a password."""
+    what = "the command of system.yml" if part.command else "the test commands of Antithesis"
+    return f"{what} on {listed(hosts)}, {part.peak:g} at a time"
+
+
 def timeout_words(part: PlannedLoad) -> str:
     """Return the operations' timeout, and the requested one if the cluster's minimum is higher."""
     raised = part.requested_timeout_s != part.operation_timeout_s
@@ -102,6 +111,8 @@ def abort_words(item: PlannedAbort) -> str:
 def _promises(plan: Plan) -> Iterator[str]:
     for criterion in plan.criteria:
         yield f"criterion {criterion.name} {criterion.comparison} {criterion.threshold:g}"
+    for check in plan.checks.named:
+        yield f"check     {check.rule}: {printable(check.name)}"
     for state in plan.steady_state:
         yield (
             f"steady    {printable(condition(state))}, again at most {plan.recovery_wait_s:g} s after the end"

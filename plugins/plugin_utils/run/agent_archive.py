@@ -23,6 +23,7 @@ ROOT = Path(__file__).resolve().parents[3]
 NAMESPACE = PurePosixPath("ansible_collections/foundation/testbed")
 PACKAGES = (
     "agent",
+    "checks",
     "faults",
     "linux",
     "load",

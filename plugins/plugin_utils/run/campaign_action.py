@@ -22,6 +22,7 @@ from ...module_utils.lab.command import wait_until
 from ...module_utils.lab.controller_group import beside_labs
 from ...module_utils.lab.copies import MOST_LABS
 from ...module_utils.values import whole
+from ..campaign.activity import RUNNING
 from ..campaign.episode import LabUnusable, ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
@@ -32,7 +33,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..records import run_folder
 from . import main_process
-from .campaign_lab import RUNNING, opened_lab
+from .campaign_lab import opened_lab
 from .erasing import confirm_erasing
 
 CLEANING_UP_S = 90.0

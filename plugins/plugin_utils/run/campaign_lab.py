@@ -25,6 +25,7 @@ from ansible.vars.manager import VariableManager
 from ...module_utils.fault import ClusterView
 from ...module_utils.lab import copies
 from ...module_utils.lab.command import LabError
+from ..campaign.activity import RUNNING, deploying
 from ..campaign.episode import Lab, LabUnusable, ScenarioData
 from ..cluster.hosts import LAB_COPY
 from ..cluster.system_options import role_variables
@@ -43,8 +44,6 @@ from .provider_faults import lab_of
 from .suite import OVERHEAD_S, child_arguments
 
 Variables = Mapping[str, Any]
-RUNNING = "running"
-"""The folder with the current episode of each lab."""
 
 
 def reset_steps(variables: Variables, cluster: ClusterView) -> list[ResetStep]:
@@ -140,6 +139,7 @@ def _play(
         sys.argv, context.CLIARGS["args"], f"foundation.testbed.{playbook}", variables or {}
     )
     with (
+        deploying(log),
         log.open("w", encoding="utf-8") as output,
         subprocess.Popen(
             [sys.executable, *arguments], stdin=subprocess.DEVNULL, stdout=output, stderr=output

@@ -10,7 +10,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.template import trust_as_template
 
-from ...module_utils.oci.installed import Spec
+from ...module_utils.checks.assertions import SHARED, VARIABLE
+from ...module_utils.oci.installed import ASSERTIONS_INSIDE, Spec
 from ..cluster.image_system import TEMPLATED, read_compose
 from ..cluster.systems import all_systems, read_system
 from ..images.containers import Containers
@@ -65,6 +66,14 @@ def node_part(system: str, variables: Mapping[str, Any]) -> Spec:
         "sync": variables["testbed_provider"] != "container"
         or bool(variables["testbed_disk_bytes"] or variables.get("testbed_default_disk_bytes")),
     }
+
+
+def with_assertions(spec: Spec, system: str) -> Spec:
+    """Return a spec in which Antithesis's SDKs write to the testbed's file, if `system.yml` asks for that."""
+    if read_system(system).antithesis is None:
+        return spec
+    environment = {**spec["environment"], VARIABLE: f"{ASSERTIONS_INSIDE}/{SHARED}"}
+    return {**spec, "assertions": SHARED, "environment": environment}
 
 
 def _trusted(value: Any) -> Any:

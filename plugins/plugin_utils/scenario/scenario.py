@@ -65,7 +65,9 @@ class Scenario(HandWritten):
     time_scale: Annotated[
         float, Field(gt=0, le=100, description="Factor for the duration, the stages and the faults' times.")
     ] = 1.0
-    workload: Annotated[Workload, Field(description="The load.")]
+    workload: Annotated[Workload, Field(description="The load; by default the `load` of system.yml.")] = (
+        Field(default_factory=lambda: Workload.model_validate({"engine": "command"}))
+    )
     conditions: Annotated[list[Condition], BeforeValidator(_with_types), Field(description="The faults.")] = (
         Field(default=[])
     )
@@ -104,6 +106,8 @@ class Scenario(HandWritten):
     def _sound(self) -> Scenario:
         if self.time_scale != 1.0:
             self._scale_times()
+        if self.expect and self.workload.runs_commands:
+            raise ValueError("expect: given with a command as the load; allowed: with a workload")
         if self.expect:
             self.expect = expected_kind(self.expect, self.workload)
             if "detection_power" in self.success_criteria:
@@ -111,7 +115,7 @@ class Scenario(HandWritten):
                     "expect: given with detection_power, which needs no anomaly; allowed: one of them"
                 )
             self.success_criteria = self.success_criteria or {"data_consistency": 1.0}
-        if not self.success_criteria and self.conditions:
+        if not self.success_criteria and self.conditions and not self.workload.runs_commands:
             raise ValueError("success_criteria: is required but missing; only a load test has defaults")
         problems = [
             *schedule_problems(self.conditions, self.duration),

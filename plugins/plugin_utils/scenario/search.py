@@ -75,6 +75,9 @@ class Search(HandWritten):
         list[SearchedFault],
         Field(min_length=1, max_length=40, description="Fault types, their variants, or exact faults."),
     ] = Field(default=[])
+    no_faults_on: Annotated[list[str], Field(description="Services or nodes that no fault may hit.")] = Field(
+        default=[]
+    )
     max_faults: Annotated[int, Field(ge=1, le=20, description="Most faults in one episode.")] = 7
     strength: Annotated[
         Literal["low", "medium", "high"], Field(description="Limit for delays, losses and the like.")

@@ -11,6 +11,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field, WithJsonSchema, model_validator
 
+from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.load.filler import MAX_VALUE_SIZE
 from ...module_utils.quantities import PERCENT_PATTERN, percent
 from ...module_utils.values import not_allowed, parse_bytes, quoted, schema_of
@@ -125,6 +126,7 @@ class LimitSearch(HandWritten):
 
 
 WITH_LOCUST = ("locustfile", "users", "stages", "generators", "operation_timeout", "minimum_operations")
+WITH_COMMAND = ("users", "think_time", "operation_timeout", "minimum_operations")
 STEPS, GROWTH = 20, 1.2
 """Number of steps of a search for the limit, and the factor from one rate to the next."""
 
@@ -132,7 +134,7 @@ STEPS, GROWTH = 20, 1.2
 class Workload(HandWritten):
     """The load: an open loop with a rate, or a closed loop of users who wait for each answer."""
 
-    engine: Literal["testbed", "locust"] = "testbed"
+    engine: Literal["testbed", "locust", "command"] = "testbed"
     locustfile: str = "locustfile.py"
     type: WorkloadName = "register"
     mix: Mix = Field(default={})
@@ -169,6 +171,11 @@ class Workload(HandWritten):
         return self.types or [WeightedWorkload(type=self.type, mix=self.mix, promise=self.promise)]
 
     @property
+    def runs_commands(self) -> bool:
+        """Whether the load is the one that `system.yml` brings along."""
+        return self.engine == "command"
+
+    @property
     def closed(self) -> bool:
         """Whether users wait for each answer, as no rate is given."""
         rates = [self.rate, *(stage.rate for stage in self.stages)]
@@ -194,6 +201,8 @@ class Workload(HandWritten):
 
     @model_validator(mode="after")
     def _one_loop(self) -> Workload:
+        if self.runs_commands:
+            return self
         if self.find_limit and (self.stages or self.users is not None):
             raise ValueError("find_limit: given together with users or stages; allowed: with rate, or alone")
         if self.rate is None and self.users is None and not self.stages and not self.find_limit:
@@ -215,6 +224,11 @@ class Workload(HandWritten):
             if not self.closed:
                 raise ValueError("stages: given a rate; allowed: users, as Locust runs a closed loop")
             self.clients = [ClientGroup(to="any")]
+        elif self.runs_commands:
+            for key in sorted(self.model_fields_set - {"engine", *WITH_COMMAND}):
+                raise ValueError(f"{key}: given with the engine command; allowed: {', '.join(WITH_COMMAND)}")
+            if self.users is not None and not 1 <= self.users <= MOST_COMMANDS:
+                raise ValueError(f"users: given {self.users}; allowed: from 1 to {MOST_COMMANDS}")
         elif "locustfile" in self.model_fields_set:
             raise ValueError("locustfile: given without its engine; allowed: with `engine: locust`")
         return self

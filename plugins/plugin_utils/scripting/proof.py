@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..judge.fault_proof import _lacks_hold
+from ..judge.fault_proof import lacks_hold
 from ..judge.node_acts import ACT_S, NodeActs
 from ..records.ledger_entry import LEDGER_KEYS, Entry, joined, number
 
@@ -42,6 +42,6 @@ def missing_proof(entries: Sequence[Entry], program: Mapping[str, Any]) -> str:
         last_s = max((number(entry.get("t_s"), 0.0) for entry in entries), default=0.0)
         blocked, receives = tuple(program.get("blocked", ())), program.get("direction") == "in"
         acts = NodeActs("", 0.0, last_s + ACT_S, blocked, tuple(entries), only_receives=receives)
-        return ", ".join(_lacks_hold(acts))
+        return ", ".join(lacks_hold(acts))
     except (AttributeError, TypeError, OverflowError):
         return "its ledger is damaged"

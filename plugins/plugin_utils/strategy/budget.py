@@ -16,6 +16,8 @@ from .trial import Episode, Trial
 
 MEASURING = 0.3
 """The most of the budget that goes into measuring."""
+SURVEYING = 0.5
+"""The first share of the budget, in which single faults on an application go before its findings."""
 SEARCHING, SEARCHING_BESIDE_LOG = 0.38, 0.75
 """The share of the time that searches beside the work on a finding, or on a mere line in a log."""
 # The runs that are set aside to remove each fault of a finding, and the fewest that give it a rate.
@@ -56,6 +58,10 @@ class Budget:
     def can_measure(self, plan: FaultPlan, left_s: float) -> bool:
         """Return whether measuring stays within its share with this plan."""
         return self._measuring_s + self.cost_s(plan) <= MEASURING * (self._spent_s + left_s)
+
+    def can_survey(self, left_s: float) -> bool:
+        """Return whether the single faults of an application may still keep findings waiting."""
+        return self._spent_s < SURVEYING * (self._spent_s + left_s)
 
     def owes_search(self, running: Sequence[Trial]) -> bool:
         """Return whether searching has had less than its share, counting the trials that are running."""

@@ -7,8 +7,9 @@ Everything follows from the episodes so far, so reading them again resumes a cam
 
 from __future__ import annotations
 
+import itertools
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from copy import copy
 from functools import cached_property
 from typing import Any
@@ -24,7 +25,7 @@ from .fault_plan import FaultPlan
 from .finding import Finding
 from .hangs import MOST_REPLAYED, Hang, HungPlan
 from .measuring import Measuring
-from .opening import opening_name, opening_plans
+from .opening import on_each_service, opening_name, opening_plans
 from .outcome import NO_ANSWER, UNREACHED
 from .space import Space
 from .sweep import Sweep
@@ -57,6 +58,7 @@ class Campaign:
             self._repeat_a_hang(trials)
             or self._retry_inherited(trials)
             or self._measure(trials, left_s)
+            or self._survey_the_services(trials, left_s)
             or self._work_on_findings(trials, left_s)
             or self._try_a_single_fault(trials)
             or self._sweep(trials)
@@ -83,6 +85,14 @@ class Campaign:
         due = (each for each in trials if self._retried[each] + running[each] < CONFIRMING_RUNS)
         return self._episode(next(due, None))
 
+    def _survey_the_services(self, running: Counter[Trial], left_s: float) -> Episode | None:
+        """Try the common faults on an application. What they find has one fault, so shrinking can wait."""
+        return (
+            self._single(on_each_service(self.space, common=True), running)
+            if self._budget.can_survey(left_s)
+            else None
+        )
+
     def _work_on_findings(self, running: Counter[Trial], left_s: float) -> Episode | None:
         """Confirm, shrink or certify, unless searching is owed its share."""
         trial = self._budget.next_trial(self.findings.values(), running, left_s)
@@ -91,12 +101,18 @@ class Campaign:
         return self._episode(trial)
 
     def _try_a_single_fault(self, running: Counter[Trial]) -> Episode | None:
+        """Try the opening plans. The rarer single faults of an application take turns with random plans."""
+        rarer = on_each_service(self.space, common=False) if self.totals.searched % 2 else ()
+        return self._single(itertools.chain(opening_plans(self.space), rarer), running)
+
+    def _single(self, plans: Iterable[FaultPlan], running: Counter[Trial]) -> Episode | None:
         if any(trial.purpose == "measure" for trial in running):
             return None
-        tried = self._singles | {opening_name(each.plan) for each in running if each.purpose == "single"}
-        trials = (
-            Trial("single", plan) for plan in opening_plans(self.space) if opening_name(plan) not in tried
-        )
+        space = self.space
+        tried = self._singles | {
+            opening_name(each.plan, space) for each in running if each.purpose == "single"
+        }
+        trials = (Trial("single", plan) for plan in plans if opening_name(plan, space) not in tried)
         return self._episode(next(trials, None))
 
     @cached_property
@@ -148,13 +164,14 @@ class Campaign:
     def record(self, episode: Episode) -> None:
         """Take the outcome of an episode."""
         trial, outcome, chain = episode.trial, episode.outcome, self._chains.record(episode)
+        self.space.services = self.space.services.having_seen(outcome.connections)
         self.totals.count(chain, self.space)
         self._budget.record(episode, any(any(each.wanted()) for each in self.findings.values()))
         self.skip(episode.number, episode.round)
         if trial.purpose == "measure":
             self.measuring.record(trial.plan, outcome)
         if trial.purpose == "single":
-            self._singles.add(opening_name(trial.plan))
+            self._singles.add(opening_name(trial.plan, self.space))
         if trial.purpose == "sweep":
             self.sweep.record(trial.plan, outcome)
         if trial.purpose == "retry":

@@ -11,6 +11,7 @@ from typing import Any
 from ...module_utils.fault import ClusterView, fault_class, fault_kinds
 from ...module_utils.fault_variant import OFTEN, Variant
 from ...module_utils.words import plain
+from ..plan.own_tests import is_application
 from ..scenario.conditions import FaultClass
 from ..scenario.search import Search
 
@@ -43,16 +44,20 @@ def choices_for(search: Search, cluster: ClusterView, system: str, providers: se
     )
     key = "search.crash_points" * bool(search.crash_points)
     swept = [
-        replace(each, key=key) for each in every if each.variant.in_sweep and not unswept(search, providers)
+        replace(each, key=key)
+        for each in every
+        if each.variant.in_sweep and not unswept(search, cluster, system)
     ]
     return {each.variant.name: each for each in (*(_asked(search, every) or defaults), *swept)}
 
 
-def unswept(search: Search, providers: set[str]) -> str:
+def unswept(search: Search, cluster: ClusterView, system: str) -> str:
     """Return why a search has no sweep; empty if it has one."""
     if search.crash_points is not None:
         return "" if search.crash_points else "search.crash_points is off"
-    if "baremetal" in providers:
+    if is_application(system, cluster):
+        return "in an application only with search.crash_points"
+    if any(cluster.provider[name] == "baremetal" for name in cluster.members(system)):
         return "on existing hosts only with search.crash_points"
     return "beside search.faults or episode only with search.crash_points" * bool(
         search.faults or search.episode

@@ -40,7 +40,7 @@ def not_drawn(space: Space) -> str:
 
 
 def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
-    if reason := unswept(space.subject.search, space.providers):
+    if reason := unswept(space.subject.search, space.cluster, space.subject.parsed.system):
         yield SWEEP, reason
     for kind in fault_kinds():
         variants = fault_class(kind).variants_for(space.cluster, space.subject.parsed.system)

@@ -107,6 +107,8 @@ class _Round:
             at_ms = dice.choices(starts_ms, [4, 2, 1, 1, 1])[0]
             if len(last.nodes) == len(nodes) and dice.random() < AT_SAME_NODE:
                 nodes = last.nodes if set(last.nodes) <= set(space.nodes_for(name)) else nodes
+        if space.choices[name].variant.is_pair and space.services.connections:
+            nodes = dice.choice(space.services.connections)
         return Drawn(at_ms, for_ms, name, dice.randint(0, space.strongest(name)), nodes, len(plan.faults) + 1)
 
 

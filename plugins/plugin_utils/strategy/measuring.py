@@ -71,7 +71,14 @@ class Measuring:
         """Yield plans that give the system more and more time, with a variant that may be drawn."""
         space = self._space
         name = next((name for name, each in space.choices.items() if each.variant.measures == what), "")
-        if not name or space.pace.episode_ms or (what == FAILOVER and len(space.members) < 2):
+        if (
+            not name
+            or space.pace.episode_ms
+            or (
+                what == FAILOVER
+                and (len(space.members) < 2 or (space.services.names and not space.has_leader))
+            )
+        ):
             return
         nodes = LEADER if what == FAILOVER and space.can_hit_leader(name) else (space.members[0],)
         for wait_ms in WAITS_MS:

@@ -25,6 +25,8 @@ from .traced import Traced, traced_in
 
 SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "no answer", "log error"
 """Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
+CHECK = "check: "
+"""The start of the kind of a violated check, before its name."""
 UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the testbed"
 """Causes of void episodes that have nothing to do with their plans."""
 STARVED = "starved machine"
@@ -33,6 +35,7 @@ UNREACHED = "crash point not reached"
 """The cause of an episode that has nothing else wrong with it."""
 # A machine is starved with less than this share of idle CPU time.
 STARVED_SHARE = 0.02
+MOST_VIOLATED = 10
 
 
 class Outcome(BaseModel):
@@ -60,6 +63,10 @@ class Outcome(BaseModel):
     traced: dict[str, Traced] = {}
     refused: list[str] = []
     """The ids of the faults that the system gave no chance to act."""
+    seen: dict[str, bool] = {}
+    """By `RULE: NAME`, whether each named check had an answer, or found what it must `sometimes` find."""
+    connections: list[tuple[str, str]] = []
+    """The pairs of nodes that talked to each other."""
 
     @property
     def hung(self) -> bool:
@@ -78,6 +85,8 @@ class Outcome(BaseModel):
 
 def title_of(kind: str) -> str:
     """Return a kind of failure in plain words."""
+    if kind.startswith(CHECK):
+        return kind.removeprefix(CHECK)
     name, of, check = kind.partition(" of ")
     return f"{KINDS.get(name, name)}{of}{check}"
 
@@ -95,6 +104,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
     failures, also = dict[str, str](), dict[str, str]()
     named = sum(not check.name.endswith(SUFFIX) for check in results.checks) > 1
     groups = [_anomalies(check, named) for check in results.checks]
+    violated = [one for one in results.named_checks if one.verdict == "fail"]
+    groups += [[(CHECK + one.name, one.reason)] for one in violated[:MOST_VIOLATED]]
     for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
         failures.setdefault(gravest, printable(sentence, 400))
         also |= {
@@ -111,12 +122,24 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
         unanswered=any(_silences(results)), unchecked=any(one.verdict == "pass" for one in results.recovery),
         exits=sum(one.count for one in results.exits if one.verdict == "pass"),
-        traced=traced_in(results, records),
+        traced=traced_in(results, records), connections=_connections(records),
+        seen={f"{one.rule}: {one.name}": one.is_seen for one in results.named_checks},
         refused=[
             fault.id for fault in results.faults
             if any("missed" in each.figures for each in fault.evidence.nodes.values())
         ],
     )  # fmt: skip
+
+
+def _connections(records: RunRecords) -> list[tuple[str, str]]:
+    members = records.plan.members if records.plan else []
+    pairs = (
+        (each.get("node"), each.get("to")) for each in records.ledger if each.get("event") == "connection"
+    )
+    known = [
+        (str(one), str(other)) for one, other in pairs if one in members and other in members and one != other
+    ]
+    return sorted({(min(pair), max(pair)) for pair in known})
 
 
 def _anomalies(check: JudgedCheck, named: bool) -> list[tuple[str, str]]:
@@ -143,6 +166,7 @@ def _silences(results: Results) -> Iterator[str]:
     yield from (
         each.reason for each in results.checks if each.verdict == "unknown" and WAS_STARVED in each.reason
     )
+    yield from (each.reason for each in results.named_checks if each.verdict == "unknown" and each.is_own)
     yield from (each.reason for each in results.down if each.verdict == "unknown")
     yield from (each.reason for each in results.recovery if each.verdict == "unknown")
 

@@ -13,6 +13,8 @@ from .timing import Timing
 BEFORE_MS, AFTER_MS = 300, 200
 # A system reacts within these milliseconds as far as plans are concerned, and within these if it is unknown.
 QUICKEST_MS, UNKNOWN_MS = 400, 1000
+# An application has no failover; its services are assumed to wait for each other for about so long.
+TIMEOUT_MS = 2000
 # No fault outlasts a failover by more, and no first fault waits longer.
 MOST_BEYOND_MS, MOST_BEFORE_MS = 30_000, 10_000
 # By their share of the plans: the lengths of faults below, around, beyond and far beyond a failover.
@@ -58,10 +60,12 @@ def fixed_pace(episode_ms: int, longest_ms: int) -> Pace:
     return Pace(bands, BEFORE_MS, AFTER_MS, round(0.3 * episode_ms), episode_ms=episode_ms)
 
 
-def measured_pace(timing: Timing, longest_ms: int, has_peers: bool = True) -> Pace:
+def measured_pace(
+    timing: Timing, longest_ms: int, has_peers: bool = True, is_application: bool = False
+) -> Pace:
     """Return the pace of a system. Without a failover, its peers are assumed to wait for about a restart."""
     restart_ms = _step_ms(timing.restart_s or 0)
-    unknown_ms = max(restart_ms * has_peers, UNKNOWN_MS)
+    unknown_ms = max(restart_ms * has_peers, TIMEOUT_MS if is_application else UNKNOWN_MS)
     scale_ms = unknown_ms if timing.failover_s is None else max(_step_ms(timing.failover_s), QUICKEST_MS)
     most_ms = longest_ms or scale_ms + MOST_BEYOND_MS
     bands = [

@@ -47,7 +47,8 @@ class Scenes:
     """The scenes that the variants of a space allow."""
 
     def __init__(self, space: Space):
-        self._space, self._servers = space, list(space.cluster.endpoints(space.subject.parsed.system))
+        self._space, endpoints = space, space.cluster.endpoints(space.subject.parsed.system)
+        self._servers = [name for name in space.members if name in endpoints] or space.members
         variants = [space.choices[name].variant for name in space.variants]
         self._actions = [each.name for each in variants if each.is_action]
         self._kill = next((each.name for each in variants if each.measures == RESTART), "")

@@ -18,6 +18,7 @@ from ..plan.faults import BOOT_S, compile_faults
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
+from .application import Services
 from .choices import choices_for
 from .fault_plan import LEADER, USUAL, Drawn, FaultPlan, Load
 from .loads import workload_of
@@ -43,10 +44,14 @@ class Space:
 
     def __init__(self, subject: Subject, cluster: ClusterView):
         self.subject, self.cluster, search = subject, cluster, subject.search
-        self.members = [
-            str(name) for name in cluster.members(subject.parsed.system) if name not in cluster.jobs
-        ]
-        self.has_leader = "leader" in cluster.states[subject.parsed.system]
+        system = subject.parsed.system
+        self.services = Services.of(subject, cluster)
+        self._running = [str(name) for name in cluster.members(system) if name not in cluster.jobs]
+        self.members = [name for name in self._running if name not in self.services.spared]
+        """The nodes that faults may hit."""
+        self.has_leader = "leader" in cluster.states[system] and self.services.spared.isdisjoint(
+            cluster.endpoints(system)
+        )
         self.timing = Timing()
         """What has been measured so far."""
         self._problem = lru_cache(maxsize=4096)(self._compile_problem)
@@ -73,8 +78,10 @@ class Space:
         return bool(self.choices[fault.variant].variant.in_sweep)
 
     def nodes_for(self, name: str) -> list[str]:
-        """Return the nodes on which a variant can be drawn."""
-        return list(self.choices[name].variant.among or self.members)
+        """Return the nodes on which a variant can be drawn. A connection may lead to a spared one."""
+        if self.choices[name].variant.is_pair and len(self.members) == 1:
+            return [*self.members, *sorted(self.services.spared)[:1]]
+        return [node for node in self.choices[name].variant.among or self.members if node in self.members]
 
     def takes_down(self, name: str) -> bool:
         """Return whether a variant takes its nodes out of service."""
@@ -95,7 +102,7 @@ class Space:
         longest_ms = round(1000 * (search.longest_fault or 0))
         if search.episode:
             return fixed_pace(round(1000 * search.episode), longest_ms)
-        return measured_pace(self.timing, longest_ms, len(self.members) > 1)
+        return measured_pace(self.timing, longest_ms, len(self.members) > 1, bool(self.services.names))
 
     @property
     def short_ms(self) -> int:
@@ -112,8 +119,11 @@ class Space:
     def _misfit(self, name: str) -> str:
         """Return why not even one fault of a variant fits; empty if it does."""
         choice, shortest_ms = self.choices[name], self.shortest_ms(name)
-        if len(self.members) < choice.variant.fewest_members:
-            return f"at least {choice.variant.fewest_members} members are needed"
+        fewest = 2 if choice.variant.is_pair and self.services.names else choice.variant.fewest_members
+        if len(self.members if choice.kind.may_take_down() else self._running) < fewest:
+            return f"at least {fewest} members are needed"
+        if not 0 < choice.variant.count(len(self.members)) <= len(self.nodes_for(name)):
+            return "too many nodes are kept from faults"
         for provider in self.providers:
             refusals = [row.refused.get(provider, "") for row in choice.kind.catalogue]
             if refusals and all(refusals):
@@ -278,7 +288,7 @@ class Space:
         """Return the keys of a fault's condition, except for its id, type, `nodes` and times."""
         variant, others = (
             self.choices[fault.variant].variant,
-            [n for n in self.members if n not in fault.nodes],
+            [n for n in self._running if n not in fault.nodes],
         )
         return {
             **variant.levels[fault.level],

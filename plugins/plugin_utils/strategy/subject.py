@@ -18,6 +18,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
 from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
+from ..plan.own_tests import tests_of
 from ..plan.warnings import scenario_warnings
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search
@@ -29,6 +30,8 @@ RATE = 150
 ENOUGH_OPERATIONS, ENOUGH_SHARE = 30, 0.1
 # The seconds that an answer is assumed to take.
 ANSWER_S = 0.02
+# The requests per second that a command is assumed to send.
+COMMAND_RATE = 16
 REPLACED = ("conditions", "duration", "time_scale")
 LEFT_OUT = ("steady_state", "abort_conditions", "recovery_window")
 REPLACED_IN_WORKLOAD = ("stages", "minimum_operations")
@@ -61,6 +64,8 @@ class Subject:
     def rate(self) -> float:
         """The operations per second; for users who wait for their answers, an estimate."""
         workload = self.parsed.workload
+        if workload.runs_commands:
+            return COMMAND_RATE
         return workload.rate or (workload.users or 1) / (workload.think_time + ANSWER_S)
 
     def scenario(
@@ -74,12 +79,13 @@ class Subject:
         """Return the scenario of one episode; `patience_s` raises time limits that the user left open."""
         planned = (workload.get("rate", self.rate) if self.draws_load else self.rate) * duration_ms / 1000
         enough = max(1, min(ENOUGH_OPERATIONS, int(ENOUGH_SHARE * planned)))
-        workload = {**workload, "minimum_operations": enough}
+        runs_commands = self.parsed.workload.runs_commands
+        workload = {**workload, **({} if runs_commands else {"minimum_operations": enough})}
         own = {"seed": seed, "duration": f"{duration_ms / 1000:.12g}s", "conditions": conditions}
         keys = {**self.keys, "workload": workload}
         if patience_s > PATIENCE_S:
             keys.setdefault("recovery_wait", f"{patience_s}s")
-            if (
+            if not runs_commands and (
                 "final_read_timeout"
                 not in all_workloads()[workload.get("type", self.parsed.workload.type)].ignores
             ):
@@ -90,6 +96,8 @@ class Subject:
 def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     """Return the subject of a scenario's name or file, or of a system's name; raises InputError."""
     name, data, source, workloads = _written(given, cluster)
+    if "workload" not in data and tests_of(short_name(str(data.get("system"))), cluster).has_load:
+        data = {**data, "workload": {"engine": "command"}}
     if is_open := _leaves_load_open(data.get("workload")):
         data = {**data, "workload": {**data["workload"], "rate": RATE}}
     shared = {
@@ -97,8 +105,13 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     }
     overrides = {"duration": "8760h", **({} if seed is None else {"seed": seed})}
     whole = parse_model(Scenario, shared | overrides, source)
-    criteria = _safety_criteria(data.get("success_criteria", {}))
+    if "workload" not in data:
+        raise source.refused(["workload: is required but missing"])
+    criteria = {} if whole.workload.runs_commands else {"data_consistency": 1.0}
+    criteria |= _safety_criteria(data.get("success_criteria", {}))
     shared |= {"workload": _steady_load(data["workload"], whole, source), "success_criteria": criteria}
+    if not criteria:
+        del shared["success_criteria"]
     parsed = parse_model(Scenario, shared | overrides, source)
     parsed._source = source
     compile_plan(name, parsed, cluster)
@@ -111,6 +124,8 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     notes += [f"The search replaces the scenario's {listed(replaced)}."] * bool(replaced)
     notes += [f"Episodes are too short for {listed(left_out)}: left out."] * bool(left_out)
     notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
+    if parsed.workload.runs_commands and (unsent := cluster.workloads[parsed.system]):
+        notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
     return Subject(name, keys, parsed, source, notes, warnings, workloads)
@@ -136,6 +151,8 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
         path = find_scenario(given)
     except InputError as error:
         system = short_name(given)
+        if tests_of(system, cluster).has_load:
+            return system, {"name": system, "system": system}, Source(system), []
         if not cluster.workloads.get(system):
             raise InputError(
                 [f"{error}; or a system of the cluster: {', '.join(cluster.workloads)}"]
@@ -171,15 +188,17 @@ def _unfit_words(system: str, cluster: ClusterView) -> str:
 
 def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:
     checks = {name for workload in all_workloads().values() for name in workload.criteria}
-    kept = {
+    return {
         name: value for name, value in given.items() if name in {"data_consistency", "log_errors", *checks}
     }
-    return {"data_consistency": 1.0, **kept}
 
 
 def _steady_load(given: Mapping[str, Any], scenario: Scenario, source: Source) -> dict[str, Any]:
     """Return a workload with the highest level of its stages; raises InputError."""
     workload = scenario.workload
+    kept = {name: value for name, value in given.items() if name not in REPLACED_IN_WORKLOAD}
+    if workload.runs_commands:
+        return kept
     if workload.engine != "testbed":
         raise source.refused(["workload.engine: given 'locust'; allowed: testbed, whose answers are checked"])
     if workload.find_limit:
@@ -187,5 +206,4 @@ def _steady_load(given: Mapping[str, Any], scenario: Scenario, source: Source) -
     key, peak = "users" if workload.closed else "rate", max(level for _at_s, level in workload.levels(0))
     if not peak:
         raise source.refused([f"workload.{key}: given 0; allowed: above 0, as a search needs load"])
-    kept = {name: value for name, value in given.items() if name not in REPLACED_IN_WORKLOAD}
     return kept | ({key: peak} if workload.stages else {})

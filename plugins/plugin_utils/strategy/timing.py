@@ -67,7 +67,11 @@ def observe(results: Results, records: RunRecords) -> Timing | None:
     early_s = sorted(_end_s(each) for each in answered if _end_s(each) < hit.from_s)[:ENOUGH_ANSWERS]
     failover_s = _new_leader_s(records.plan, records, hit) if planned.where else _held_up_s(records, hit)
     return Timing(
-        answers_s=_rounded(early_s[-1] * ENOUGH_ANSWERS / len(early_s) if early_s else None),
+        answers_s=_rounded(
+            early_s[-1] * ENOUGH_ANSWERS / len(early_s)
+            if early_s and not records.plan.runs_commands
+            else None
+        ),
         failover_s=_rounded(failover_s),
         restart_s=_rounded(_restart_s(records, answered, hit)),
     )

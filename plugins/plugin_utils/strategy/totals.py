@@ -39,6 +39,11 @@ class Totals(BaseModel):
     """The passed episodes whose chain had an earlier one that passed."""
     workloads: Counter[str] = Counter()
     """The judged episodes of each workload, if the search varies them."""
+    seen: Counter[str] = Counter()
+    """The episodes that have seen each named check; 0 for one that is only known to exist."""
+    services: Counter[str] = Counter()
+    connections: Counter[str] = Counter()
+    """For an application, the judged episodes with a fault on each service alone, and on each connection."""
 
     @property
     def chains(self) -> int:
@@ -51,6 +56,8 @@ class Totals(BaseModel):
         outcome, subject = episode.outcome, space.subject
         self.episodes += 1
         self.busy += outcome.busy
+        self.seen.update({name: int(is_seen) for name, is_seen in outcome.seen.items()})
+        self._count_targets(episode, space)
         if not episode.trial.searches:
             return
         if outcome.void == UNREACHED and episode.trial.purpose == "sweep":
@@ -78,6 +85,16 @@ class Totals(BaseModel):
         self.planted.update({each.violation: each.planted for each in outcome.caught})
         self.caught.update({each.violation: each.caught for each in outcome.caught})
 
+    def _count_targets(self, episode: Episode, space: Space) -> None:
+        faults = episode.plan.faults if episode.trial.searches and not episode.outcome.void else ()
+        for is_pair, counts in ((False, self.services), (True, self.connections)):
+            hit = {
+                space.services.name(each.nodes)
+                for each in faults
+                if space.choices[each.variant].variant.is_pair == is_pair
+            }
+            counts.update({name: int(name in hit) for name in space.services.targets(is_pair)})
+
     @model_validator(mode="after")
     def _sound(self) -> Totals:
         for name, counts in self:
@@ -97,4 +114,6 @@ class Totals(BaseModel):
 
     def __add__(self, other: Totals) -> Totals:
         sums = {name: value + getattr(other, name) for name, value in self if name != "void_reasons"}
+        for name in ("seen", "services", "connections"):  # a sum of counters drops their zeros
+            sums[name].update(dict.fromkeys([*getattr(self, name), *getattr(other, name)], 0))
         return Totals.model_construct(**sums, void_reasons=other.void_reasons | self.void_reasons)

@@ -1,107 +1,150 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""In a ring with 10 to 100 ms latency, foundation and mabeam on different nodes act as one system."""
+"""Applications with a command as their load: the example shop, and the real SDK of Antithesis."""
 
 from __future__ import annotations
 
+import importlib.metadata
+import json
+import shutil
+from pathlib import Path
+
 import pytest
-from services_lab import Services, fresh
-from support import HERE, ROOT, Lab, deployed, wait_until
+import yaml
+from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, write_image
+from ansible_collections.foundation.testbed.tests.support.shop_image import SHOP, write_shop_image
+from own_project import call, cluster
+from support import ROOT
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
+COMMANDS = ("first_a", "parallel_driver_a", "serial_driver_a", "anytime_a", "finally_a", "helper_a")
+SERIAL_SEED = 4  # chooses the serial driver, and with it the parallel one
 
-AGENT = ROOT / "roles/mabeam/files/mabeam_service/coordination/agent.py"
-COORDINATION, ECONOMICS, EVENTS = "/v1/coordination", "/v1/economics", "/v1/events"
+
+def edit(path, **keys):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(yaml.safe_dump((yaml.safe_load(path.read_text()) if path.exists() else {}) | keys))
+
+
+def run(folder, scenario, status=0):
+    """Return the results of a run, and those of its checks by name."""
+    call(folder, "run", scenario, status=status)
+    results = json.loads((folder / "runs/latest/results.json").read_text())
+    return results, {each["name"]: each for each in results["named_checks"]}
+
+
+def failed(checks):
+    return {name for name, each in checks.items() if each["verdict"] == "fail"}
+
+
+def test_the_shop_violates_its_checks_unless_it_is_corrected(tmp_path):
+    folder = shutil.copytree(SHOP, tmp_path / "shop", ignore=shutil.ignore_patterns("runs", "*.tar"))
+    write_shop_image(folder)
+    edit(folder / "inventories/shop/cluster.yml", testbed_id="shop1", subnet="10.82.61.0/24")
+    with cluster(folder, "shop"):
+        assert run(folder, "shop_corrected")[1]["a charge was retried"]["is_seen"]
+        edit(folder / "scenarios/shop_corrected.yml", options={}, excuse_starvation=False)
+        checks = run(folder, "shop_corrected", 10)[1]
+        assert failed(checks) == {"every order is charged", "no order is charged twice"}
+        assert "violated before any load" in run(folder, "shop_corrected", 11)[0]["reasons"][0]
 
 
 @pytest.fixture(scope="module")
-def applications(tmp_path_factory):
-    """The lab, made for this file and removed afterwards."""
-    lab = Lab(HERE / "inventory_applications", tmp_path_factory.mktemp("runs"))
-    with deployed(lab):
-        yield lab
+def counter(tmp_path_factory):
+    """A running project with a server, and a client that has test commands."""
+    folder = tmp_path_factory.mktemp("counter")
+    write_image(folder / "python.tar", debian_layers())
+    shutil.copytree(ROOT / "tests/integration/images/asserting", folder / "app")
+    for part in Path(importlib.metadata.distribution("antithesis").locate_file("")).glob("antithesis*"):
+        shutil.copytree(part, folder / "app" / part.name)
+    (folder / "main").mkdir()
+    for name in COMMANDS:
+        Path(folder, "main", name).write_text(
+            f"#!/bin/sh\nexec python3 /app/program.py {name.split('_')[0]}\n"
+        )
+        Path(folder, "main", name).chmod(0o755)
+    same = {
+        "image": "docker-archive:python.tar",
+        "user": "nobody",
+        "environment": {"BUG": "${COUNTER_BUG:-none}"},
+    }
+    app, commands = "./app:/app:ro", "./main:/opt/antithesis/test/v1/main:ro"
+    server = same | {"command": "python3 /app/program.py server", "volumes": [app]}
+    client = same | {"command": "sleep infinity", "volumes": [app, commands]}
+    edit(folder / "compose.yaml", services={"server": server, "client": client})
+    call(folder, "new", "counter", "--compose", "compose.yaml", "--load", "true")
+    bug = {"about": "a bug", "variable": "counter_bug", "type": "word", "words": ["none", "server", "client"]}
+    edit(folder / "roles/counter/system.yml", options={"bug": bug}, chain_episodes=False)
+    kill = {"type": "process", "action": "kill", "hold": True, "nodes": ["server"], "at": "5s", "for": "3s"}
+    edit(
+        folder / "scenarios/counter_killed.yml",
+        duration="10s",
+        conditions=[kill],
+        recovery_wait="6s",
+        excuse_starvation=False,
+    )
+    with cluster(folder, "counter"):
+        yield folder
 
 
-@pytest.fixture
-def foundation(applications):
-    """The node that runs only foundation."""
-    return Services(applications, "n1")
+def run_counter(folder, status, bug="none", seed=1, **system):
+    edit(folder / "roles/counter/system.yml", **{"load": None, "antithesis": False, "always": {}, **system})
+    edit(folder / "scenarios/counter_killed.yml", options={"bug": bug}, seed=seed)
+    return run(folder, "counter_killed", status)
 
 
-@pytest.fixture
-def mabeam(applications):
-    """The node that runs only mabeam."""
-    return Services(applications, "n2")
+def test_test_commands_keep_their_rules_and_correct_assertions_pass(counter):
+    checks = run_counter(counter, 0, seed=SERIAL_SEED, antithesis="client")[1]
+    assert {name for name, each in checks.items() if each["is_seen"]} == {
+        *(f"main/{name} exits with 0" for name in COMMANDS[:-1]),
+        "the server is sane", "the client is sane", "the server has restarted", "first has run",
+        "a request has failed",
+    }  # fmt: skip
 
 
-@pytest.fixture
-def both(applications):
-    """The node that runs both."""
-    return Services(applications, "n3")
+def test_an_assertion_of_a_server_fails_the_run_although_the_server_is_killed_afterwards(counter):
+    checks = run_counter(counter, 10, "server", antithesis="client")[1]
+    assert failed(checks) == {"the server is sane"}
+    assert '"count": 3' in checks["the server is sane"]["output"]
 
 
-def test_a_name_registered_on_one_node_is_found_on_another(foundation, both):
-    """The other node finds the owner at once, and soon in its own view too."""
-    path = f"/v1/registry/names/{fresh('name')}"
-    assert foundation.ask("PUT", path, {"owner": "one"}, service="foundation").status == 201
-    assert both.ask("GET", path, service="foundation").body["owner"] == "one"
-    wait_until(
-        lambda: both.ask("GET", f"{path}?consistency=local", service="foundation").status == 200,
-        "the other node's own view",
-    )  # fmt: skip
+def test_the_assertions_and_the_status_of_test_commands_fail_the_run(counter):
+    checks = run_counter(counter, 10, "client", antithesis="client")[1]
+    assert failed(checks) == {"the client is sane", "main/finally_a exits with 0"}
 
 
-def test_an_event_reaches_a_subscriber_on_another_node(foundation, both):
-    watch, topic = f"{EVENTS}/subscriptions/{fresh('watch')}", f"test.{fresh('topic')}"
-    wanted = {"subscriber": "test", "pattern": topic}
-    assert both.ask("PUT", watch, wanted, service="foundation").status == 201
-    published = foundation.ask("POST", EVENTS, {"topic": topic, "payload": {"n": 1}}, service="foundation")
-    assert published.status == 201, published
-    events = both.ask("GET", f"{watch}/events?wait_s=20", service="foundation").body["events"]
-    assert [event["payload"] for event in events] == [{"n": 1}]
+def test_checks_that_cannot_ask_during_a_fault_pass_under_an_endless_load(counter):
+    always = {
+        "a": {"http": "http://server/"},
+        "b": "curl -fsS server",
+        "c": {"in": "server", "command": "sleep 2"},
+    }
+    checks = run_counter(
+        counter,
+        0,
+        load={
+            "command": "timeout 99 sh -c 'while :; do curl -s server; sleep 0.1; done' | cat",
+            "endless": True,
+        },
+        always=always,
+    )[1]
+    assert [each["is_seen"] for each in checks.values()] == [True] * 3
 
 
-def test_agents_on_three_nodes_coordinate(applications, foundation, mabeam, both):
-    """The group must complete; the agent on the node without mabeam uses another node's service."""
-    service = f"http://{applications.variables('n2')['ansible_host']}:4200"
-    names = [fresh("a") for _ in range(3)]
-    try:
-        run = f"systemd-run --quiet --collect --unit=agent-{names[0]} python3 /run/agent.py {names[0]}"
-        applications.on("n1", f"cat > /run/agent.py && {run} --url {service}", stdin=AGENT.read_text())
-        mabeam.start_agents(names[1])
-        both.start_agents(names[2])
-        for name in names:
-            own_member = f"{COORDINATION}/agents/{name}"
-            wait_until(lambda own_member=own_member: both.ask("GET", own_member).status == 200, name)
-        group = mabeam.ask("POST", f"{COORDINATION}/groups", {"agents": names, "steps": 3})
-        assert group.status == 201, group
-        path = f"{COORDINATION}/groups/{group.body['id']}"
-        wait_until(lambda: both.ask("GET", path).body["state"] == "completed", "the group to complete")
-    finally:
-        for node in (foundation, mabeam, both):
-            node.stop_agents()
+def test_a_command_that_sends_nothing_is_no_load(counter):
+    assert "sent nothing" in run_counter(counter, 11, load="sleep 1")[0]["reasons"][0]
 
 
-def test_an_auction_takes_a_bid_that_another_node_is_given(foundation, mabeam, both):
-    """The bid is accepted, and mabeam's events reach subscribers on the node without mabeam."""
-    watch = f"{EVENTS}/subscriptions/{fresh('watch')}"
-    wanted = {"subscriber": "test", "pattern": "economics.#"}
-    assert foundation.ask("PUT", watch, wanted, service="foundation").status == 201
-    seller, bidder = fresh("seller"), fresh("bidder")
-    for account in (seller, bidder):
-        assert mabeam.ask("PUT", f"{ECONOMICS}/accounts/{account}", {"deposit": 100}).status == 201
-    created = mabeam.ask("POST", f"{ECONOMICS}/auctions", {"title": "a lamp", "seller": seller})
-    assert created.status == 201, created
-    path = f"{ECONOMICS}/auctions/{created.body['auction']}"
-    bid = both.ask("POST", f"{path}/bids", {"bidder": bidder, "amount": 40})
-    assert bid.status == 201, bid
-    assert mabeam.ask("GET", path).body["highest"]["bidder"] == bidder
-    answer = wait_until(
-        lambda: [
-            event
-            for event in foundation.ask("GET", f"{watch}/events", service="foundation").body["events"]
-            if event["payload"].get("auction_id") == created.body["auction"]
-        ],
-        "what mabeam did",
-    )  # fmt: skip
-    assert answer[0]["topic"] == "economics.auction.created"
+def test_a_command_that_never_ends_has_not_succeeded(counter):
+    load = "while :; do curl -s server; sleep 0.1; done"
+    assert "`endless: true`" in run_counter(counter, 11, load=load)[0]["reasons"][0]
+
+
+def test_a_suite_that_fails_in_each_run_of_the_load_passes_if_it_succeeds_afterwards(counter):
+    load = "test ${TESTBED_ID#*-} != 0 || timeout 11 sh -c 'while sleep 0.2; do curl -s server; done'"
+    assert run_counter(counter, 0, load=load)[0]["load"]["ok"] == 1
+
+
+def test_a_command_that_does_not_work_again_fails_the_run(counter):
+    load = "test ! -e /tmp/broken && curl -fsS server || ! touch /tmp/broken"
+    assert [each["kind"] for each in run_counter(counter, 10, load=load)[0]["recovery"]] == ["load fails"]

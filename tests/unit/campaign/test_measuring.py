@@ -118,12 +118,13 @@ def observed(answers, leaders=None):
         for node in ("n1", "n2", "n3")
     ]  # fmt: skip
     samples = [{"node": node, "t_s": at_s, "leader": True} for node, at_s in leaders or ()]
-    plan = SimpleNamespace(faults=[SimpleNamespace(where=leaders)], load=[])
+    plan = SimpleNamespace(runs_commands=False, faults=[SimpleNamespace(where=leaders)], load=[])
     fault = SimpleNamespace(
         proved=True, window=lambda _planned: (2, 6), evidence=SimpleNamespace(nodes=["n1"])
     )
     return observe(
-        SimpleNamespace(faults=[fault]), SimpleNamespace(plan=plan, operations=operations, samples=samples)
+        SimpleNamespace(faults=[fault]),
+        SimpleNamespace(plan=plan, operations=operations, samples=samples),
     )
 
 

@@ -3,8 +3,8 @@
 """The campaigns, shards and findings of every release open, merge, regress and resume.
 
 `campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0;
-`format-3.tar.xz` by 27741fa5, release 0.9.0; `format-4.tar.xz` by 5bec9cf5, release 0.10.0. Only the shards
-of the first have certified findings.
+`format-3.tar.xz` by 27741fa5, release 0.9.0; `format-4.tar.xz` by 5bec9cf5, release 0.10.0;
+`format-5.tar.xz` by be270c31, release 0.12.0. Only the shards of the first have certified findings.
 """
 
 from __future__ import annotations

@@ -1,0 +1,98 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""This host's part of the named checks: during a run, and when the controller asks before and after it."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import threading
+from collections.abc import Iterable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from ..checks import templates
+from ..checks.asking import Check, ask
+from ..checks.assertions import SHARED, Output
+from ..checks.sighting import EVENT, EVENTUALLY, FOUND, Sighting
+from ..checks.traffic import Traffic
+from ..linux.files import sync
+from ..oci.installed import ASSERTIONS
+from .ledger import Ledger
+from .lock import require_unlocked
+
+LOOK_S, FIRST_PAUSE_S = 0.2, 1.0
+MOST_NOTED = 2000
+Part = Mapping[str, Any]
+"""The `checks` of a host's program; `plan/programs.py` makes it."""
+
+
+class Notes:
+    """Writes the first sighting of each result of each check to the ledger."""
+
+    def __init__(self, ledger: Ledger):
+        self._ledger, self._noted = ledger, set[tuple[str, ...]]()
+
+    def add(self, sightings: Iterable[Sighting]) -> None:
+        """Take sightings. What was found must survive a power cut."""
+        for each in sightings:
+            if each[:3] not in self._noted and len(self._noted) < MOST_NOTED * (1 + (each.result == FOUND)):
+                self._noted.add(each[:3])
+                self._ledger.write(EVENT, **each._asdict())
+                if each.result == FOUND:
+                    with contextlib.suppress(OSError):
+                        sync(self._ledger.path)
+
+
+async def watch(part: Part, ledger: Ledger, duration_s: float) -> None:
+    """Ask the checks, read the assertions and note the connections, until the load ends."""
+    notes, over = Notes(ledger), threading.Event()
+    loop, checks = asyncio.get_running_loop(), [each for each in part["asked"] if each["rule"] != EVENTUALLY]
+    await ledger.clock.until(0)
+    work = [loop.run_in_executor(None, _keep_asking, each, part, notes, over) for each in checks]
+    work.append(loop.run_in_executor(None, _keep_looking, part, ledger, notes, over))
+    try:
+        await ledger.clock.until(duration_s)
+    finally:
+        over.set()
+    for error in filter(None, await asyncio.gather(*work, return_exceptions=True)):
+        ledger.write("error", message=f"its checks have failed: {type(error).__name__}: {error}")
+
+
+def _keep_asking(check: Check, part: Part, notes: Notes, over: threading.Event) -> None:
+    pause_s = min(check["every_s"], FIRST_PAUSE_S)
+    while not over.wait(pause_s):
+        pause_s = check["every_s"]
+        sighting = ask(check, part["system"], part["variables"], over.is_set)
+        if sighting.result == FOUND or not over.is_set():
+            notes.add([sighting])
+        if sighting.result == FOUND:
+            return
+
+
+def _keep_looking(part: Part, ledger: Ledger, notes: Notes, over: threading.Event) -> None:
+    output, known = Output(ASSERTIONS / SHARED), {ledger.node}
+    with contextlib.closing(Traffic(part["nodes"])) as traffic:
+        while not over.wait(LOOK_S):
+            notes.add(output.read() if part["assertions"] else ())
+            for peer in sorted(traffic.receivers() - known):
+                known.add(peer)
+                ledger.write("connection", to=peer)
+
+
+def ask_checks(check: bool, part: Part, test_commands: Sequence[str] = ()) -> dict[str, Any]:
+    """Run test commands, ask each check once and read the assertions; also list the image's test commands."""
+    require_unlocked()
+    system, variables, sightings, unfinished = part["system"], part["variables"], [], ""
+    for command in test_commands:
+        ended, own = templates.run_command(command, system, variables, templates.LONGEST_S)
+        sightings += own
+        unfinished = ended.words if ended.status is None else unfinished
+    with ThreadPoolExecutor() as pool:
+        sightings += pool.map(lambda each: ask(each, system, variables), part["asked"])
+    sightings += Output(ASSERTIONS / SHARED).read() if part["assertions"] else ()
+    return {
+        "sightings": [each._asdict() for each in sightings],
+        "test_commands": list(templates.find_commands()) if part["assertions"] else [],
+        "unfinished": unfinished,
+    }

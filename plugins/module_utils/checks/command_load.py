@@ -1,0 +1,181 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A load generator whose users run commands, again and again. Each run of a command is one operation."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import itertools
+import random
+import signal
+import time
+from collections.abc import Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, Callable, Optional
+
+from ..linux.files import write_json
+from ..load.final import NOTHING
+from ..load.recorder import Recorder, Tally, summary
+from ..load.schedule import NS
+from ..run_clock import RunClock
+from . import templates
+from .executing import STOPPED, Ended, execute
+from .sighting import Sighting
+from .traffic import Traffic
+
+RUN = "run"
+"""The operation of the system's own `load`; a test command has its own name."""
+ENDING_S = 3.0
+"""Seconds after the end at which an endless command is stopped."""
+# The least seconds from a user's start of a command to the next, and between two looks at the traffic.
+PERIOD_S, LOOK_S = 0.1, 0.2
+# The seconds between two `anytime_` commands, and for which parallel drivers run between serial ones.
+TURN_S = 1.0
+
+
+class CommandLoad:
+    """`load` is the generator's part of the plan, and `checks` that of its host."""
+
+    def __init__(
+        self,
+        load: Mapping[str, Any],
+        checks: Mapping[str, Any],
+        clock: RunClock,
+        folder: Path,
+        note: Callable[[Iterable[Sighting]], None],
+    ):
+        self._load, self._checks, self._clock, self._folder, self._note = load, checks, clock, folder, note
+        self._recorder = Recorder(str(folder), load["generator"], clock.start_wall_ns, ())
+        self._tally, self._numbers, self._dice = Tally(), itertools.count(), random.Random(load["seed"])
+        self._users, self._end_s = int(load["levels"][0][1]) // load["generators"], load["duration_s"]
+        self._wait_s, self._is_endless = checks["recovery_wait_s"], load.get("endless", False)
+        self._stop_s, self._phase = self._end_s + (ENDING_S if self._is_endless else self._wait_s), "main"
+        self._sent_s: list[float] = []
+        self._successes: list[tuple[float, float]] = []
+        """When each command that succeeded by itself began, and how long it took."""
+
+    async def run(self) -> int:
+        """Send the load and write its summary; returns the exit status."""
+        loop = asyncio.get_running_loop()
+        loop.set_default_executor(ThreadPoolExecutor(self._users + 1))
+        loop.add_signal_handler(signal.SIGTERM, self._abandon)
+        await self._clock.until(0)
+        watching = asyncio.ensure_future(self._watch())
+        own = {}
+        if self._load["command"]:
+            await self._side_by_side([RUN], self._end_s)
+            own["rerun"] = await self._rerun()
+        else:
+            await self._run_test_commands(self._checks["test_commands"])
+        watching.cancel()
+        finished = self._phase != "stopped"
+        self._phase = "done" if finished else self._phase
+        self._recorder.close()
+        name, tally, written = self._load["generator"], self._tally, self._recorder.written
+        report = summary(name, tally.sent, tally, time.process_time(), NOTHING, finished, written)
+        write_json(self._folder / f"load.{name}.json", {**report, **own, "sent_s": self._sent_s})
+        self._progress()
+        return int(not finished)
+
+    def _abandon(self) -> None:
+        self._phase, self._end_s, self._stop_s = "stopped", 0.0, 0.0
+
+    async def _rerun(self) -> Optional[dict[str, Any]]:
+        """Return whether the command succeeds after the faults; None if that cannot be told."""
+        if any(began_s >= self._checks["calm_from_s"] for began_s, _took_s in self._successes):
+            return {"error": ""}
+        is_slow = min((took_s for _began_s, took_s in self._successes), default=0.0) > self._wait_s / 3
+        if self._phase == "stopped" or self._is_endless or is_slow:
+            return None
+        self._stop_s, error = self._clock.now_s() + self._wait_s, ""
+        if not self._successes:  # a suite of tests may have met a fault in each of its runs
+            return {"error": ""} if (await self._run(RUN, 0)).status == 0 else None
+        while self._clock.now_s() < self._stop_s:
+            ended = await self._run(RUN, 0, "final", self._wait_s / 2)
+            if ended.status == 0:
+                return {"error": ""}
+            error = error if error and ended.cause == STOPPED else ended.words
+            await asyncio.sleep(PERIOD_S)
+        return {"error": error}
+
+    async def _run_test_commands(self, chosen: list[list[str]]) -> None:
+        """Run this node's share of the `chosen` commands. Only `eventually_` cuts drivers short."""
+
+        def having(prefix: str) -> list[str]:
+            return [name for name in own if templates.prefix_of(name) == prefix]
+
+        own = [name for node, name in chosen if node == self._load["host"]]
+        may_complete = all(templates.prefix_of(name) != templates.EVENTUALLY for _node, name in chosen)
+        self._stop_s = self._end_s + templates.LONGEST_S * may_complete
+        anytime = self._repeat(having(templates.ANYTIME), self._users, self._end_s, TURN_S)
+        await asyncio.gather(anytime, self._drive(*map(having, templates.DRIVERS)))
+        await self._clock.until(self._end_s)
+
+    async def _drive(self, parallel: list[str], serial: list[str], singleton: list[str]) -> None:
+        for name in singleton:
+            await self._run(name, 0)
+        while serial and self._clock.now_s() < self._end_s:
+            await self._repeat(serial, 0, self._clock.now_s() + PERIOD_S)
+            await self._side_by_side(parallel, self._clock.now_s() + TURN_S)
+        await self._side_by_side(parallel, self._end_s)
+
+    async def _side_by_side(self, names: list[str], until_s: float) -> None:
+        await asyncio.gather(*(self._repeat(names, user, until_s) for user in range(self._users)))
+
+    async def _repeat(self, names: list[str], user: int, until_s: float, period_s: float = PERIOD_S) -> None:
+        while names and (began_s := self._clock.now_s()) < min(until_s, self._end_s):
+            await self._run(self._dice.choice(names), user)
+            next_s = max(began_s + period_s, self._clock.now_s() + self._load["think_time_s"])
+            await self._clock.until(min(next_s, until_s, self._end_s))
+
+    async def _run(self, name: str, user: int, phase: str = "main", timeout_s: float = 0.0) -> Ended:
+        number, began_s = next(self._numbers), self._clock.now_s()
+        due_s = min(began_s, self._load["duration_s"] - 0.001)  # the measures leave out what is due later
+
+        def record(kind: str, error: Optional[str] = None) -> None:
+            head, now_ns = (number, round(due_s * NS), "command", name), round(self._clock.now_s() * NS)
+            process = number * self._load["generators"] + self._load["index"]
+            self._recorder.line(kind, head, process, name, None, now_ns, None, error, phase)
+            self._recorder.flush()
+
+        record("invoke")
+        self._tally.sent += phase == "main"
+        variables = {"TESTBED_USER": str(user), "TESTBED_ID": f"{self._checks['unique']}-{number}"}
+        timeout_s = min(timeout_s or float("inf"), self._load["operation_timeout_s"])
+        ended = await asyncio.to_thread(self._execute, name, variables, timeout_s)
+        took_s = self._clock.now_s() - began_s
+        self._successes += [(began_s, took_s)] * (ended.status == 0)
+        is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or name != RUN))
+        record("ok") if is_ok else record("info", ended.words)
+        if phase == "main":
+            self._tally.complete("ok" if is_ok else "info", is_ok, None, took_s)
+        return ended
+
+    def _execute(self, name: str, own: Mapping[str, str], timeout_s: float) -> Ended:
+        def stop() -> bool:
+            may_finish = templates.prefix_of(name) == templates.ANYTIME and self._phase != "stopped"
+            return bool(
+                self._clock.now_s() >= (self._end_s + templates.LONGEST_S if may_finish else self._stop_s)
+            )
+
+        system, variables = self._load["system"], {**self._checks["variables"], **own}
+        if name == RUN:
+            return execute(system, self._load["command"], variables, timeout_s, stop)
+        ended, sightings = templates.run_command(name, system, variables, timeout_s, stop)
+        self._note(sightings)
+        return ended
+
+    async def _watch(self) -> None:
+        """Note when this host sends anything to the system, and report the progress once a second."""
+        with contextlib.closing(Traffic(self._checks["nodes"])) as traffic:
+            for look in itertools.count(1):
+                await self._clock.until(look * LOOK_S)
+                self._sent_s += [round(self._clock.now_s(), 1)] * bool(traffic.receivers())
+                if look % round(1 / LOOK_S) == 0:
+                    self._progress()
+
+    def _progress(self) -> None:
+        progress = self._tally.progress(self._clock.now_s(), self._phase)
+        write_json(self._folder / f"progress.{self._load['generator']}.json", progress)

@@ -1,0 +1,151 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run a user's command within limits: in this node's container if it has one, or else on the host."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import selectors
+import signal
+import subprocess
+import tempfile
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Callable, NamedTuple, Optional
+
+from ..load.client_variables import without_values
+from ..oci.entering import exec_words
+from ..oci.installed import main_process, spec_of
+from ..paths import AGENT
+from ..workload import COLLECTION
+from .sighting import MOST_OUTPUT
+
+MOST_COMMANDS = 64
+"""The most users of a load on one host."""
+POLL_S = 0.05
+# Seconds from SIGTERM to SIGKILL.
+GRACE_S = 2.0
+STOPPED, NOT_STARTED = "it was stopped at the end", "it could not be started"
+Stop = Callable[[], bool]
+
+
+class Ended(NamedTuple):
+    """How a command has ended. Without a `status`, `cause` says why it did not end by itself."""
+
+    status: Optional[int]
+    output: str = ""
+    errors: str = ""
+    lines: int = 0
+    cause: str = ""
+
+    @property
+    def words(self) -> str:
+        """The cause or the status, with the last line that the command wrote."""
+        last = (self.errors.strip() or self.output.strip()).rpartition("\n")[2][-200:]
+        return (self.cause or f"exit status {self.status}") + f": {last}" * bool(last)
+
+
+class _Kept:
+    """The start and the end of a stream, and the number of its lines."""
+
+    def __init__(self) -> None:
+        self._data, self.lines = b"", 0
+
+    def add(self, piece: bytes) -> None:
+        self._data, half = self._data + piece, MOST_OUTPUT // 2
+        self.lines += piece.count(b"\n")
+        if len(self._data) > MOST_OUTPUT:
+            self._data = self._data[: half - 5] + b"\n...\n" + self._data[-half:]
+
+    @property
+    def text(self) -> str:
+        return str(without_values(self._data.decode(errors="replace")))
+
+
+def execute(
+    system: str, command: Sequence[str], variables: Mapping[str, str], timeout_s: float, stop: Stop = bool
+) -> Ended:
+    """Run a command until it ends, its time is up, or `stop` returns true. What it has started ends too."""
+    is_inside, container = bool(spec_of(system)), main_process()
+    if is_inside and not container:
+        return Ended(None, cause="its container is not running")
+    try:
+        with tempfile.TemporaryDirectory(dir="/run", prefix="testbed-command-") as folder:
+            pid_file = Path(folder, "pid")
+            words = (
+                _inside(command, variables, pid_file) if is_inside else _on_host(system, command, variables)
+            )
+            ended = _run(words, pid_file, timeout_s, stop)
+            if is_inside and not pid_file.exists():
+                ended = ended._replace(status=None, cause=ended.cause or NOT_STARTED)
+    except OSError as error:
+        return Ended(None, cause=NOT_STARTED, errors=str(error))
+    if container and ended.status != 0 and _has_died(container.pid):
+        return ended._replace(status=None, cause="its container has stopped")
+    return ended
+
+
+def _has_died(pid: int) -> bool:
+    """Return whether a process has ended, or has given up its memory on the way there."""
+    with contextlib.suppress(OSError):
+        return Path(f"/proc/{pid}/statm").read_bytes().startswith(b"0 ")
+    return True
+
+
+def _inside(command: Sequence[str], variables: Mapping[str, str], pid_file: Path) -> list[str]:
+    return exec_words(command, variables, pid_file.with_name("process.json"), f"--pid-file={pid_file}")
+
+
+def _on_host(system: str, command: Sequence[str], variables: Mapping[str, str]) -> list[str]:
+    folder = AGENT.joinpath(*COLLECTION.split("."), "roles", system, "files")
+    return ["env", f"--chdir={folder}", "HOME=/root", *map("=".join, variables.items()), *command]
+
+
+def _run(words: Sequence[str], pid_file: Path, timeout_s: float, stop: Stop) -> Ended:
+    # `timeout` ends the command if this process dies; `nice` takes the agent's priority from it.
+    guard = [
+        "nice",
+        f"--adjustment={max(-os.nice(0), 0)}",
+        "timeout",
+        "-k1",
+        f"{timeout_s + 2 * GRACE_S:.3f}",
+    ]
+    output, errors, deadline_s, cause = _Kept(), _Kept(), time.monotonic() + timeout_s, ""
+    with (
+        subprocess.Popen(
+            [*guard, *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+            start_new_session=True,
+        )
+    ) as process, selectors.DefaultSelector() as streams:  # fmt: skip
+        for stream, kept in ((process.stdout, output), (process.stderr, errors)):
+            streams.register(stream or 0, selectors.EVENT_READ, kept)
+        while process.poll() is None and not (cause and time.monotonic() > deadline_s):
+            if not cause and (stop() or time.monotonic() > deadline_s):
+                cause = STOPPED if stop() else f"it took more than {timeout_s:g} s"
+                deadline_s = time.monotonic() + GRACE_S
+                _signal(process.pid, pid_file, signal.SIGTERM)
+            _read(streams, POLL_S if streams.get_map() else POLL_S / 10)
+        _signal(process.pid, pid_file, signal.SIGKILL)
+        _read(streams, 0)
+    return Ended(None if cause else process.returncode, output.text, errors.text, output.lines, cause)
+
+
+def _read(streams: selectors.BaseSelector, wait_s: float) -> None:
+    for key, _events in streams.select(wait_s):
+        if piece := os.read(key.fd, 2**16):
+            key.data.add(piece)
+        else:
+            streams.unregister(key.fileobj)
+
+
+def _signal(own: int, pid_file: Path, number: int) -> None:
+    """Signal every process in a command's session. In a container, that is not the session of crun."""
+    sessions = {own}
+    with contextlib.suppress(OSError, ValueError):
+        sessions = {int(pid_file.read_text(encoding="ascii")), *[own] * (number == signal.SIGKILL)}
+    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):  # noqa: PTH208
+        with contextlib.suppress(OSError):
+            if os.getsid(pid) in sessions and (pid != own or number == signal.SIGKILL):
+                os.kill(pid, number)

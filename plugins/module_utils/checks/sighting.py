@@ -1,0 +1,25 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a check has seen. Queries, requests, commands, log lines and assertions all end up in this form."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+ALWAYS, EVENTUALLY, SOMETIMES = RULES = "always", "eventually", "sometimes"
+FOUND, NOTHING, UNABLE, UNREACHED = "found", "nothing", "unable", "unreached"
+"""A check has found a violation, or what must `sometimes` be seen; or nothing; or it could not ask; or it is
+only known to exist."""
+EVENT = "sighting"
+"""The event in the ledger."""
+MOST_OUTPUT = 2000
+
+
+class Sighting(NamedTuple):
+    """One result of a check; `size` is the number of rows, entries or lines that it has found."""
+
+    name: str
+    rule: str
+    result: str
+    output: str = ""
+    size: int = 0

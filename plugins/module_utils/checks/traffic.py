@@ -1,0 +1,51 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Notice to which nodes this host sends requests or answers. A packet socket leaves nothing behind."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import struct
+from collections.abc import Mapping
+
+from ..paths import EXPORTER_PORT, PROMETHEUS_PORT, ROUTER_PORT
+
+# Traffic on these ports is the testbed's own: ssh, the clock, monitoring and routing.
+OWN_PORTS = frozenset({22, 123, EXPORTER_PORT, ROUTER_PORT, PROMETHEUS_PORT})
+ALL_PROTOCOLS, IPV4 = 0x0003, 0x0800
+SYN_OR_PUSH = 0x0A
+# The bytes that are read of each packet, and the most packets in one look; the kernel drops the rest.
+HEAD_BYTES, MOST_PACKETS = 80, 400
+
+
+def receiver(packet: bytes) -> str:
+    """Return the destination of an IPv4 packet that opens a connection or carries data; else empty. Pure."""
+    start = 4 * (packet[0] & 0xF) if len(packet) >= 20 else len(packet)
+    if len(packet) < start + 8 or OWN_PORTS.intersection(struct.unpack_from("!HH", packet, start)):
+        return ""
+    has_data = packet[9] == socket.IPPROTO_TCP and sum(packet[start + 13 : start + 14]) & SYN_OR_PUSH
+    return socket.inet_ntoa(packet[16:20]) if has_data or packet[9] == socket.IPPROTO_UDP else ""
+
+
+class Traffic:
+    """Watches for packets to `nodes`, by their addresses, except on the ports of the testbed itself."""
+
+    def __init__(self, nodes: Mapping[str, str]):
+        self._nodes = nodes
+        kind = socket.SOCK_DGRAM | socket.SOCK_NONBLOCK
+        self._socket = socket.socket(socket.AF_PACKET, kind, socket.htons(ALL_PROTOCOLS))
+
+    def receivers(self) -> set[str]:
+        """Return the nodes that this host has sent to since the last call."""
+        addresses = set()
+        with contextlib.suppress(OSError):
+            for _packet in range(MOST_PACKETS):
+                packet, (_device, protocol, direction, *_link) = self._socket.recvfrom(HEAD_BYTES)
+                if (protocol, direction) == (IPV4, socket.PACKET_OUTGOING):
+                    addresses.add(receiver(packet))
+        return {self._nodes[address] for address in addresses & self._nodes.keys()}
+
+    def close(self) -> None:
+        """Stop watching."""
+        self._socket.close()

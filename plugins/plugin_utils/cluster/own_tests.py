@@ -1,0 +1,177 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The keys of `system.yml` with which users bring their own load and checks (docs/applications.md)."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Iterator
+from typing import Annotated, Any
+
+from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, model_validator
+
+from ...module_utils.checks.executing import MOST_COMMANDS
+from ...module_utils.checks.sighting import EVENTUALLY, RULES, SOMETIMES
+from ...module_utils.values import flag, quoted, text
+from ..inputs.fields import Duration, RegularExpression, one_of
+from ..inputs.hand_written import HandWritten, as_declared
+from ..inputs.printable import printable
+from ..inputs.validation import Mistakes, Source, as_duration
+
+MOST_CHECKS, LONGEST_S = 20, 300.0
+URL = re.compile(
+    r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
+)
+ONLY_WITH = {
+    "database": ("sql",), "user": ("sql",), "violated_status": ("command", "http"),
+    "in_": ("command", "sql", "log"), **dict.fromkeys(("every", "timeout"), ("command", "sql", "http")),
+}  # fmt: skip
+
+
+def _arguments(given: Any) -> Any:
+    """Return a command as its arguments; a text needs a shell, as in a health check of Compose."""
+    if (
+        not given
+        or any("\0" in str(each) for each in (given if isinstance(given, list) else [given]))
+        or not str(given).strip()
+    ):
+        raise ValueError(f"given {quoted(given)}; allowed: a shell command, or a list of arguments")
+    if isinstance(given, list):
+        return [str(each) if type(each) in (int, float) else each for each in given]
+    return ["/bin/sh", "-c", given] if isinstance(given, str) else given
+
+
+def _url(given: str) -> str:
+    if not (match := URL.fullmatch(given.strip())) or not 0 < int(match["port"] or 80) < 2**16:
+        raise ValueError(f"given {quoted(given)}; allowed: a URL such as http://SERVICE:8080/path")
+    return match[0]
+
+
+def _bounded(seconds: float) -> float:
+    if not 0.1 <= seconds <= LONGEST_S:
+        raise ValueError(f"given {as_duration(seconds)}; allowed: from 100ms to 5m")
+    return seconds
+
+
+def _services(given: Any) -> Any:
+    with contextlib.suppress(ValueError):
+        return [] if flag(given) else None
+    return as_declared(given, list[str])
+
+
+def _long_form(given: Any) -> Any:
+    return {"command": given} if isinstance(given, (str, list)) else given
+
+
+# `| None` keeps HandWritten from taking a text for a list of one word.
+Command = Annotated[list[str] | None, BeforeValidator(_arguments)]
+Time = Annotated[Duration, AfterValidator(_bounded)]
+CheckName = Annotated[
+    str,
+    BeforeValidator(text(r"\S[^\x00-\x1f]{0,99}", "a name of at most 100 characters")),
+    AfterValidator(lambda name: printable(name)),
+]
+Where = Annotated[list[str], Field(alias="in", min_length=1)]
+
+
+class Check(HandWritten):
+    """A command, a query, a request or a log pattern that lists what it finds."""
+
+    command: Command = None
+    sql: Annotated[str, Field(pattern=r"^[^\x00]*\w[^\x00]*$")] | None = None
+    http: Annotated[str, AfterValidator(_url)] | None = None
+    log: RegularExpression | None = None
+    in_: Where = Field(default=[])
+    database: str = ""
+    user: str = ""
+    violated_status: int = 0
+    every: Time = 1.0
+    timeout: Time = 5.0
+    within: Time = 30.0
+
+    @model_validator(mode="after")
+    def _sound(self) -> Check:
+        kind = one_of(self, ("command", "sql", "http", "log"))
+        for key, kinds in ONLY_WITH.items():
+            if key in self.model_fields_set and kind not in kinds:
+                raise ValueError(f"{key.rstrip('_')}: given with {kind}; allowed: with {' or '.join(kinds)}")
+        if self.sql and not self.in_:
+            raise ValueError("in: is required but missing; it names the database's service or node")
+        least, most = (300, 599) if self.http else (1, 123)
+        if "violated_status" in self.model_fields_set and not least <= self.violated_status <= most:
+            raise ValueError(
+                f"violated_status: given {self.violated_status}; allowed: from {least} to {most}"
+            )
+        return self
+
+    def misfits(self, rule: str) -> Iterator[str]:
+        """Yield a problem for each key that has no meaning under a rule."""
+        allowed = {"log": {SOMETIMES}, "within": {EVENTUALLY}, "violated_status": {*RULES} - {SOMETIMES}}
+        for key in sorted(self.model_fields_set & allowed.keys()):
+            if rule not in allowed[key]:
+                yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(allowed[key]))}"
+
+
+class OwnLoad(HandWritten):
+    """A command that each of some users runs again and again."""
+
+    command: Command
+    in_: Where = Field(default=[])
+    users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
+    endless: bool = False
+
+
+Checks = Annotated[
+    dict[CheckName, Annotated[Check, BeforeValidator(_long_form)]], Field(max_length=MOST_CHECKS)
+]
+
+
+class OwnTests(HandWritten):
+    """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
+
+    load: Annotated[OwnLoad, BeforeValidator(_long_form)] | None = None
+    always: Checks = Field(default={})
+    eventually: Checks = Field(default={})
+    sometimes: Checks = Field(default={})
+    antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
+    no_faults_on: list[str] = Field(default=[])
+
+    _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
+
+    @property
+    def source(self) -> Source:
+        """The file, for errors."""
+        return self._source
+
+    @property
+    def checks(self) -> list[tuple[str, str, Check]]:
+        """Each check with its rule and its name."""
+        return [(rule, name, check) for rule in RULES for name, check in getattr(self, rule).items()]
+
+    @property
+    def observer_commands(self) -> dict[str, list[str]]:
+        """The commands that name no service or node, by their keys."""
+        every: dict[str, Check | OwnLoad | None] = {
+            f"{rule}.{name}": each for rule, name, each in self.checks
+        }
+        every["load"] = self.load
+        return {key: each.command for key, each in every.items() if each and each.command and not each.in_}
+
+    @property
+    def has_load(self) -> bool:
+        """Whether the system can be tested without a client."""
+        return bool(self.load or self.antithesis)
+
+    @model_validator(mode="after")
+    def _sound_tests(self) -> OwnTests:
+        problems, rules = [], dict[str, str]()
+        for rule, name, check in self.checks:
+            problems += [f"{rule}.{name}.{each}" for each in check.misfits(rule)]
+            if rules.setdefault(name, rule) != rule:
+                problems.append(f"{rule}.{name}: given also under {rules[name]}; allowed: each name once")
+        if self.load and self.antithesis:
+            problems.append("antithesis: given services together with load; allowed: true, or no load")
+        if problems:
+            raise Mistakes(problems)
+        return self

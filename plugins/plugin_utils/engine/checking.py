@@ -1,0 +1,224 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Ask the named checks before the load and after the recovery, when all hosts are at the same step."""
+
+from __future__ import annotations
+
+import time
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+
+from pydantic import BaseModel, ValidationError
+
+from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ...module_utils.checks import templates
+from ...module_utils.checks.sighting import ALWAYS, EVENT, EVENTUALLY, FOUND, SOMETIMES, UNABLE, UNREACHED
+from ...module_utils.linux.cpu_time import machine_cpu
+from ...module_utils.linux.files import Lines
+from ...module_utils.words import listed
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
+from ..judge.machine import STARVED_SHARE
+from ..judge.named_checks import is_stuck
+from ..plan.programs import checks_part
+from ..plan.timeline import Placed, draw_timeline, having
+from ..records.plan import PlannedCheck
+from ..records.run_state import Refused
+from ..records.sightings import AFTER, ASKED, BEFORE, CHECKS, Seen
+from .admission import BEFORE_THE_START
+from .answers import Answer, problem_of
+from .hosts import Host, Hosts
+from .run import Run
+from .user import User
+
+# Seconds for which a check may be unable to ask before the load, and between two looks at what is due.
+PATIENCE_S, LOOK_S = 10.0, 0.1
+# Checks get so many times as long while this machine is busy, as with the other labs of a search.
+BUSY_FACTOR = 2
+# An `eventually` check gets up to so many times as long while it finds less and less.
+SETTLING_FACTOR = 10
+ANSWERS, ENDS = "the host answers", "every test command ends"
+
+
+class _Answer(BaseModel):
+    sightings: list[dict[str, object]]
+    test_commands: list[str]
+    unfinished: str
+
+
+def open_checks(run: Run, hosts: Hosts, user: User) -> bool:
+    """Run the `first_` test command, and refuse the run unless every check holds; returns whether it goes on.
+
+    In a chain, the checks have held after its reset: whatever they find now is a failure.
+    """
+    if not run.plan.has_checks or run.state.follows:
+        return True
+    asking = _Asking(run, hosts, user, BEFORE)
+    if not (reasons := list(_prepare_test_commands(run, asking))):
+        asking.until_decided(run.plan.checks.named, PATIENCE_S)
+        reasons = list(_objections(asking.latest.values()))
+    if reasons := [BEFORE_THE_START] * user.interrupted() or reasons:
+        with run.editing() as state:
+            state.refused = Refused(reasons=reasons, status=int(ExitStatus.VERDICT_UNKNOWN))
+    return not reasons
+
+
+def _prepare_test_commands(run: Run, asking: _Asking) -> Iterator[str]:
+    """Choose the run's test commands and run the first one; yields why that is impossible."""
+    if not (nodes := [part.host for part in run.plan.load if part.command == []]):
+        return
+    asking.ask([])
+    own = [each for each in sorted(asking.test_commands) if each[0] in nodes]
+    names = {name for _node, name in own}
+    if others := sorted({node for node, name in asking.test_commands if name not in names}):
+        yield f"antithesis: given without {listed(others)}; allowed: each service with test commands."
+    for node in sorted(set(nodes) - {node for node, _name in own}):
+        yield f"antithesis: given {node}; allowed: a service with test commands in {templates.FOLDER}/*/."
+    try:
+        timeline = draw_timeline(own, run.plan.seed)
+    except ValueError as error:
+        yield f"antithesis: {error}."
+        return
+    with run.editing() as state:
+        state.test_commands = timeline
+    for node, name in own:
+        asking.note(node, name=templates.check_name(name), rule=ALWAYS, result=UNREACHED)
+    asking.ask([], having(timeline, templates.FIRST))
+
+
+def _objections(sightings: Collection[Seen]) -> Iterator[str]:
+    for each in sightings:
+        if each.result == UNABLE:
+            yield f'The check "{each.name}" cannot ask on {each.node}, even before any load: {each.start}'
+        elif each.result == FOUND and each.rule != SOMETIMES:
+            yield (
+                f'The check "{each.name}" is violated before any load. If an earlier run has left that, '
+                f"`testbed reset` erases it. It finds: {each.start}"
+            )
+
+
+def close_checks(run: Run, hosts: Hosts, user: User) -> None:
+    """Once the servers are healthy, ask what must hold `eventually`, and then all other checks once more."""
+    plan, asking = run.plan, _Asking(run, hosts, user, AFTER)
+    if not plan.has_checks:
+        return
+    wait_s = min(plan.recovery_wait_s, LONGEST_WAIT_S)
+    if (
+        run.state.test_commands
+        and time.time() > run.start_wall_ns / 1e9 + plan.duration_s + templates.LONGEST_S
+    ):
+        asking.note(plan.load[0].host, name=ENDS, rule=ALWAYS, result=UNABLE, output="one had to be stopped")
+        return
+    has_recovered = _await_health(run, hosts, user, wait_s)
+    if has_recovered:
+        asking.until_decided([each for each in plan.checks.named if each.rule == EVENTUALLY], 0.0)
+    asking.until_decided([each for each in plan.checks.named if each.rule == ALWAYS], wait_s * has_recovered)
+    last = having(run.state.test_commands, templates.EVENTUALLY, templates.FINALLY) * has_recovered
+    asking.ask([each for each in plan.checks.named if each.rule == SOMETIMES and not each.log])
+    asking.finish(last, has_recovered)
+
+
+def _await_health(run: Run, hosts: Hosts, user: User, wait_s: float) -> bool:
+    waiting, deadline_s = run.plan.checks.nodes, time.monotonic() + wait_s
+    question = {"system": run.plan.scenario.system, "timeout_s": 1.0}
+    while True:
+        answers = hosts.each(lambda _run, host: host.ask("healthy", question), run, waiting)
+        waiting = [name for name in waiting if problem_of(answers[name])]
+        if not waiting or time.monotonic() >= deadline_s or user.interrupted():
+            return not waiting
+        time.sleep(LOOK_S)
+
+
+class _Asking:
+    """Asks hosts in one phase of a run, and records what they answer."""
+
+    def __init__(self, run: Run, hosts: Hosts, user: User, phase: str):
+        self._run, self._hosts, self._user, self._phase = run, hosts, user, phase
+        self._lines = Lines(run.folder / CHECKS)
+        self.latest: dict[tuple[str, ...], Seen] = {}
+        self._of_check = defaultdict[str, list[Seen]](list)
+        self.test_commands: set[Placed] = set()
+
+    def until_decided(self, checks: Sequence[PlannedCheck], patience_s: float) -> None:
+        """Ask each check until it has an answer; one for `eventually`, until it holds or its time is up."""
+        self.ask(waiting := [each for each in checks if not each.log])
+        began_s, spent_s, before = time.monotonic(), 0.0, machine_cpu()
+        while waiting := [each for each in waiting if self._is_open(each, spent_s, patience_s)]:
+            if _interrupted_within(min(each.every_s for each in waiting), self._user.interrupted):
+                return
+            spent_s = (time.monotonic() - began_s) / (BUSY_FACTOR if _was_busy(before) else 1)
+            self.ask(waiting)
+
+    def _is_open(self, check: PlannedCheck, spent_s: float, patience_s: float) -> bool:
+        results = {each.result for each in self.latest.values() if each.name == check.name}
+        if check.rule == EVENTUALLY and (FOUND in results or (UNABLE in results and not patience_s)):
+            own = self._of_check[check.name]
+            found = (each for each in self.latest.values() if (each.name, each.result) == (check.name, FOUND))
+            is_settling = self._phase == AFTER and not all(is_stuck(own, each, check) for each in found)
+            return spent_s < check.within_s * (SETTLING_FACTOR if is_settling else 1)
+        return UNABLE in results and spent_s < patience_s
+
+    def finish(self, last: Sequence[Placed], has_recovered: bool) -> None:
+        """Run the last test command, which may destroy anything, and mark the record as whole."""
+        if last:
+            self.ask([], last)
+            self.ask([])  # for the assertions that it has caused in other services
+        if has_recovered and not self._user.interrupted():
+            self._lines.append(ASKED)
+
+    def ask(self, checks: Sequence[PlannedCheck], commands: Sequence[Placed] = ()) -> None:
+        """Ask these checks once, run these test commands, and read the assertions."""
+        if self._user.interrupted():
+            return
+        plan = self._run.plan
+        nodes = {node for each in checks for node in each.nodes} | {
+            *plan.checks.nodes * plan.checks.assertions
+        }
+
+        def ask_host(run: Run, host: Host) -> Answer:
+            own = [name for node, name in commands if node == host.name]
+            part = checks_part(plan, host.name, run.name, checks)
+            return host.ask("ask_checks", {"part": part, "test_commands": own})
+
+        for node, given in self._hosts.each(ask_host, self._run, sorted(nodes)).items():
+            asked = [(each.name, str(each.rule)) for each in checks if node in each.nodes]
+            asked += [(templates.check_name(name), ALWAYS) for host, name in commands if host == node]
+            if problem := problem_of(given) or self._take(node, given):
+                for name, rule in asked or [(ANSWERS, ALWAYS)]:
+                    self.note(node, name=name, rule=rule, result=UNABLE, output=problem)
+
+    def _take(self, node: str, given: Answer) -> str:
+        """Record a host's answer; returns what is wrong with it."""
+        try:
+            answer = _Answer.model_validate(given)
+            for each in answer.sightings:
+                self.note(node, **each)
+        except ValidationError:
+            return "its answer has an unexpected structure"
+        self.test_commands |= {(node, printable(name, 600)) for name in answer.test_commands}
+        return answer.unfinished
+
+    def note(self, node: str, /, **sighting: object) -> None:
+        """Record a sighting; raises ValidationError."""
+        t_s = round(time.time() - self._run.start_wall_ns / 1e9, 3) if self._phase == AFTER else 0.0
+        seen = Seen.model_validate({**sighting, "node": node, "phase": self._phase, "t_s": t_s})
+        is_named = any(
+            (each.name, each.rule) == (seen.name, seen.rule) for each in self._run.plan.checks.named
+        )
+        key = (seen.name, node) if is_named else (seen.name, node, seen.rule, seen.result)
+        if is_named or key not in self.latest:
+            self.latest[key] = seen
+            self._of_check[seen.name].append(seen)
+            self._lines.append({"event": EVENT, **seen.model_dump()})
+
+
+def _was_busy(before: Mapping[str, float]) -> bool:
+    spent = {name: seconds - before[name] for name, seconds in machine_cpu().items()}
+    return spent["busy_s"] + spent["steal_s"] > (1 - STARVED_SHARE) * spent["total_s"]
+
+
+def _interrupted_within(seconds: float, interrupted: Callable[[], bool]) -> bool:
+    deadline_s = time.monotonic() + seconds
+    while time.monotonic() < deadline_s and not interrupted():
+        time.sleep(LOOK_S)
+    return interrupted()

@@ -1,0 +1,124 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Plan the load and the checks that a `system.yml` brings along. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ...module_utils.checks.templates import LONGEST_S
+from ...module_utils.fault import ClusterView
+from ...module_utils.values import not_allowed
+from ..cluster.own_tests import URL, Check, OwnTests
+from ..inputs.seeds import sub_seed
+from ..scenario.scenario import Scenario
+
+PARALLEL_DRIVERS = 3
+
+
+def tests_of(system: str, cluster: ClusterView) -> OwnTests:
+    """Return the load and the checks of a system."""
+    tests: OwnTests = cluster.own_tests.get(system) or OwnTests()
+    return tests
+
+
+def services_of(system: str, cluster: ClusterView) -> dict[str, list[str]]:
+    """Return the nodes of each service that keeps running; without a Compose file, each node is a service."""
+    services: dict[str, list[str]] = {}
+    for node in (str(node) for node in cluster.members(system) if node not in cluster.jobs):
+        name = node in cluster.containers and cluster.containers[node].service
+        services.setdefault(name or node, []).append(node)
+    return services
+
+
+def nodes_named(key: str, names: Sequence[str], system: str, cluster: ClusterView) -> list[str]:
+    """Return the nodes with these names, or of these services; raises ValueError."""
+    services = services_of(system, cluster)
+    known = services | {node: [node] for nodes in services.values() for node in nodes}
+    for name in (name for name in names if name not in known):
+        raise ValueError(f"{key}: {not_allowed(name, known)}")
+    return list(dict.fromkeys(node for name in names for node in known[name]))
+
+
+def is_application(system: str, cluster: ClusterView) -> bool:
+    """Return whether a system has services that no client talks to, and is not mainly a replicated server."""
+    servers = len(cluster.endpoints(system))
+    others = len(set(cluster.members(system)) - cluster.jobs) - servers
+    return others > 0 and (servers < 3 or others >= servers)
+
+
+def load_hosts(system: str, cluster: ClusterView) -> list[str]:
+    """Return the hosts that run a system's own load; raises ValueError."""
+    tests = tests_of(system, cluster)
+    key, names = ("load.in", tests.load.in_) if tests.load else ("antithesis", tests.antithesis or ())
+    return nodes_named(key, names, system, cluster) or list(cluster.observers)[:1]
+
+
+def naming_problems(system: str, cluster: ClusterView) -> Iterator[str]:
+    """Yield the first service or node of a `system.yml` that the cluster does not have."""
+    try:
+        nodes_named("no_faults_on", tests_of(system, cluster).no_faults_on, system, cluster)
+        load_hosts(system, cluster)
+        planned_checks(system, cluster)
+    except ValueError as error:
+        yield str(error)
+
+
+def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
+    """Return the `checks` of a plan; None if its hosts have nothing to ask or to watch. Raises ValueError."""
+    tests = tests_of(system, cluster)
+    if not (tests.checks or tests.load or tests.antithesis is not None or is_application(system, cluster)):
+        return None
+    return {
+        "named": [_planned(*each, system, cluster) for each in tests.checks],
+        "assertions": tests.antithesis is not None,
+        "nodes": [node for nodes in services_of(system, cluster).values() for node in nodes],
+    }
+
+
+def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterView) -> dict[str, Any]:
+    keys = {"command", "sql", "log", "database", "user", "violated_status"}
+    own, key, names = check.model_dump(include=keys, exclude_defaults=True), "in", check.in_
+    if url := URL.fullmatch(check.http or ""):
+        own["http"] = {
+            "host": url["host"],
+            "port": int(url["port"] or 80),
+            "path": "/" + (url["path"] or "").removeprefix("/"),
+        }
+        key, names = "http", [url["service"]]
+    elif check.log:
+        names = names or list(services_of(system, cluster))
+    return {
+        "name": name, "rule": rule, **own,
+        "nodes": nodes_named(f"{rule}.{name}.{key}", names, system, cluster) or list(cluster.observers)[:1],
+        "every_s": check.every, "timeout_s": check.timeout, "within_s": check.within,
+    }  # fmt: skip
+
+
+def command_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
+    """Return the generators of a system's own load."""
+    own, workload = tests_of(scenario.system, cluster).load, scenario.workload
+    hosts, each = (
+        load_hosts(scenario.system, cluster),
+        workload.users or (own.users if own else PARALLEL_DRIVERS),
+    )
+    has_timeout, users = "operation_timeout" in workload.model_fields_set, float(each * len(hosts))
+    # A command of the load may finish, and is then tried again.
+    after_s = 2 * min(scenario.recovery_wait, LONGEST_WAIT_S) if own else LONGEST_S
+    timeout_s = workload.operation_timeout if has_timeout else scenario.duration + after_s + LONGEST_S
+    clients = {"name": "command", "pinned": False, "endpoints": {}, "weight": 1.0, "options": {}}
+    return [
+        {
+            "host": host, "generator": f"{host}-0", "index": index, "generators": len(hosts),
+            "system": scenario.system, "workload": workload.engine, "command": own.command if own else [],
+            "seed": sub_seed(scenario.seed, host), "duration_s": scenario.duration,
+            "closed": True, "levels": [[0.0, users], [scenario.duration, users]], "requested_peak": users,
+            "think_time_s": workload.think_time, "keys": 1, "operations_per_key": 1, "mix": {},
+            "operation_timeout_s": timeout_s, "requested_timeout_s": timeout_s,
+            "final_read_timeout_s": after_s, "endless": bool(own and own.endless),
+            "clients": [{**clients, "connections": each}],
+        }
+        for index, host in enumerate(hosts)
+    ]  # fmt: skip

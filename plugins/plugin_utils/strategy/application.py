@@ -1,0 +1,55 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a search knows about the services of a system, and the connections that they use. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from ...module_utils.fault import ClusterView
+from ..plan.own_tests import is_application, load_hosts, nodes_named, services_of, tests_of
+from .subject import Subject
+
+Pair = tuple[str, str]
+
+
+@dataclass(frozen=True)
+class Services:
+    """`names` has the service of each node, if the system is an application. No fault hits a `spared` one."""
+
+    names: dict[str, str]
+    spared: frozenset[str]
+    connections: tuple[Pair, ...] = ()
+    """The pairs of nodes that have talked to each other."""
+
+    @classmethod
+    def of(cls, subject: Subject, cluster: ClusterView) -> Services:
+        """Return the services of a subject's system; raises InputError."""
+        scenario, system = subject.parsed, subject.parsed.system
+        named = [*tests_of(system, cluster).no_faults_on, *scenario.search.no_faults_on]
+        try:
+            spared = nodes_named("search.no_faults_on", named, system, cluster)
+        except ValueError as error:
+            raise subject.source.refused([str(error)]) from None
+        spared += load_hosts(system, cluster) if scenario.workload.runs_commands else ()
+        if not set(cluster.members(system)) - cluster.jobs - set(spared):
+            given = "given only nodes that run the load or are in no_faults_on"
+            raise subject.source.refused([f"search: {given}; allowed: at least one other"])
+        services = services_of(system, cluster) if is_application(system, cluster) else {}
+        names = {node: name for name, nodes in services.items() for node in nodes}
+        return cls(names, frozenset(spared) & set(cluster.nodes))
+
+    def having_seen(self, connections: Iterable[Pair]) -> Services:
+        """Return the services with further connections, except for those between spared nodes."""
+        own = {pair for pair in connections if set(pair) <= self.names.keys() and set(pair) - self.spared}
+        return replace(self, connections=tuple(sorted(own.union(self.connections))))
+
+    def name(self, nodes: Sequence[str]) -> str:
+        """Return the name of a node's service, or of the connection between two nodes."""
+        return " and ".join(sorted(self.names.get(node, "") for node in nodes))
+
+    def targets(self, is_pair: bool) -> dict[str, tuple[str, ...]]:
+        """Return one node of each service, or else one pair of each connection, by name."""
+        single = [(node,) for node in self.names if node not in self.spared]
+        return {self.name(nodes): nodes for nodes in (self.connections if is_pair else single)}

@@ -1,0 +1,135 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The verdict on named checks, and on a load of commands."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.command_load import (
+    command_problems,
+    judge_rerun,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.named_checks import (
+    ONLY_CRASHES,
+    check_notes,
+    named_checks,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.sightings import Seen, read_sightings
+from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
+from hypothesis import given
+from hypothesis import strategies as st
+
+pytestmark = pytest.mark.usefixtures("project")
+KILLED = [JudgedFault(id="kill", type="process", targets=["queue"], proved=True)]
+
+
+def judged(rule, *results, starvation="", plan=None):
+    """Judge a check with one result every ten seconds; a number is the size of what it found."""
+    sightings = [
+        Seen(
+            name="c", rule=rule, node="observer1", t_s=10 * place, phase="after" if place else "during",
+            output="order 7", **{"result": "found", "size" if isinstance(each, int) else "result": each},
+        )
+        for place, each in enumerate(results) if each
+    ]  # fmt: skip
+    (check,) = named_checks(
+        plan or plan_for(application(**{rule: {"c": "x"}})), sightings, KILLED, starvation
+    )
+    return check
+
+
+@pytest.mark.parametrize(
+    ("rule", "results", "expected"),
+    [
+        ("always", ["unable", "nothing"], "held"),
+        ("always", [1, "nothing"], "violated"),
+        ("always", ["nothing", "unable"], "undecided"),
+        ("always", ["nothing"], "undecided"),
+        ("eventually", [None, 5, "unable", "nothing"], "held"),
+        ("eventually", [None, 9, 5, 5, 5], "violated"),
+        ("eventually", [None, 9, 7, 5, 3], "undecided"),
+        ("eventually", [None, 5, 5], "undecided"),
+        ("eventually", [None, 5, 5, 5, "unable"], "undecided"),
+        ("eventually", [None, "unable", "unable", "unable", 5], "undecided"),
+        ("sometimes", [1, "nothing"], "seen"),
+        ("sometimes", ["nothing", "unable"], "not seen"),
+    ],
+)
+def test_the_result_follows_from_the_rule(rule, results, expected):
+    assert judged(rule, *results).result == expected
+
+
+def test_a_starved_machine_excuses_only_what_is_late():
+    assert judged("eventually", None, 5, 5, 5, 5, starvation="Starved.").verdict == "unknown"
+    assert judged("always", 5, starvation="Starved.").reason.endswith("It found: order 7")
+
+
+def test_a_check_fails_just_if_it_found_something_and_passes_only_with_a_last_answer():
+    plan = plan_for(application(always={"c": "x"}))
+
+    @given(st.lists(st.sampled_from([1, "nothing", "unable", "unreached"]), max_size=5))
+    def holds(results):
+        expected = "fail" if 1 in results else "pass" if results[1:][-1:] == ["nothing"] else "unknown"
+        assert judged("always", *results, plan=plan).verdict == expected
+
+    holds()
+
+
+def test_missing_or_damaged_records_of_checks_are_problems(tmp_path):
+    problems = []
+    read_sightings(tmp_path, plan_for(application(always={"c": "x"})), [{"event": "sighting"}], problems)
+    assert problems == [
+        "The record of a check has an unexpected structure.",
+        "The checks were not asked to the end.",
+        "observer1 did not watch its checks to the end.",
+    ]
+
+
+def test_a_pass_without_a_check_says_what_was_judged():
+    assert list(check_notes(plan_for(application()), [], [])) == [ONLY_CRASHES]
+
+
+@pytest.mark.parametrize(
+    ("sent_s", "ended_s", "problem"),
+    [
+        ([5], 9, ""),
+        ([3.5], 9, ""),
+        ([], 9, "Too little"),
+        ([1, 8], 9, "No operation"),
+        ([3.5], 3.6, "No operation"),
+    ],
+)
+def test_a_command_must_run_and_send_something_during_each_fault(sent_s, ended_s, problem):
+    operation = SimpleNamespace(phase="main", answered=True, invoke_ns=0, complete_ns=ended_s * 1e9)
+    records = RunRecords(operations=[operation], load=[{"sent_s": sent_s}])
+    problems = command_problems(plan_for(application()), records, KILLED)
+    assert [each[: len(problem)] for each in problems] == [problem] * bool(problem)
+
+
+@pytest.mark.parametrize(
+    ("rerun", "expected"), [({"error": ""}, []), ({"error": "502"}, ["fail"]), (None, ["pass"])]
+)
+def test_a_command_must_work_again_after_the_faults(rerun, expected):
+    results = judge_rerun(
+        plan_for(application()),
+        RunRecords(operations=[SimpleNamespace(answered=True)], load=[{"rerun": rerun}]),
+        KILLED,
+        "",
+    )
+    assert [each.verdict for each in results] == expected
+
+
+@pytest.mark.parametrize(("pattern", "result"), [("^retrying", "found"), ("503|queue|Stopped", "nothing")])
+def test_a_log_pattern_matches_only_what_the_service_has_written(tmp_path, pattern, result):
+    (tmp_path / "logs/queue").mkdir(parents=True)
+    lines = (
+        f"2026-01-01T00:00:00.503+0000 queue {each}\n"
+        for each in ("queue[7]: retrying", "systemd[1]: Stopped")
+    )
+    (tmp_path / "logs/queue/container.service.log").write_text("".join(lines))
+    plan = plan_for(application(sometimes={"c": {"log": pattern, "in": "queue"}}))
+    assert [each.result for each in read_sightings(tmp_path, plan, [], [])] == [result]
