@@ -1,7 +1,7 @@
 ---
 namespace: foundation
 name: testbed
-version: 0.12.0
+version: 0.13.0
 readme: README.md
 authors:
   - Foundation Testbed maintainers
@@ -24,6 +24,9 @@ build_ignore:
   - ansible.cfg
   - bin
   - dist
+  - examples/shop/findings
+  - examples/shop/image.tar
+  - examples/shop/runs
   - extensions
   - molecule
   - pipeline.yml

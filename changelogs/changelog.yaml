@@ -926,3 +926,45 @@ releases:
     fragments:
       - crash_points.yml
     release_date: '2026-12-29'
+  0.13.0:
+    changes:
+      bugfixes:
+        - An action with ``in_container`` gets the container's variables.
+        - Missing loop devices are created.
+        - The ``http`` client reads an HTTPS answer that ends with its connection.
+        - The agent of an episode could end up in a control group outside its unit.
+        - The first health check, ``post_start``, ``eth0``, ``hostname -f``, ``/etc/hosts``,
+          platforms, the modes of folders and volumes with one ``name`` follow Docker.
+        - The pauses and kills of an episode no longer wait for systemd before they
+          start and end.
+        - '``COMPOSE_FILE``, ``COMPOSE_PROFILES`` and every name of an override take
+          effect.'
+      minor_changes:
+        - A search tries each service and connection of an application, and sweeps
+          its crash points only on request. ``no_faults_on`` spares services. The
+          live view shows what each lab is doing.
+        - Add the pytest fixture ``lab``, the Python class ``foundation_testbed.Lab``,
+          a GitHub Action and ``make shop``.
+        - Campaigns and findings have format 6.
+        - Compose files may use replicas, ``secrets``, ``configs``, ``links``, ``extra_hosts``,
+          ``ulimits``, ``shm_size``, ``read_only``, resource limits and Compose's
+          container names. A shared folder is copied read-only, and nodes keep their
+          addresses when services appear.
+        - The ``http`` client takes ``.items.*.id`` and ``$flat_key``, and names the
+          URL in its errors.
+        - The gallery's ZooKeeper, Sentinel and Patroni declare their actions.
+        - '``antithesis`` in ``system.yml`` runs an image''s test commands, and judges
+          the assertions of Antithesis''s SDKs.'
+        - '``system.yml`` takes a ``load``, and named checks under ``always``, ``eventually``
+          and ``sometimes``. Such a system needs no client; ``testbed new --load``
+          writes one.'
+        - '``testbed new --build`` and ``testbed up --build`` build images.'
+      release_summary: Test a Compose application as it is, with any command as the
+        load and checks of your own.
+    fragments:
+      - applications.yml
+    modules:
+      - description: Apply the faults that a Python program asks for (internal)
+        name: serve_lab
+        namespace: ''
+    release_date: '2026-12-29'
