@@ -11,6 +11,9 @@
       foundation.testbed.regress:
         findings: "{{ findings | default(omit) }}"
         miss: "{{ miss | default(omit) }}"
+        before: "{{ testbed_before | default(omit) }}"
+        after: "{{ testbed_after | default(omit) }}"
+        runs: "{{ testbed_compared_runs | default(omit) }}"
         labs: "{{ labs | default(omit) }}"
         runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
         findings_dir: "{{ testbed_findings_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/findings') }}"

@@ -7,11 +7,15 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ..module_utils.values import quoted
 from ..plugin_utils.campaign import regress
+from ..plugin_utils.campaign.comparing import comparison_of
 from ..plugin_utils.campaign.episode import LabUnusable
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.run.campaign_action import CampaignAction
 from ..plugin_utils.run.outcome import VERDICTS
+from ..plugin_utils.strategy.comparison import FEWEST_RUNS, MOST_RUNS
+from ..plugin_utils.strategy.regression import Regression
 
 
 class ActionModule(CampaignAction):
@@ -20,11 +24,26 @@ class ActionModule(CampaignAction):
     ARGUMENTS: ClassVar = {
         "findings": {"type": "list", "elements": "str", "default": []},
         "miss": {"type": "str", "default": regress.MISS},
+        "before": {"type": "list", "elements": "str", "default": []},
+        "after": {"type": "list", "elements": "str", "default": []},
+        "runs": {"type": "str"},
     }
 
-    def carry_out(self) -> dict[str, Any]:
-        names, miss = self.options["findings"], self.options["miss"]
+    def _choose(self) -> tuple[list[Regression], list[str]]:
+        """Return the findings to run, and the names of those left out; raises InputError."""
+        names, miss, before, after = (self.options[key] for key in ("findings", "miss", "before", "after"))
+        runs = self.whole_number("runs", FEWEST_RUNS, MOST_RUNS)
+        if runs and not (before or after):
+            raise InputError([f"runs: given {runs}; allowed: only with before or after; otherwise set miss"])
+        if miss != regress.MISS and (before or after):
+            raise InputError([f"miss: given {quoted(miss)}; allowed: none with before or after; set runs"])
         chosen, left_out = regress.choose(names, Path(self.options["findings_dir"]), self.cluster, miss)
+        if before or after:
+            chosen = [comparison_of(each, before, after, runs, self.cluster) for each in chosen]
+        return chosen, left_out
+
+    def carry_out(self) -> dict[str, Any]:
+        chosen, left_out = self._choose()
         for each in chosen:
             self.live.say(each.planned_words)
         if self._task.check_mode:

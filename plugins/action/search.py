@@ -51,7 +51,7 @@ class ActionModule(CampaignAction):
             Search(space, summary, folder, self.live).run(labs, self.interrupted)
         from ..plugin_utils.campaign import publish  # a large import would slow down every fork
 
-        publish.report_episodes(folder, summary.inventory)
+        publish.report_episodes(folder, summary)
         return publish.publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)
 
     def _prepare(self) -> tuple[Space, Summary, Path | None]:

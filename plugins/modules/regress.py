@@ -10,6 +10,7 @@ short_description: Run the findings of a search again
 description:
   - Runs each finding until it fails, or until a bug that is still there would hardly have been missed.
   - Also runs longer and shifted versions of each plan, which show a bug that has only moved.
+  - With O(before) or O(after), compares two sets of options on the exact plan instead, in alternating runs.
   - The task fails unless the verdict is C(pass).
 version_added: 0.5.0
 extends_documentation_fragment: foundation.testbed.campaign_module
@@ -23,6 +24,22 @@ options:
     description: Accepted chance of missing a bug that the exact plan still shows as often as before.
     type: str
     default: 1%
+  before:
+    description: Options of the system before a change, each as C(OPTION=VALUE); by default the finding's own.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.14.0
+  after:
+    description: Options after the change. An empty value stands for the role's default.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.14.0
+  runs:
+    description: Runs of each side; by default as many as certified the finding, and at least 10.
+    type: str
+    version_added: 0.14.0
 seealso:
   - module: foundation.testbed.search
 """

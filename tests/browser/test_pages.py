@@ -117,6 +117,24 @@ def test_the_ledger_is_folded_and_can_be_filtered(chromium, runs):
     assert len(output) == 1 and "n4" in output[0].text
 
 
+def test_the_timeline_can_be_filtered_by_node_level_and_text(chromium, runs):
+    def shown():
+        return chromium.execute_script(
+            "return [...document.querySelectorAll('[data-level]:not([hidden])')].map(tr => tr.innerText)"
+        )
+
+    opened(chromium, runs / "20261123T231500Z-fail" / "report.html")
+    timeline = chromium.find_element(By.ID, "timeline")
+    timeline.find_element(By.TAG_NAME, "summary").click()
+    everything = shown()
+    Select(timeline.find_element(By.NAME, "node")).select_by_visible_text("n2")
+    assert 2 < len(shown()) < len(everything) and all("n2" in row or "fault" in row for row in shown())
+    Select(timeline.find_element(By.NAME, "level")).select_by_visible_text("warning and above")
+    assert ["begins" in row for row in shown()] == [True, False]
+    timeline.find_element(By.TAG_NAME, "input").send_keys("ENDS")
+    assert ["begins" in row for row in shown()] == [False]
+
+
 def test_the_index_compares_any_two_runs(chromium, runs):
     opened(chromium, runs / "index.html")
     assert len(chromium.find_elements(By.CSS_SELECTOR, ".blocks a")) == 3

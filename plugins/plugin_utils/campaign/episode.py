@@ -37,6 +37,7 @@ from ..judge.verdict import judge
 from ..plan.client_options import used_settings
 from ..plan.compiler import compile_plan, plan_text
 from ..plan.programs import faults_to_check
+from ..plan.requests import used_requests
 from ..records import earlier_keys, run_folder
 from ..records.plan import Plan
 from ..records.results import Results
@@ -175,6 +176,7 @@ class Lab:
         own = {"format": FORMAT, "run": run.name, "scenario": name, "seed": plan["seed"], "episode": True}
         state = self.state.model_copy(update={**own, "began_wall_ns": time.time_ns(), "steps": []})
         state.client_settings = used_settings(plan, self.cluster)
+        state.requests = used_requests(plan, self.cluster)
         state.begin_step("preflight")
         state.write(run.folder)
         return run

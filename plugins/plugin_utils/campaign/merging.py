@@ -18,7 +18,7 @@ from ..strategy.limits import MOST
 from ..strategy.sweep_results import SweepResults
 from ..strategy.totals import Totals
 from .beginning import differences
-from .publish import publish, report_episode
+from .publish import about_finding, publish, report_episode
 from .shard import Shard, find_shards, read_shard
 from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary, simplest_of_each_kind
 from .words import RECORDS, void_sentence
@@ -44,7 +44,7 @@ def merge(
     )
     summary.run = folder.name
     _copy_records(shards, summary, folder)
-    for problem in map(printable, (*_left_out(shards), *_render_reports(folder, summary.inventory))):
+    for problem in map(printable, (*_left_out(shards), *_render_reports(folder, summary))):
         show(f"warning: {problem}")
         summary.notes.append(problem)
     return publish(summary, folder, findings_dir, show)
@@ -73,11 +73,13 @@ def _left_out(shards: Sequence[Shard]) -> Iterator[str]:
         yield f"Shard {shard.summary.shards[0]}: links and special files were left out, such as {first}."
 
 
-def _render_reports(folder: Path, inventory: str) -> Iterator[str]:
+def _render_reports(folder: Path, summary: Summary) -> Iterator[str]:
     """Render the report of each run in a process of its own; yields a sentence for each that fails."""
     for records in sorted(folder.glob(f"{RECORDS}/*")):
         try:
-            render = partial(map, report_episode, [records], [inventory])
+            render = partial(
+                map, report_episode, [records], [summary.inventory], [about_finding(records, summary)]
+            )
             run_bounded(render, max_seconds=RENDERING_S, max_memory_bytes=RENDERING_BYTES)
         except BoundsError as error:
             yield f"The report of {records.name} is left out, as {error}"

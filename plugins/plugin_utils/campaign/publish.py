@@ -14,8 +14,9 @@ from ..records.run_records import write_text
 from ..records.run_state import editing
 from ..report import junit
 from ..report.markdown import MARKS, bullets, plain, write_summary
-from ..report.page import environment, write_report
+from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
+from ..strategy.outcome import title_of
 from . import words
 from .finding_file import write_finding
 from .summary import Summary, slug
@@ -46,19 +47,27 @@ def publish(
     }
 
 
-def report_episodes(folder: Path, inventory: str) -> None:
+def report_episodes(folder: Path, summary: Summary) -> None:
     """Write the reports of the episodes whose records a campaign has kept."""
     for records in folder.glob(f"{RECORDS}/[!.]*"):
-        report_episode(records, inventory)
+        report_episode(records, summary.inventory, about_finding(records, summary))
 
 
-def report_episode(records: Path, inventory: str) -> None:
-    """Write the report of an episode that was judged, unless it has one."""
-    if (records / "results.json").exists() and not (records / "report.html").exists():
+def about_finding(records: Path, summary: Summary) -> AboutFinding | None:
+    """Return what a campaign knows about the finding that an episode shows, if there is one."""
+    for finding in (each for each in summary.findings if each.records == records.name):
+        title, rows = title_of(finding.kind), list(words.proof_rows(finding, summary))
+        return AboutFinding(finding.kind, title, words.finding_headline(finding), rows, finding.leads)
+    return None
+
+
+def report_episode(records: Path, inventory: str, finding: AboutFinding | None = None) -> None:
+    """Write the report of an episode that was judged. Only that of a finding is ever written again."""
+    if (records / "results.json").exists() and (finding or not (records / "report.html").exists()):
         with editing(records) as state:
             scenario = shlex.quote(os.path.relpath(records / "scenario.yml"))
             state.command = f"testbed run {scenario} {inventory}".strip()
-        write_report(records)
+        write_report(records, finding=finding)
 
 
 def page(summary: Summary, folder: Path) -> str:

@@ -107,10 +107,14 @@ class Regressions:
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count a run, and keep the records of the first that fails, or else of an open hang."""
         regression, version = job.about
-        if regression.has_failed:
-            return
-        had_hung, kept = version.hang, self._folder / RECORDS / regression.name
+        had_failed, had_hung, kept = (
+            regression.has_failed,
+            version.hang,
+            self._folder / RECORDS / regression.name,
+        )
         regression.record(outcome, version, job.alone)
+        if had_failed:
+            return
         if records and (regression.has_failed or (version.hang and not had_hung)):
             shutil.rmtree(kept, ignore_errors=True)
             shutil.copytree(records, kept)

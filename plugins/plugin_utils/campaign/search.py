@@ -17,7 +17,7 @@ from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.outcome import Outcome, title_of
 from ..strategy.scenes import Scenes
 from ..strategy.space import Space
-from . import journal, resuming, words
+from . import compared_runs, journal, resuming, words
 from .activity import activity
 from .episode import LabUnusable
 from .labs import Job, Labs
@@ -56,6 +56,9 @@ class Search:
             summary.ended_early = f"The search ended early. {error.reason}"
             summary.early_status = error.status
         self._save()
+        for finding in summary.findings:
+            finding.leads = compared_runs.leads_for(self._folder, finding) or finding.leads
+        summary.write(self._folder)
 
     def _save(self) -> None:
         """Write the summary, so that even a search that is killed can be merged."""
@@ -128,6 +131,7 @@ class Search:
         inherited = self._summary.inherited
         kept = [each.records for each in inherited.findings] + [each.records for each in inherited.hangs]
         journal.store(self._folder, self._campaign, episode, records, kept)
+        compared_runs.keep(self._folder, self._campaign, episode, records)
         self._save()
         self._void_in_a_row = self._void_in_a_row + 1 if outcome.void and not outcome.failures else 0
 

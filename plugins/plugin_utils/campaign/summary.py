@@ -26,6 +26,7 @@ from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.finding import Finding
 from ..strategy.hangs import Hang
+from ..strategy.leads import Leads
 from ..strategy.limits import Amount, Count
 from ..strategy.loads import load_words
 from ..strategy.outcome import title_of
@@ -123,6 +124,7 @@ class Certificate(BaseModel):
     default_timers: Runs | None
     stretch: Amount
     records: Slug
+    leads: Leads | None = None
     file: str = ""
     secrets: list[str] = []
     """What to do about each secret among the client options of its `file`."""

@@ -9,7 +9,7 @@ import shlex
 from collections.abc import Iterator
 
 from ...module_utils.checks.sighting import SOMETIMES
-from ...module_utils.words import counted
+from ...module_utils.words import counted, listed
 from ..judge.named_checks import IT_FOUND, ONLY_CRASHES
 from ..records.results import Detection
 from ..report.words import caught, took
@@ -217,6 +217,32 @@ def plan_words(finding: Certificate) -> str:
 
 def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     """Yield what is known about a finding; `folder` is the campaign's."""
+    if finding.kind.startswith(CHECK):
+        yield "found", finding.sentence.partition(IT_FOUND)[2]
+    yield from proof_rows(finding, summary)
+    if (leads := finding.leads) and leads.lines:
+        without = ", which lack a fault" * (not leads.is_same_plan)
+        yield "lead", f'"{leads.lines[0].template}" {leads.words(leads.lines[0])}{without}'
+    yield from (("secret", line) for line in finding.secrets)
+    file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
+    yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
+    yield "read it", f"{folder}/{RECORDS}/{finding.records}/report.html"
+
+
+def finding_headline(finding: Certificate) -> str:
+    """Return what went wrong, and only those faults that were shown to be needed for it."""
+    if needed := [fault.words for fault in finding.faults if finding.needs(fault)]:
+        return f"{_what(finding)}. This needs {listed(needed)}."
+    needs = "Which faults this needs is not known" if finding.faults else "This needs no fault"
+    return f"{_what(finding)}. {needs}."
+
+
+def _what(finding: Certificate) -> str:
+    return finding.sentence.partition(". ")[0].rstrip(".")
+
+
+def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
+    """Yield how often a finding was seen, what it needs, and how often its plan fails."""
     times = "once" if finding.seen == 1 else f"{finding.seen:,} times"
     seen = f"{times}, {'first ' * (finding.seen > 1)}after {took(finding.first_s)}"
     retried = finding.retried
@@ -225,8 +251,6 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         seen += f" {counted(retried.runs, 'run')}"
     if len(finding.faults) < finding.drawn_faults:
         seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
-    if finding.kind.startswith(CHECK):
-        yield "found", finding.sentence.partition(IT_FOUND)[2]
     yield "seen", seen
     if finding.replayed > 1:
         yield "chain", f"its last episode alone did not fail; the plan comes from the last {finding.replayed}"
@@ -247,9 +271,6 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         what = "its certificate is not complete" if finding.is_shrunk else "its plan may shrink further"
         whose = "let its shard " * (len(summary.shards) > 1)
         yield "not done", f"{what}: {whose}go on with --resume and a larger --budget"
-    yield from (("secret", line) for line in finding.secrets)
-    file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
-    yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
 
 
 def _timer_rows(finding: Certificate) -> Iterator[Row]:
@@ -262,7 +283,7 @@ def _timer_rows(finding: Certificate) -> Iterator[Row]:
 def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
     """Return a finding as lines of text."""
     lines = (f"  {label:<10}{text}" for label, text in rows(finding, summary, folder))
-    return "\n".join([f"{finding.name}: {finding.sentence.partition('. ')[0].rstrip('.')}", *lines])
+    return "\n".join([f"{finding.name}: {_what(finding)}", *lines])
 
 
 def terminal_text(summary: Summary, folder: str) -> str:

@@ -11,6 +11,7 @@ from typing import Any
 import yaml
 
 from ...module_utils.load.client_variables import HIDDEN as HIDDEN
+from ...module_utils.load.client_variables import without_values
 from .text import TabLoader
 
 _OPTIONS = ("workload", "clients", "options")
@@ -26,6 +27,15 @@ _CERTAIN_VALUE = re.compile(
     rf"|(?<!\S)--?[\w-]{{0,30}}?{_CERTAIN_NAME} [^$-]"
     r"|^(?=[\w+/=.-]*$).{0,30}?(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[a-z\d]{16}"
 )
+_HINT = re.compile(r"pass|pwd|secret|token|auth|cookie|credential|jwt|key|bearer|basic|://|identified|-u|eyj")
+# What comes before a secret in a log line or a command, and the secret itself.
+_IN_TEXT = re.compile(
+    rf"(?i)(?P<start>(?:{_CERTAIN_NAME}(?:\\?[\"'])? ?[=:] ?|--[\w-]{{0,30}}?{_CERTAIN_NAME} )"
+    r"(?:basic |bearer )?|\bbearer |(?<!\S)(?:-u|--user) [\"']?[^\s:]{1,100}:"
+    r"|(?:password|identified by) (?=')|\b(?=eyJ[\w-]{8}))"
+    r"(?:(?P<quote>\\?[\"'])(?:\\.|[^\\]){0,4000}?(?P=quote)|(?!\$)[^\s\"'\\&,;{}\[]+)"
+)
+_IN_URL = re.compile(r"(://[^/:@\s]{0,100}:)[^/\s]{1,200}@")
 
 
 def is_secret(name: object, value: object = "") -> bool:
@@ -47,6 +57,14 @@ def without_secrets(value: Any, name: object = "") -> Any:
     if isinstance(value, Mapping):
         return {key: without_secrets(item, key) for key, item in value.items()}
     return [without_secrets(item) for item in value] if isinstance(value, list) else value
+
+
+def text_without_secrets(text: str) -> str:
+    """Return a log line or a command without the client's variables and whatever is marked as a secret."""
+    text = without_values(text)
+    if not _HINT.search(text.lower()):
+        return text
+    return _IN_TEXT.sub(rf"\g<start>\g<quote>{HIDDEN}\g<quote>", _IN_URL.sub(rf"\1{HIDDEN}@", text))
 
 
 def scenario_without_secrets(text: str) -> str:

@@ -30,14 +30,14 @@ EPILOG = """Exit status: 0 pass, 10 fail, 11 unknown, 12 bad input, 13 cluster n
 Completion: eval "$(_TESTBED_COMPLETE=bash_source testbed)", or zsh_source, fish_source"""
 
 
-def find_inventory(_context: click.Context, _option: click.Parameter, given: str | None) -> Path:
+def find_inventory(context: click.Context, _option: click.Parameter, given: str | None) -> Path:
     """Return the given inventory, or `inventories/local`, or the project's only one, or the demo's."""
     own = {path.parent.name: path.parent for path in Path("inventories").glob("*/cluster.yml")}
     if given and (given in own or Path(given).exists()):
         return own.get(given, Path(given))
     if given and (ROOT / "gallery" / given / "cluster.yml").is_file():
         return ROOT / "gallery" / given / "cluster.yml"
-    if given or (len(own) > 1 and "local" not in own):
+    if given or (len(own) > 1 and "local" not in own and not context.params.get("merged")):
         raise click.ClickException(f"-i: {not_allowed(given or '', own)}; or the path of an inventory")
     return own.get("local") or next(iter(own.values()), ROOT / "inventories/local")
 
@@ -67,6 +67,11 @@ def play(
     ]
     quiet = {} if verbose else {"ANSIBLE_STDOUT_CALLBACK": "foundation.testbed.quiet"}
     os.execvpe(command[0], command, environment() | quiet)
+
+
+def as_text(given: str) -> dict[str, str]:
+    """Return a variable's value that Ansible does not take for a template."""
+    return {"__ansible_unsafe": given}
 
 
 def needs_ansible(given: dict[str, Any]) -> bool:
@@ -140,7 +145,7 @@ def testbed() -> None:
 @as_playbook
 def new(load: str | None, **given: Any) -> None:
     """Write a small working system into this folder."""
-    play("new_system", load=load and {"__ansible_unsafe": load}, **given)  # a command is no template
+    play("new_system", load=load and as_text(load), **given)
 
 
 @testbed.command("try")
@@ -210,17 +215,26 @@ def search(**given: Any) -> None:
 @testbed.command()
 @click.argument("findings", metavar="[FINDING]...", nargs=-1, shell_complete=names_in("findings"))
 @click.option("--miss", metavar="CHANCE", help="Accepted chance of missing a bug. Default: 1%.")
+@click.option("--before", multiple=True, metavar="OPTION=VALUE", help="Default: the finding's own options.")
+@click.option(
+    "--after", multiple=True, metavar="OPTION=VALUE", help="Compare with this, in alternating runs."
+)
+@click.option(
+    "--runs", "testbed_compared_runs", metavar="N", help="Runs before and after. Default: 10 to 40."
+)
 @with_labs
 @click.option("--check", is_flag=True, help="Only show the runs.")
 @with_yes
 @with_inventory
 @as_playbook
-def regress(**given: Any) -> None:
+def regress(before: Sequence[str], after: Sequence[str], **given: Any) -> None:
     """Run the findings of a search again; by default all in findings/.
 
     Every run erases the data of the cluster's systems.
     """
-    play("regress", **given)
+    play(
+        "regress", testbed_before=list(map(as_text, before)), testbed_after=list(map(as_text, after)), **given
+    )
 
 
 @testbed.command()
@@ -264,10 +278,25 @@ def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
 
 
 @testbed.command()
-@click.argument("node", shell_complete=node_names, required=False)
+@click.argument("node", metavar="[NODE|RUN]", shell_complete=node_names, required=False)
+@click.option(
+    "--merged", is_flag=True, is_eager=True, help="Show the timeline of a run. Default: the latest."
+)
+@click.option("--node", "nodes", multiple=True, metavar="NAME", help="Only the events of this node.")
+@click.option("--level", metavar="LEVEL", help="Only from this level on: debug, info, warning or error.")
+@click.option("--grep", metavar="TEXT", default="", help="Only the events with this text, in any case.")
 @with_inventory
-def logs(inventory: Path, node: str | None) -> None:
-    """Show the end of a node's system log, or else of Ansible's log."""
+def logs(inventory: Path, node: str | None, merged: bool, **filters: Any) -> None:
+    """Show the end of a node's system log, or else of Ansible's log.
+
+    With --merged, show the faults, roles, operations and logs of a stored run on one timeline.
+    """
+    if merged:
+        from .merged_logs import show_merged  # slow import, only needed here
+
+        finish(lambda: show_merged(RUNS, node or "latest", **filters))
+    if any(filters.values()):
+        raise click.ClickException("--node, --level and --grep need --merged")
     show_logs(inventory, node, RUNS / "ansible.log")
 
 

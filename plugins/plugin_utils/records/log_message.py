@@ -1,19 +1,68 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Make a line of a structured log readable."""
+"""Make a log line readable, and find its level and its template. Pure."""
 
 from __future__ import annotations
 
 import json
+import re
 
 from ...module_utils.words import plain
+
+DEBUG, INFO, WARNING, ERROR = LEVELS = ("debug", "info", "warning", "error")
+FIELDS = " · "
+"""Stands between the message of a structured line and its other fields."""
+_LEFT_OUT = ("ts", "time", "timestamp", "@timestamp", "caller", "stacktrace")
+_WORDS = {
+    ERROR: "error|err|erro|fatal|ftl|panic|crit|critical|severe|alert|emerg",
+    WARNING: "warning|warn|wrn",
+    INFO: "info|inf|notice|note|log",
+    DEBUG: "debug|dbg|trace|trc",
+}
+_SIGNS = {ERROR: "EFC", WARNING: "W#", INFO: "IN*", DEBUG: "D.-"}
+_LEVEL_OF = {name: level for level in LEVELS for name in (*_WORDS[level].split("|"), *_SIGNS[level].lower())}
+_ANY = "|".join(_WORDS.values())
+_LEVEL_FIELD = re.compile(rf"""(?i)\b(?:level|lvl|severity|levelname)["':= ]+({_ANY})\b""")
+# A level in capitals, in brackets or before a colon; a letter as in glog; a sign as in Redis.
+_LEVEL_MARK = re.compile(
+    rf"\b({_ANY.upper()})\b|(?i:\[({_ANY})\]|^({_ANY}):)|^([IWEFCND])(?:\d{{4}}| \|) |^\d+:[MSCX] ([#*.-]) "
+)
+_TROUBLE = re.compile(r"(?i)(error|exception|\bpanic|\bfatal|\btraceback|\bfail(ed|ure))\b")
+_OWN_TIME = re.compile(
+    r"\[?(\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ]+\d\d?:\d\d:\d\d([.,]\d+)?"
+    r"(Z| UTC| ?[+-]\d\d:?\d\d)?\]? +"
+)
+_WORD = re.compile(r"\w+")
+_VARIABLE = re.compile(r"\d|^[a-f]{6,}$")
+_UUID = re.compile(r"(?i)\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b")
+_VARIABLES = re.compile(r"-?…(\W{1,3}…)*")
 
 
 def message_first(text: str) -> str:
     """Return a line in JSON as its message and its other fields; any other line unchanged."""
     try:
-        fields = json.loads(text)
-        rest = {name: fields[name] for name in fields if name not in ("msg", "ts", "caller", "stacktrace")}
-        return f"{fields['msg']} · {plain(rest)}"
-    except (ValueError, TypeError, LookupError, RecursionError):
+        fields = json.loads(text) if text.startswith("{") else {}
+        message = fields.pop("msg" if "msg" in fields else "message")
+        return f"{message}{FIELDS}{plain({name: fields[name] for name in fields if name not in _LEFT_OUT})}"
+    except (ValueError, LookupError, RecursionError):
         return text
+
+
+def without_time(text: str) -> str:
+    """Return a line without the date and time that its program has put near its start."""
+    match = _OWN_TIME.search(text, 0, 60)
+    return text[: match.start()] + text[match.end() :] if match and match.start() <= 12 else text
+
+
+def level_of(text: str) -> str:
+    """Return the level that a line states; without one, a line that speaks of a failure is a warning."""
+    if match := _LEVEL_FIELD.search(text) or _LEVEL_MARK.search(text, 0, 160):
+        return _LEVEL_OF.get(match[match.lastindex or 0].lower(), INFO)
+    return WARNING if _TROUBLE.search(text.partition(FIELDS)[0]) else INFO
+
+
+def template_of(text: str) -> str:
+    """Return the message of a line, with `…` for its numbers, addresses and identifiers."""
+    message = _UUID.sub("…", text.partition(FIELDS)[0])
+    masked = _WORD.sub(lambda word: "…" if _VARIABLE.search(word[0]) else word[0], message)
+    return " ".join(_VARIABLES.sub("…", masked).split())[:200]

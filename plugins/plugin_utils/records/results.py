@@ -102,6 +102,11 @@ class Anomaly(Part):
         return self.explanation.at_s if self.explanation else self.window_s[1]
 
     @property
+    def proof(self) -> list[ProofOperation]:
+        """The operations that prove the anomaly, with the wrong answer last."""
+        return [*self.explanation.others, self.explanation.first] if self.explanation else self.operations
+
+    @property
     def order(self) -> tuple[float, float]:
         """The sort key that puts the gravest kind first, and of these the earliest."""
         return rank(self.kind), self.at_s

@@ -64,6 +64,8 @@ class RunState(_Record):
     """Whether its nodes must record the exits of their servers; those of earlier releases did not."""
     warnings: list[str] = []
     client_settings: Any = None
+    requests: Any = None
+    """The operations of a ready-made client, with their placeholders (`plan/requests.py`)."""
     versions: dict[str, Any] = {}
     agent_sha256: str = ""
     core_sha256: str = ""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from ...module_utils.values import Parameter
 from ...module_utils.words import listed, plain
@@ -36,6 +37,22 @@ def as_applied(plan: Plan, faults: Sequence[JudgedFault]) -> Plan:
         for fault in plan.faults
     ]
     return plan.model_copy(update={"faults": narrowed})
+
+
+class Applied(NamedTuple):
+    """A fault that took place: when, what it did as a clause, and its plan with the nodes that it hit."""
+
+    from_s: float
+    to_s: float
+    text: str
+    planned: PlannedFault
+
+
+def applied_faults(plan: Plan, faults: Sequence[JudgedFault]) -> list[Applied]:
+    """Return the faults that a node has observed."""
+    plan = as_applied(plan, faults)
+    pairs = ((one, plan.fault(one.id)) for one in faults if one.applied_s is not None)
+    return [Applied(*one.window(planned), happened(planned), planned) for one, planned in pairs]
 
 
 def detail(fault: PlannedFault) -> str:

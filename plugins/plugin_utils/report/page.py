@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import os
+import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from jinja2 import ChainableUndefined, Environment, FileSystemLoader
 from markupsafe import Markup
@@ -18,13 +20,17 @@ from ..inputs.validation import InputError
 from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
-from ..records.log_lines import LogLine, log_lines
+from ..records.log_lines import Logs
+from ..records.log_message import LEVELS
 from ..records.plan import Plan
 from ..records.results import NodeEvidence, Results
 from ..records.run_records import RunRecords, read_run, write_json, write_text
+from ..strategy.leads import Leads
 from . import charts, lanes, metric_charts, words
 from .configuration import configuration, fault_text, machine_pairs, versions
+from .events import Course
 from .fault_words import lateness, swapped
+from .focus import focus_of
 from .lane_story import lane_sentences
 from .ledger import ledger_rows
 from .probes import availability
@@ -33,11 +39,24 @@ from .sentence import further_reasons, sentence
 from .series import as_record
 from .story import stories
 from .topology import drawing
+from .trail import MOST_LINES, MOST_OPERATIONS, trail_of
 
 MAX_LEDGER_ROWS = 2000
 
 
-def write_report(run_dir: str | Path, records: RunRecords | None = None) -> Path:
+class AboutFinding(NamedTuple):
+    """What a search adds to the page of a finding's run; `rows` are facts with their labels."""
+
+    kind: str
+    name: str
+    headline: str
+    rows: list[tuple[str, str]]
+    leads: Leads | None
+
+
+def write_report(
+    run_dir: str | Path, records: RunRecords | None = None, finding: AboutFinding | None = None
+) -> Path:
     """Write report.html and series.json into a judged run's folder, and return the report's path.
 
     `records` are the folder's records, if the caller has already read them.
@@ -49,11 +68,13 @@ def write_report(run_dir: str | Path, records: RunRecords | None = None) -> Path
         columns = columns_of(records.operations, records.duration_s, load)
         write_json(folder / "series.json", as_record(columns, records.duration_s))
     path = folder / "report.html"
-    results = Results.read(folder)
-    lines = log_lines(folder, records, [one.explanation.at_s for one in results.anomalies if one.explanation])
-    write_text(
-        path, render(results, records, columns, _scenario_text(folder), lines, earlier_verdicts(folder))
-    )
+    results, explained = Results.read(folder), {}
+    if records.plan and records.start_wall_ns and (results.verdict != "pass" or results.anomalies):
+        explained = _explained(
+            folder, Course(records.plan, results, records), finding.kind if finding else ""
+        )
+    scenario, notes = _scenario_text(folder), earlier_verdicts(folder)
+    write_text(path, render(results, records, columns, scenario, notes, finding=finding, **explained))
     return path
 
 
@@ -62,10 +83,10 @@ def render(
     records: RunRecords,
     columns: Columns | None,
     scenario: str = "",
-    lines: Sequence[LogLine] = (),
     notes: Sequence[str] = (),
+    **explained: Any,
 ) -> str:
-    """Return the page as text; `scenario` is the file that the user wrote, `lines` are from the logs.
+    """Return the page as text; `scenario` is the file that the user wrote.
 
     Without a plan, the page has no configuration, and charts only of the `columns` of a history with times.
     """
@@ -77,7 +98,7 @@ def render(
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
         "reasons": [reason for reason in further_reasons(results) if reason not in described],
         "notes": [*results.notes, *swapped(results.faults), *notes, *(records.run.get("warnings") or ())],
-        "stories": stories(results, records, lines),
+        "stories": stories(results, records), **explained,
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
         "generators": records.load, "versions": [*versions(records.run), *machine_pairs(results.machine)],
         "configuration": (records.run.get("history") or {}).items(),
@@ -116,6 +137,21 @@ def environment() -> Environment:
 def script(text: str) -> Markup:
     """Escape JavaScript or JSON so that it cannot end the script element around it."""
     return Markup(text.replace("</", "<\\/").replace("<!--", "\\u003c!--"))
+
+
+def _explained(folder: Path, course: Course, kind: str) -> dict[str, Any]:
+    """Return the parts of the page that need the logs."""
+    focus, logs = focus_of(course, kind), Logs(folder, course.records.run)
+    trail = trail_of(course, focus, logs.nearest(focus.distance))
+    name = os.path.relpath(folder) if course.records.run.get("episode") else folder.name
+    command = f"testbed logs --merged {shlex.quote(name)}"
+    whole = f"The run has {logs.count:,} log lines and {len(course.records.operations):,} operations."
+    cut = f"This table has at most {MOST_LINES:,} and {MOST_OPERATIONS}, near the failure."
+    return {
+        "trail": trail,
+        "levels": LEVELS,
+        "timeline_notes": [*logs.notes, whole, cut, f"For all, run: {command}"],
+    }
 
 
 def _planned(timeline: charts.Timeline) -> dict[str, Any]:

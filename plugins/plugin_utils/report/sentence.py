@@ -23,7 +23,7 @@ MEASURED = {
     "throughput": "it answered {actual}",
     "highest_rate": "it can take {actual}",
 }
-NAMED_FAULTS = 2
+NAMED_FAULTS, LISTED_FAULTS = 2, 5
 
 
 def sentence(results: Results, plan: Plan | None) -> str:
@@ -31,16 +31,16 @@ def sentence(results: Results, plan: Plan | None) -> str:
     plan = plan and as_applied(plan, results.faults)
     system, faults = (plan.scenario.system, plan.faults) if plan else ("The system", [])
     if not results.anomalies and (down := [one for one in results.down if one.verdict == "fail"]):
-        return f"{down[0].server} on {listed([one.node for one in down])} did not come back{_after(faults)}."
+        return f"{down[0].server} on {listed([one.node for one in down])} did not come back{_in_run(faults)}."
     if not results.anomalies and (crashed := [one for one in results.exits if one.verdict == "fail"]):
         nodes = list(dict.fromkeys(one.node for one in crashed if one.server == crashed[0].server))
-        return f"{crashed[0].server} on {listed(nodes)} crashed{_after(faults)}."
+        return f"{crashed[0].server} on {listed(nodes)} crashed{_in_run(faults)}."
     if not results.anomalies and (
         violated := [f'"{one.name}"' for one in results.named_checks if one.verdict == "fail"]
     ):
-        return f"{system} violated {listed(violated[:3])}{_after(faults)}."
+        return f"{system} violated {listed(violated[:3])}{_in_run(faults)}."
     if not results.anomalies and any(one.verdict == "fail" for one in results.recovery):
-        return f"{system} did not recover{_after(faults)}."
+        return f"{system} did not recover{_in_run(faults)}."
     if results.verdict == "unknown":
         return _inconclusive(results.reasons)
     if results.verdict == "fail":
@@ -124,20 +124,29 @@ def _contradicted(results: Results) -> str:
 
 
 def _blamed(results: Results, faults: Sequence[PlannedFault]) -> str:
-    """Name the faults during which the gravest kind of anomaly began, or else the last one before it."""
+    """Name all faults that were active between the write and the wrong answer of the gravest anomaly."""
     example = results.anomalies[0]
-    if example.faults:
-        return _while([fault for fault in faults if fault.id in example.faults])
-    begun = {
-        one.id: one for one in results.faults if one.applied_s is not None and one.applied_s <= example.at_s
-    }
-    earlier = [fault for fault in faults if fault.id in begun]
-    last = max(earlier, key=lambda fault: begun[fault.id].window(fault)[1], default=None)
-    return f" after {happened(last)}" if last else ""
+    from_s = min((one.invoke_s for one in example.proof), default=example.window_s[0])
+    active = _active(results, faults, from_s, example.at_s)
+    return f" during {_all(active)}" if active else _in_run(_active(results, faults, 0.0, example.at_s))
 
 
-def _after(faults: Sequence[PlannedFault]) -> str:
-    return _while(faults).replace(" while ", " after ", 1).replace(" under ", " after ", 1)
+def _active(
+    results: Results, faults: Sequence[PlannedFault], from_s: float, to_s: float
+) -> list[PlannedFault]:
+    begun = {one.id: one for one in results.faults if one.applied_s is not None and one.applied_s <= to_s}
+    return [fault for fault in faults if fault.id in begun and begun[fault.id].window(fault)[1] >= from_s]
+
+
+def _in_run(faults: Sequence[PlannedFault]) -> str:
+    """Name the faults of a failure whose start is unknown. One run cannot show which of them it needs."""
+    return f" during a run with {_all(faults)}" if faults else ""
+
+
+def _all(faults: Sequence[PlannedFault]) -> str:
+    clauses = list(dict.fromkeys(happened(fault) for fault in faults))
+    count = "a fault" if len(faults) == 1 else f"{len(faults)} faults"
+    return f"{count} ({'; '.join(clauses) if len(clauses) <= LISTED_FAULTS else _types(faults)})"
 
 
 def _while(faults: Sequence[PlannedFault]) -> str:
@@ -146,6 +155,9 @@ def _while(faults: Sequence[PlannedFault]) -> str:
         return ""
     if len(clauses) <= NAMED_FAULTS:
         return f" while {listed(clauses)}"
+    return f" under {len(faults)} faults ({_types(faults)})"
+
+
+def _types(faults: Sequence[PlannedFault]) -> str:
     types = Counter(type_words(fault) for fault in faults)
-    named = [name if count == 1 else f"{name} {count} times" for name, count in types.items()]
-    return f" under {len(faults)} faults ({listed(named)})"
+    return listed([name if count == 1 else f"{name} {count} times" for name, count in types.items()])

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lay out an anomaly on one time axis: a lane for each fault, operation and log."""
+"""Lay out an anomaly on one time axis: a lane for each fault and operation."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ import numpy as np
 
 from ...module_utils.words import plain
 from ..inputs.printable import printable
-from ..records.log_lines import LogLine
 from ..records.results import ProofOperation
 from ..records.run_records import FaultPeriod
 
@@ -42,10 +41,9 @@ class Bar:
 
 @dataclass(frozen=True, slots=True)
 class Diagram:
-    """Bars from top to bottom, then the log lines of each node as (x, line); ticks are (x, text)."""
+    """Bars from top to bottom; ticks are (x, text)."""
 
     bars: list[Bar]
-    logs: dict[str, list[tuple[float, LogLine]]]
     ticks: list[tuple[float, str]]
     width: float = WIDTH
     left: float = LEFT
@@ -56,13 +54,11 @@ def diagram(
     operations: Sequence[ProofOperation],
     first: ProofOperation | None = None,
     faults: Sequence[FaultPeriod] = (),
-    lines: Sequence[LogLine] = (),
 ) -> Diagram | None:
     """Return the diagram of some operations, with the `first` wrong one marked; None if there are none."""
     if not operations:
         return None
     times = [time for op in operations for time in (op.invoke_s, op.complete_s) if time is not None]
-    times += [line.at_s for line in (*lines[:1], *lines[-1:])]
     faults = [one for one in faults if one.from_s <= max(times) and one.to_s >= min(times)]
     edges = [time for one in faults for time in (one.from_s, one.to_s) if min(times) < time < max(times)]
     scale = _Scale([*times, *edges])
@@ -71,9 +67,7 @@ def diagram(
         for one in faults
     ]
     bars += (_bar(op, op is first, scale) for op in sorted(operations, key=lambda op: op.invoke_s))
-    nodes = sorted({line.node for line in lines})
-    logs = {node: [(scale.x(line.at_s), line) for line in lines if line.node == node] for node in nodes}
-    return Diagram(bars, logs, scale.ticks())
+    return Diagram(bars, scale.ticks())
 
 
 def label(op: ProofOperation) -> str:

@@ -22,6 +22,7 @@ from ..engine.user import Output
 from ..inputs.validation import InputError
 from ..plan.client_options import used_settings
 from ..plan.importing import Importing, compiled, is_saved_plan
+from ..plan.requests import used_requests
 from ..records import run_folder
 from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
@@ -61,6 +62,7 @@ def create_run(
         return None
     state = shared_state(cluster)
     state.began_wall_ns, state.client_settings = began_wall_ns, client_settings
+    state.requests = used_requests(read.data, cluster)
     state.scenario, state.seed, state.warnings = plan.scenario.name, plan.seed, list(read.warnings)
     state.command = command_to_repeat({"scenario": scenario, **how.overrides}, task_vars)
     state.begin_step("preflight")

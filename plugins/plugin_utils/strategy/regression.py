@@ -98,6 +98,8 @@ class Regression:
 
     def record(self, outcome: Outcome, version: Version | None = None, alone: bool = False) -> None:
         """Count a run, by default of the exact plan."""
+        if self.has_failed:  # in another lab
+            return
         version = version or self.exact
         self._follow_hang(outcome, version, alone)
         is_stuck = self.kind == NO_ANSWER or bool(version.hang and version.hang.is_confirmed)
@@ -157,11 +159,14 @@ class Regression:
         yield from self._rest()
         yield from [self.reason] * bool(self.reason and not hung)
 
-    def _rest(self) -> Iterator[str]:
-        """Yield what was void, incomplete or refused."""
+    def _void(self) -> Iterator[str]:
         if self.void_causes:
             causes = ", ".join(f"{count} {cause}" for cause, count in self.void_causes.most_common())
             yield f"{self.void_causes.total()} more were void ({causes})."
+
+    def _rest(self) -> Iterator[str]:
+        """Yield what was void, incomplete or refused."""
+        yield from self._void()
         for each in (each for each in self.versions[1:] if not each.is_done):
             yield f"Only {each.tally.runs} of {each.runs} runs{_with(each)} were judged."
         yield from (f"Not run with {each.words}: {each.refusal}." for each in self.refused)

@@ -9,7 +9,8 @@ from typing import Any
 import pika
 
 from ....plugins.module_utils.load.filler import filler
-from .client_described import Blocking, Data, Failed, arguments_of, as_text, filled, reason_of
+from ....plugins.module_utils.load.placeholders import as_text, filled
+from .client_described import Blocking, Data, Failed, arguments_of, reason_of
 from .client_tls import tls_of
 
 PERSISTENT = pika.BasicProperties(delivery_mode=2)

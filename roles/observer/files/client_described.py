@@ -8,7 +8,6 @@ Nothing is retried. An error leaves the outcome of a write unknown unless it is 
 from __future__ import annotations
 
 import asyncio
-import json
 import re
 import time
 from decimal import Decimal
@@ -19,9 +18,9 @@ from ....plugins.module_utils.load.client_settings import own_server, with_optio
 from ....plugins.module_utils.load.client_variables import with_values, without_values
 from ....plugins.module_utils.load.clients import ThreadClient
 from ....plugins.module_utils.load.filler import VALUE_SIZE, filler
+from ....plugins.module_utils.load.placeholders import as_text, parts_of
 from .client_connection import Completion, event_loop_policy, place_of
 
-PLACEHOLDER = re.compile(r"\$(\$|key|flat_key|value|filler|[1-3])")
 STATUS_TIMEOUT_S = 1.0
 STAND_INS = {"read": "health", "health": "read"}
 Data = dict[str, Any]
@@ -46,27 +45,7 @@ class _Arguments(Data):
 
 def arguments_of(key: str, value: Any, value_size: int = 0) -> Data:
     """Return the value of each placeholder."""
-    items = enumerate(value, 1) if isinstance(value, (list, tuple)) else ()
-    parts = {str(place): item for place, item in items}
-    return _Arguments({"$": "$", "key": key, "value": value, VALUE_SIZE: value_size, **parts})
-
-
-def as_text(value: Any) -> str:
-    """Return a text as it is, and anything else as JSON."""
-    return value if isinstance(value, str) else json.dumps(value)
-
-
-def filled(template: Any, arguments: Data, quote: Callable[[str], str] = str) -> Any:
-    """Replace the placeholders in a template; one that stands alone keeps its type."""
-    if isinstance(template, dict):
-        return {filled(name, arguments): filled(item, arguments) for name, item in template.items()}
-    if isinstance(template, list):
-        return [filled(item, arguments) for item in template]
-    if not isinstance(template, str):
-        return template
-    if PLACEHOLDER.fullmatch(template):
-        return arguments[template[1:]]
-    return PLACEHOLDER.sub(lambda match: quote(as_text(arguments[match[1]])), template)
+    return _Arguments({**parts_of(key, value), VALUE_SIZE: value_size})
 
 
 def decoded(answer: Any) -> Any:

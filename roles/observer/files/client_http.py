@@ -13,18 +13,9 @@ from typing import Any, Callable
 
 from ....plugins.module_utils.load.client_settings import FRAMING_HEADERS
 from ....plugins.module_utils.load.client_variables import TOKENS
+from ....plugins.module_utils.load.placeholders import as_text, filled
 from .client_connection import NEVER_SENT, Connection, NoAnswer, StickyClient, message_of, place_of
-from .client_described import (
-    Data,
-    Described,
-    Failed,
-    Refused,
-    arguments_of,
-    as_text,
-    excerpt,
-    filled,
-    reason_of,
-)
+from .client_described import Data, Described, Failed, Refused, arguments_of, excerpt, reason_of
 from .client_tls import tls_of
 
 ACCEPTED = 202

@@ -9,7 +9,8 @@ from typing import Any
 
 import hiredis
 
-from .client_described import Blocking, Data, Failed, Refused, arguments_of, as_text, decoded, filled
+from ....plugins.module_utils.load.placeholders import as_text, filled
+from .client_described import Blocking, Data, Failed, Refused, arguments_of, decoded
 from .client_tls import tls_of
 
 # Errors with which a server rejects a command before it writes anything.

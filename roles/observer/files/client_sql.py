@@ -9,7 +9,8 @@ import socket
 import ssl
 from typing import Any
 
-from .client_described import PLACEHOLDER, Blocking, Data, Failed, Refused, arguments_of, reason_of
+from ....plugins.module_utils.load.placeholders import PLACEHOLDER
+from .client_described import Blocking, Data, Failed, Refused, arguments_of, reason_of
 from .client_tls import Tls, tls_of
 
 # Serialization failure and deadlock in PostgreSQL; changed row and deadlock in MySQL.

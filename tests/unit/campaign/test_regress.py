@@ -9,6 +9,7 @@ from unittest.mock import MagicMock
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
+    comparing,
     regress,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
@@ -176,3 +177,75 @@ def test_a_system_that_keeps_hanging_fails_it(choose):
     for outcome in [Outcome(), Outcome(failures={"no answer": "Hung."}, void="no answer")] * 3:
         regression.record(outcome)
     assert regression.verdict == "fail"
+
+
+LOST, SLOWER = Outcome(failures={"lost": "Bad."}), "election_timeout=3s"
+
+
+def compare(finding, after=(SLOWER,), before=(), runs=None):
+    return comparing.comparison_of(finding, before, after, runs, cluster_of(3))
+
+
+def is_after(job):
+    return job.scenario["options"].get("election_timeout") == "3s"
+
+
+def sides(before, after):
+    systems = first(*before), first(*after)
+    return lambda job: systems[is_after(job)](job)
+
+
+def test_a_comparison_alternates_and_states_the_exact_test(choose, tmp_path):
+    comparison = compare(choose(), before=[" election_timeout = 2s "])
+    jobs = carry_out(comparison, sides([LOST] * 18, []), tmp_path)
+    assert list(map(is_after, jobs)) == [False, True, True, False] * 10
+    assert len({job.scenario["seed"] for job in jobs}) == 40
+    assert comparison.verdict == "pass" and comparison.words == (
+        "failed in 18 of 20 runs before (election_timeout=2s), 0 of 20 after (election_timeout=3s); "
+        "p = 1.7e-09 by Fisher's exact test, one-sided."
+    )
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "verdict", "words"),
+    [
+        ([LOST] * 10, [LOST], "fail", "1 of 10 after"),
+        ([LOST] * 10, [LOST] * 9, "fail", "The failure is still there."),
+        ([LOST] * 10, [Outcome(failures={"stale": "Old."})], "fail", "1 run failed in another way: stale"),
+        ([LOST] * 10, [Outcome(failures={"no answer": "Hung."}, void="no answer")] * 99, "fail", "no answer"),
+        ([LOST] * 10, [STARVED] * 99, "unknown", "a run hung"),
+        ([LOST] * 10, [VOID] * 99, "unknown", "Each side needs 10 judged runs."),
+        ([LOST] * 3, [], "unknown", "too rarely before the change"),
+        ([Outcome(failures={"stale": "Old."})] * 10, [], "unknown", "0 of 10 runs before"),
+    ],
+)
+def test_a_change_passes_only_if_the_bug_was_there_and_nothing_fails_after(
+    choose, tmp_path, before, after, verdict, words
+):
+    comparison = compare(choose(), runs=10)
+    carry_out(comparison, sides(before, after), tmp_path)
+    assert comparison.verdict == verdict and words in comparison.words
+    assert verdict != "fail" or (tmp_path / "records/f").exists()
+
+
+def test_an_empty_value_stands_for_the_default_of_the_role(choose):
+    comparison = compare(choose(options={"election_timeout": "2s"}), ["election_timeout="])
+    assert (comparison.after.scenario["options"], comparison.after.words) == (
+        {},
+        "the default election_timeout",
+    )
+
+
+@pytest.mark.parametrize(
+    ("after", "message"),
+    [
+        (["3s"], "after: given '3s'; allowed: OPTION=VALUE"),
+        ([SLOWER, SLOWER], "once for each option"),
+        (["election_timout="], "did you mean 'election_timeout'"),
+        (["election_timeout=soon"], "after: election_timeout: given 'soon'"),
+        (["election_timeout=2000ms"], "both sides of f are the same"),
+    ],
+)
+def test_a_comparison_that_would_compare_nothing_is_refused(choose, after, message):
+    with pytest.raises(InputError, match=message):
+        compare(choose(options={"election_timeout": "2s"}), after)

@@ -11,6 +11,7 @@ import subprocess
 import sys
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.load.placeholders import filled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
     all_systems,
@@ -27,7 +28,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenar
     find_scenario,
     load_scenario,
 )
-from ansible_collections.foundation.testbed.roles.observer.files.client_described import arguments_of, filled
+from ansible_collections.foundation.testbed.roles.observer.files.client_described import arguments_of
 from hypothesis import given
 from hypothesis import strategies as st
 

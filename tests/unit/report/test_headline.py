@@ -91,7 +91,7 @@ def test_terminal_report_and_junit_show_a_loss_although_duplicates_came_first() 
     example = failed.anomalies[0].cause
     assert "no client had got 2" in example
     assert example in " ".join(verdict_table(failed).split()) and example in junit_xml(failed, {})
-    what, why, _ = stories(failed, RunRecords(), [])[0].sentences
+    what, why, _ = stories(failed, RunRecords())[0].sentences
     assert what.startswith("An impossible answer") and why == f"It is impossible because {example}."
 
 
@@ -105,8 +105,13 @@ def test_a_checker_of_a_user_needs_no_standard_kind(kind: str, words: str) -> No
     ("at_s", "active", "ending", "story"),
     [
         (3, [], " keys.", "No fault is recorded"),
-        (7, ["f"], " keys while the system on n1 was killed.", "At that time the system on n1 was killed"),
-        (12, [], " keys after the system on n1 was killed.", "No fault was active; the last one"),
+        (7, ["f"], " keys during a fault (the system on n1 was killed).", "During these operations the"),
+        (
+            12,
+            [],
+            " keys during a run with a fault (the system on n1 was killed).",
+            "No fault was active; the last one",
+        ),
     ],
 )
 def test_a_fault_is_named_only_if_the_anomaly_began_during_or_after_it(
@@ -125,7 +130,7 @@ def test_a_fault_is_named_only_if_the_anomaly_began_during_or_after_it(
     )
     planned = plan(faults=[kill])
     assert sentence(failed, planned).endswith(ending)
-    assert stories(failed, RunRecords(planned), [])[0].sentences[-1].startswith(story)
+    assert stories(failed, RunRecords(planned))[0].sentences[-1].startswith(story)
 
 
 def test_every_kind_is_documented_in_order() -> None:

@@ -8,10 +8,9 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.lane_story import lane_sentences
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.lanes import Span, health_spans
-from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import render, write_report
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import write_report
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.probes import probe_spans
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.refusals import with_refusals
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
@@ -92,17 +91,3 @@ def test_the_lanes_follow_the_story_and_show_only_the_systems_nodes(failed):
     page = write_report(folder, records).read_text()
     assert page.index('id="anomalies"') < page.index('id="chart-lanes"') < page.index('id="criteria"')
     assert '"stranger"' not in page and '<td class="first">stranger' not in page
-
-
-def test_log_lines_are_folded_away_unless_they_are_errors_or_changes_of_state(failed):
-    _folder, judged, records = failed
-    texts = ["a1 became leader at term 3", "fatal: no space", "slow request · error none", "saved a snapshot"]
-    lines = [
-        LogLine(one.explanation.at_s, f"n{n}", text)
-        for one in judged.anomalies
-        if one.explanation
-        for n, text in enumerate(texts)
-    ]
-    shown, _, rest = render(judged, records, None, lines=lines).partition("Other log lines of that second")
-    assert [text in shown for text in texts] == [True, True, False, False]
-    assert all(text in rest.partition("</details>")[0] for text in texts[2:])

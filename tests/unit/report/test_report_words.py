@@ -101,10 +101,11 @@ PLAN = plan(faults=[CUT])
 
 
 def test_the_sentence_of_a_run_that_contradicted_itself():
-    broken = check("fail", keys=50, failed_keys=["a", "b"], anomalies=[anomaly(faults=["partition-1"])])
-    assert sentence(results("fail", checks=[broken]), PLAN) == (
-        "etcd missed a criterion: wrong answers in 2 of 50 keys while n4 and n5 were cut off from "
-        "n1, n2 and n3."
+    broken = check("fail", keys=50, failed_keys=["a", "b"], anomalies=[anomaly(window_s=[2, 3])])
+    cut = judged_fault(id="partition-1", applied_s=1.0, reverted_s=5.0)
+    assert sentence(results("fail", checks=[broken], faults=[cut]), PLAN) == (
+        "etcd missed a criterion: wrong answers in 2 of 50 keys during a fault (n4 and n5 were cut off from "
+        "n1, n2 and n3)."
     )
 
 

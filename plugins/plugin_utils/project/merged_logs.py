@@ -1,0 +1,56 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`testbed logs --merged`: the timeline of a stored run, without a lab."""
+
+from __future__ import annotations
+
+import heapq
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ...module_utils.values import not_allowed
+from ..inputs.printable import printable
+from ..inputs.validation import InputError
+from ..records.log_lines import Logs
+from ..records.log_message import DEBUG, LEVELS, WARNING
+from ..records.plan import Plan
+from ..records.results import Results
+from ..records.run_folder import find_run
+from ..records.run_records import read_run
+from ..report.events import Course, Event
+
+
+def show_merged(
+    runs_dir: Path, run: str, nodes: Sequence[str], level: str | None, grep: str
+) -> dict[str, Any]:
+    """Show the events that pass all filters; raises InputError."""
+    least = {"warn": WARNING}.get(given := (level or DEBUG).strip().lower(), given)
+    if least not in LEVELS:
+        raise InputError([f"--level: {not_allowed(level, LEVELS)}"])
+    folder = find_run(runs_dir, run)
+    plan, names = Plan.read(folder), [name for each in nodes for name in each.replace(",", " ").split()]
+    for name in (each for each in names if each not in plan.hosts):
+        raise InputError([f"--node: {not_allowed(name, plan.hosts)}"])
+    try:
+        results = Results.read(folder)
+    except (OSError, ValueError):
+        raise InputError(
+            [f"{folder}: has no results that can be read; `testbed report` judges a run"]
+        ) from None
+    records = read_run(folder)
+    course, logs, width = (
+        Course(plan, results, records),
+        Logs(folder, records.run),
+        max(7, *map(len, plan.hosts)),
+    )
+    sources = course.events(), map(course.event_of, records.operations), map(Event.of, logs.in_order())
+    for event in heapq.merge(*sources, key=lambda event: event.at_s):
+        if event.matches(names, least, grep):
+            source = f"{event.where or '-':<{width}}  {event.kind:<9}  {event.level:<7}"
+            line = f"{event.at_s:9.3f}  {source}  {event.text}"
+            print(line if line.isprintable() else printable(line, 2000))
+    for problem in (*records.problems, *logs.notes):
+        print(f"warning: {problem}", file=sys.stderr)
+    return {}

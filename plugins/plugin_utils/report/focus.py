@@ -1,0 +1,135 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The failure that a report follows: its decisive steps, and the words that identify it in a log. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import islice
+
+from ..inputs.secrets import text_without_secrets
+from ..records.history import Operation
+from ..records.log_lines import journal_line
+from ..records.log_message import ERROR, INFO
+from ..records.results import Anomaly, NamedCheck, ProofOperation
+from ..strategy import outcome
+from .events import CHECK, EXIT, OPERATION, Course, Event
+from .requests import question_of
+from .spacetime import label
+
+MOST_WRITES, MOST_TERMS = 4, 3
+SHORTEST_VALUE = 3
+"""A shorter value of a workload would be found in many lines that have nothing to do with it."""
+Facts = dict[str, str]
+
+
+@dataclass
+class Focus:
+    """A failure; each of its `steps` has facts by label, such as its request."""
+
+    steps: dict[Event, Facts]
+    terms: list[str] = field(default_factory=list)
+    key: str | None = None
+
+    def distance(self, at_s: float) -> float:
+        """Return the seconds between an instant and the nearest step."""
+        return min((abs(at_s - step.at_s) for step in self.steps), default=at_s)
+
+    def is_named_in(self, text: str) -> bool:
+        """Whether a text has one of the terms, other than as a part of a number, a time or an identifier."""
+        return bool(self.terms and self._pattern.search(text))
+
+    @cached_property
+    def _pattern(self) -> re.Pattern[str]:
+        terms = "|".join(map(re.escape, self.terms))
+        return re.compile(rf"(?<![^\W_])(?<!\d[.:#-])(?<!^\[)(?:{terms})(?![^\W_]|[.:#-]\w)")
+
+
+def focus_of(course: Course, kind: str = "") -> Focus:
+    """Return the failure of a finding's kind, or else the gravest one of the run."""
+    results, name = course.results, kind.partition(" of ")[0]
+    violated = [one for one in results.named_checks if one.verdict == "fail"]
+    for check in (one for one in violated if outcome.CHECK + one.name == kind):
+        return _of_check(course, check)
+    troubles = dict(reversed(list(_troubles(course))))
+    if kind not in troubles and results.anomalies:
+        return _of_anomaly(
+            course, min(results.anomalies, key=lambda one: (one.kind != name, name not in one.kinds))
+        )
+    if kind not in troubles and violated:
+        return _of_check(course, violated[0])
+    event = troubles.get(kind) or min(troubles.values(), default=None)
+    return Focus({event: circumstances(course, event.at_s)} if event else {})
+
+
+def circumstances(course: Course, from_s: float, to_s: float | None = None) -> Facts:
+    """Return the faults and the roles of an instant or a period."""
+    return {"faults": course.faults_at(from_s, to_s or from_s), "roles": course.roles_at(from_s)}
+
+
+def _troubles(course: Course) -> Iterator[tuple[str, Event]]:
+    """Yield the failures of servers, each after its kind."""
+    results, end_s = course.results, course.plan.duration_s
+    for one in (each for each in results.exits if each.verdict == "fail"):
+        yield (
+            outcome.SERVER_CRASHED,
+            Event(one.at_s, (one.node,), EXIT, ERROR, text_without_secrets(one.reason)),
+        )
+    for down in (each for each in results.down if each.verdict == "fail"):
+        reason = text_without_secrets(down.reason)
+        yield outcome.SERVER_DOWN, Event(end_s + down.waited_s, (down.node,), EXIT, ERROR, reason)
+    for recovery in (each for each in results.recovery if each.verdict == "fail"):
+        yield recovery.kind, Event(end_s, (), CHECK, ERROR, recovery.reason)
+    for pattern in course.plan.logs.errors:
+        errors = (each for each in course.records.log_errors if re.search(pattern, each["text"]))
+        lines = (journal_line(course.records.run, each["node"], each["text"]) for each in errors)
+        if line := min(filter(None, islice(lines, 1000)), default=None):
+            yield f"{outcome.LOG_ERROR} {pattern}", Event.of(line)
+
+
+def _of_check(course: Course, check: NamedCheck) -> Focus:
+    planned = next((each for each in course.plan.checks.named if each.name == check.name), None)
+    at_s, rows = check.at_s or 0.0, text_without_secrets(check.output).splitlines()
+    event = Event(at_s, (check.node,), CHECK, ERROR, text_without_secrets(check.reason))
+    facts = {"request": question_of(planned) if planned else ""} | circumstances(course, at_s)
+    return Focus({event: facts}, terms_in(rows, is_table=bool(planned and planned.sql)))
+
+
+def terms_in(rows: list[str], is_table: bool) -> list[str]:
+    """Return what identifies the first result of a check: a table's first cell, or words with digits."""
+    if is_table:
+        return re.findall(r"\w[\w@.:+-]*", "".join(rows[1:2]))[:1]
+    for row in rows:
+        words = (word.rstrip(".-") for word in re.findall(r"\w[\w@.-]*", row) if re.search(r"\d", word))
+        if terms := sorted(dict.fromkeys(words), key=len, reverse=True)[:MOST_TERMS]:
+            return [terms[0], *(each for each in terms[1:] if len(each) >= SHORTEST_VALUE)]
+    return []
+
+
+def _of_anomaly(course: Course, anomaly: Anomaly) -> Focus:
+    proof = anomaly.proof
+    writes = [one for one in proof[:-1] if one.f not in course.reads][-MOST_WRITES:]
+    numbers = {one.op for one in proof}
+    recorded = {(one.op, one.invoke_ns / 1e9): one for one in course.records.operations if one.op in numbers}
+    steps = dict(
+        _step(course, one, recorded.get((one.op, one.invoke_s)), anomaly if one is proof[-1] else None)
+        for one in (*(writes or proof[-2:-1]), *proof[-1:])
+    )
+    values = (str(one.value) for one in writes if isinstance(one.value, (int, str)))
+    terms = [anomaly.key, *(each for each in values if len(each) >= SHORTEST_VALUE and " " not in each)]
+    return Focus(steps, list(dict.fromkeys(filter(None, terms))), anomaly.key)
+
+
+def _step(
+    course: Course, one: ProofOperation, recorded: Operation | None, exposed: Anomaly | None
+) -> tuple[Event, Facts]:
+    text = f"client {one.process}: {label(one)}"
+    if exposed:
+        text += f". This is impossible: {(exposed.explanation or exposed).cause}"
+    facts = dict(zip(("request", "answer"), course.exchange(recorded), strict=True)) if recorded else {}
+    at_s = (one.complete_s or one.invoke_s) if exposed else one.invoke_s
+    event = Event(at_s, (one.node,) if one.node else (), OPERATION, ERROR if exposed else INFO, text)
+    return event, facts | circumstances(course, one.invoke_s, one.complete_s)

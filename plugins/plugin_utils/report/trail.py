@@ -1,0 +1,123 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choose the events that a page shows: the few that tell how a failure came about, and the timeline. Pure."""
+
+from __future__ import annotations
+
+import heapq
+import re
+from bisect import bisect_left
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from ..records.log_lines import LogLine
+from ..records.log_message import ERROR, FIELDS, INFO, WARNING, template_of
+from .events import LOG, Course, Event
+from .focus import Facts, Focus, circumstances
+
+MOST_EVENTS, MOST_NAMING, MOST_MESSAGES = 30, 20, 25
+"""The rows of a story: faults and roles, lines that name the key or value, and other kinds of lines."""
+MOST_LINES, MOST_OPERATIONS = 2000, 500
+"""The rows of a page's timeline."""
+_CHANGE = re.compile(
+    r"(?i)\b(corrupt\w*|exited|killed|started|stopped|shutting down|elected|promot\w+|demot\w+|failover"
+    r"|switch-master|(^|(became|becomes|becoming|is now|lost|changed|new)( \w+)? )"
+    r"(leader|follower|candidate|primary|master|replica|standby)|stepp\w+ down)\b"
+)
+
+
+@dataclass(frozen=True)
+class Row:
+    """An event of a story, and the later ones that are `alike`; `style` is a class of the style sheet."""
+
+    event: Event
+    style: str = ""
+    facts: Facts = field(default_factory=dict)
+    alike: Sequence[Event] = ()
+
+    @property
+    def other_nodes(self) -> list[str]:
+        """The further nodes that logged such a line."""
+        return sorted({node for each in self.alike for node in each.nodes} - set(self.event.nodes))
+
+
+@dataclass(frozen=True)
+class Trail:
+    """The story of a failure in `rows`, those for which it had no room, and the run's timeline."""
+
+    terms: list[str]
+    rows: list[Row]
+    more_rows: list[Row]
+    timeline: list[Event]
+
+
+def trail_of(course: Course, focus: Focus, lines: Sequence[LogLine]) -> Trail:
+    """Return the story and the timeline of a run."""
+    logged = [event for event in map(Event.of, lines) if event not in focus.steps]
+    naming = [event for event in logged if focus.is_named_in(event.text)]
+    events = [event for event in course.events() if event not in focus.steps]
+    rows = [Row(event, "step", facts) for event, facts in focus.steps.items()]
+    rows += _naming_rows(course, focus, naming)
+    around = Focus({row.event: row.facts for row in rows if row.facts})
+    events.sort(key=lambda event: around.distance(event.at_s))
+    shown, named = {row.event for row in rows}, set(naming)
+    notable = [each for each in logged if each not in shown and (each in named or _is_notable(each))]
+    messages = _grouped(notable, around)
+    rows += [*(Row(event, event.kind) for event in events[:MOST_EVENTS]), *messages[:MOST_MESSAGES]]
+    more = [*(Row(event, event.kind) for event in events[MOST_EVENTS:]), *messages[MOST_MESSAGES:]]
+    first = shown | {row.event for row in messages}
+    nearest = heapq.nsmallest(
+        MOST_LINES, logged, key=lambda each: (each not in first, around.distance(each.at_s))
+    )
+    timeline = [*focus.steps, *events[:MOST_LINES], *nearest, *_operations(course, focus.key, around)]
+    timeline.sort(key=lambda event: event.at_s)
+    return Trail(focus.terms, _in_order(rows) if focus.steps else [], _in_order(more[:200]), timeline)
+
+
+def _naming_rows(course: Course, focus: Focus, naming: Sequence[Event]) -> list[Row]:
+    """Return lines that name a term, of as many templates as possible."""
+    earlier, ranks = Counter[str](), dict[Event, int]()
+    for event in sorted(naming, key=lambda each: focus.distance(each.at_s) if focus.key else each.at_s):
+        earlier[template := template_of(event.text)] += 1
+        ranks[event] = earlier[template]
+    rows = [Row(event, "names") for event in sorted(ranks, key=ranks.__getitem__)[:MOST_NAMING]]
+    if rows and not focus.key:  # a check knows no write, so the first line stands for that
+        at_s = rows[0].event.at_s
+        rows[0].facts.update({"load": course.in_flight(at_s), **circumstances(course, at_s)})
+    return rows
+
+
+def _is_notable(event: Event) -> bool:
+    return event.level in (WARNING, ERROR) or bool(_CHANGE.search(event.text.partition(FIELDS)[0]))
+
+
+def _grouped(events: Sequence[Event], around: Focus) -> list[Row]:
+    """Return one row for each template: errors first, then those near a step; those after the last, last."""
+    groups = defaultdict[tuple[str, tuple[str, ...]], list[Event]](list)
+    for event in events:  # for a change of state, the node matters
+        groups[template_of(event.text), event.nodes if event.level == INFO else ()].append(event)
+    end_s = max((step.at_s for step in around.steps), default=0.0)
+    rows = (Row(first, LOG, alike=rest) for first, *rest in groups.values())
+    return sorted(
+        rows,
+        key=lambda row: (row.event.at_s > end_s, row.event.level != ERROR, around.distance(row.event.at_s)),
+    )
+
+
+def _operations(course: Course, key: str | None, around: Focus) -> list[Event]:
+    """Return the operations on a key, and as many others near the steps as there is room for."""
+    operations = course.records.operations
+    places = (
+        bisect_left(operations, step.at_s * 1e9, key=lambda one: one.invoke_ns) for step in around.steps
+    )
+    near = {at for place in (0, *places) for at in range(place - MOST_OPERATIONS, place + MOST_OPERATIONS)}
+    candidates = (one for place, one in enumerate(operations) if one.key == key or place in near)
+    chosen = heapq.nsmallest(
+        MOST_OPERATIONS, candidates, key=lambda one: (one.key != key, around.distance(one.invoke_ns / 1e9))
+    )
+    return [course.event_of(one) for one in chosen]
+
+
+def _in_order(rows: list[Row]) -> list[Row]:
+    return sorted(rows, key=lambda row: row.event.at_s)

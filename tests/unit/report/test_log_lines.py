@@ -1,0 +1,114 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Log lines get a time, a level and a template, and lose their secrets."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.secrets import text_without_secrets
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records import log_lines
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import (
+    LEVELS,
+    level_of,
+    message_first,
+    template_of,
+    without_time,
+)
+from hypothesis import given
+from hypothesis import strategies as st
+
+RUN = {"start_wall_ns": 1767225600 * 10**9, "clock_offset_ms": {"n2": 250}}
+
+
+def logs_of(folder, files):
+    for name, lines in files.items():
+        (folder / "logs" / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / "logs" / name).write_text("\n".join(lines) + "\n", errors="replace")
+    return log_lines.Logs(folder, RUN)
+
+
+def test_journals_and_files_of_all_nodes_are_merged_on_the_clock_of_the_run(tmp_path):
+    files = {
+        "n1/a.service.log": [
+            "2026-01-01T01:00:02.000000+0100 n1 a[7]: third",
+            "    fourth",
+            "# end of the log",
+        ],
+        "n2/a.service.log": [
+            "-- Boot 1a --",
+            "2026-01-01T00:00:01.750000+0000 n2 a[7]: \x1b[31msecond\x1b[0m",
+        ],
+        "n3/var_log/deep/a.log": [
+            "2025/12/31 23:00:00 earlier run",
+            "  too",
+            "2026-01-01 00:00:01,000 first",
+        ],
+        "n3/plain.log": ["no date"],
+        "n3/a.service.log": ["-- No entries --"],
+        "n3/agent.log": ["2026-01-01 00:00:01 the testbed's own"],
+    }
+    logs = logs_of(tmp_path, files)
+    assert [line[:3] for line in logs.in_order()] == [
+        (1, "n3", "first"), (1.5, "n2", "second"), (2, "n1", "third"), (2, "n1", "fourth"),
+    ]  # fmt: skip
+    assert logs.notes == ["logs/n3/plain.log is left out: no line has a date."]
+
+
+def test_of_too_many_lines_those_near_the_failure_are_kept(tmp_path, monkeypatch):
+    monkeypatch.setattr(log_lines, "MOST_LINES", 3)
+    logs = logs_of(tmp_path, {"n1/a.log": [f"2026-01-01 00:00:{at} x" for at in range(10, 60)]})
+    assert [line.at_s for line in logs.nearest(lambda at_s: abs(at_s - 50))] == [49, 50, 51]
+    assert logs.count == 50
+
+
+@pytest.mark.parametrize(
+    ("line", "level"),
+    [
+        ('{"level": "warn", "msg": "ERROR rate is high"}', "warning"),
+        ('{"severity": "INFO", "message": "done", "error": null}', "info"),
+        ('time=x level=error msg="no"', "error"),
+        ("2026-01-01 00:00:01.123 UTC [77] FATAL:  no space", "error"),
+        ("2026-01-01  0:00:01 0 [Note] the error log is open", "info"),
+        ("[9] 2026/01/01 00:00:01.5 [WRN] slow", "warning"),
+        ("12:X 01 Jan 2026 00:00:01.123 # +sdown master", "warning"),
+        ("E0101 00:00:01.1 7 a.go:1] no", "error"),
+        ("panic: out of range", "error"),
+        ("java.io.EOFException", "warning"),
+        ("I saved a snapshot", "info"),
+    ],
+)
+def test_the_level_is_read_as_common_servers_write_it(line, level):
+    assert level_of(without_time(message_first(line))) == level
+
+
+@given(st.integers(), st.uuids(), st.ip_addresses(v=4), st.floats(0, 1e6))
+def test_numbers_addresses_and_identifiers_do_not_change_a_template(number, key, address, took):
+    line = f"order {number} with key {key} from {address}:80 took {took}ms"
+    assert template_of(line) == "order … with key … from … took …"
+
+
+@given(st.text(), st.sampled_from(["{}", '{{"msg": "{}"}}', "[{}]", "level={}"]))
+def test_any_line_is_printable_and_has_a_level(text, form):
+    line = log_lines.journal_line(RUN, "n1", f"2026-01-01T00:00:01+0000 n1 a[7]: {form.format(text)}")
+    assert line.text.isprintable() and line.level in LEVELS
+
+
+def test_a_letter_that_only_folds_to_a_level_is_no_error():
+    assert level_of("[\u017fevere] level=\u0131nfo") == "info"
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "DB_PASSWORD=%s next", '{"api_key": "%s", "a": 1}', r'{"msg": "sent {\"token\":\"%s\"}"}',
+        "GET /a?token=%s&b=1", "postgres://me:%s@db/a", "-H 'Authorization: Basic %s' next", "with Bearer %s",
+        "curl -u me:%s http://a", "run --db-password %s next", "ALTER ROLE a PASSWORD '%s';",
+    ],
+)  # fmt: skip
+def test_a_secret_in_a_text_is_hidden_and_the_rest_stays(form):
+    assert text_without_secrets(form % "hunter2") == form % "(hidden)"
+
+
+@pytest.mark.parametrize("text", ["charged with the key 4a-17", "password authentication failed", "token=$1"])
+def test_words_that_only_look_like_secrets_stay(text):
+    assert text_without_secrets(text) == text

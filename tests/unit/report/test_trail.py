@@ -1,0 +1,163 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A page follows a failure from its write to the answer that exposed it."""
+
+from __future__ import annotations
+
+from copy import deepcopy
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.requests import used_requests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.merged_logs import show_merged
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import level_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedCheck
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import NamedCheck, ServerExit
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.events import Course
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.focus import Focus, focus_of, terms_in
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.requests import request_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.trail import trail_of
+from ansible_collections.foundation.testbed.tests.support import small_run
+from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
+from ansible_collections.foundation.testbed.tests.support.tiny_histories import history
+
+CUT = "n4 and n5 were cut off from n1, n2 and n3"
+
+
+@pytest.fixture(scope="module")
+def failed(tmp_path_factory):
+    folder = write_run(tmp_path_factory.mktemp("run"), Shape(stale=True, rate_per_s=40.0))
+    return folder, *judge(folder)
+
+
+@pytest.fixture
+def course(failed):
+    _folder, results, records = failed
+    return Course(deepcopy(records.plan), deepcopy(results), replace(records))
+
+
+def story(course, kind, *lines):
+    logged = [LogLine(at_s, "n1", text, level_of(text)) for at_s, text in lines]
+    return trail_of(course, focus_of(course, kind), logged)
+
+
+def test_the_write_and_the_read_have_their_request_answer_faults_and_roles(course):
+    *_earlier, write, read = (row for row in story(course, "").rows if row.style == "step")
+    key = course.results.anomalies[0].key
+    assert key in write.facts["request"] and write.facts["answer"].startswith("ok after")
+    assert CUT in write.facts["faults"] and "n2: follower (leader at 16 s)" in write.facts["roles"]
+    assert read.facts["request"].endswith(key) and "This is impossible" in read.event.text
+
+
+def test_warnings_changes_of_state_and_lines_with_the_key_are_told_and_others_only_listed(course):
+    texts = [
+        "a1 became leader",
+        "fatal: no space",
+        f"put a/{course.results.anomalies[0].key}",
+        "saved a snapshot",
+    ]
+    trail = story(course, "", *enumerate(texts))
+    assert [row.event.text for row in trail.rows if row.event.kind == "log"] == texts[:3]
+    assert [event.text for event in trail.timeline if event.kind == "log"] == texts
+
+
+def test_a_check_is_followed_by_its_first_result_however_often_one_line_repeats(course):
+    asked = {"name": "once", "rule": "always"}
+    times = {"every_s": 1, "timeout_s": 1, "within_s": 1}
+    course.plan.checks.named.append(PlannedCheck(**asked, **times, nodes=["n1"], sql="SELECT id"))
+    course.results.named_checks = [NamedCheck(**asked, verdict="fail", at_s=59, output="id\n15\n16")]
+    charges = [(30, "charged 15 as a1"), (31, "charged 15 as b2")]
+    retries = [(16 + each / 10, "retrying 15") for each in range(99)]
+    rows = story(course, "check: once", *retries, *charges, (32, "charged 150 as c3")).rows
+    first, *naming = (row for row in rows if row.style == "names")
+    assert (
+        CUT in first.facts["faults"] and [(row.event.at_s, row.event.text) for row in naming[-2:]] == charges
+    )
+    assert [row.facts["request"] for row in rows if row.style == "step"] == ["SELECT id"]
+
+
+def test_a_finding_from_a_crash_or_a_log_line_follows_that_and_not_an_anomaly_of_the_same_run(course):
+    course.results.exits = [ServerExit(node="n2", server="etcd", at_s=20, verdict="fail", reason="Crashed.")]
+    course.plan.logs.errors.append("oops")
+    course.records.log_errors = [{"node": "n3", "text": "2026-01-01T00:00:01+0000 n3 a[7]: oops"}]
+    steps = [step.text for kind in ("crashed", "log error oops") for step in focus_of(course, kind).steps]
+    assert steps == ["Crashed.", "oops"]
+
+
+def test_a_value_is_not_found_inside_a_number_a_time_or_an_identifier():
+    named, others = (
+        ["order 15: no", "id=15.", "/a/15/b", "order-15"],
+        ["150", "10:15:00", "10.0.0.15", "15ms", "a15"],
+    )
+    assert list(filter(Focus({}, ["15"]).is_named_in, named + others)) == named
+
+
+def test_the_output_of_a_command_is_followed_by_its_first_identifiers():
+    assert terms_in(["unpaid:", "2 items of ord-771.", "ord-772"], is_table=False) == ["ord-771"]
+
+
+def test_a_headline_lists_the_faults_from_the_write_to_the_read_and_no_others():
+    periods = {"n1": (1, 2), "n2": (3, 5), "n3": (8, 10), "n4": (11, 12)}
+    planned = [
+        {"id": node, "type": "process", "targets": [node], "params": {"action": "kill"}} for node in periods
+    ]
+    faults = [
+        small_run.judged_fault(id=node, applied_s=at, reverted_s=to) for node, (at, to) in periods.items()
+    ]
+    check = small_run.check("fail", keys=1, anomalies=[small_run.anomaly(window_s=[4, 9])])
+    headline = sentence(
+        small_run.results("fail", checks=[check], faults=faults), small_run.plan(faults=planned)
+    )
+    assert headline.endswith("during 2 faults (the system on n2 was killed; the system on n3 was killed).")
+
+
+@pytest.mark.parametrize(
+    ("described", "value", "sent"),
+    [
+        (
+            {
+                "method": "PUT",
+                "path": "/a/$key?key=abc&v=$1",
+                "body": {"key": "$key", "to": "$2", "pass": "x"},
+            },
+            [1, 2],
+            'PUT /a/k%2F1?key=(hidden)&v=1 {"key": "k/1", "to": 2, "pass": "(hidden)"}',
+        ),
+        ({"command": ["SADD", "$flat_key", "$value", "AUTH", "x"]}, 7, "SADD k_1 7 AUTH (hidden)"),
+        ({"sql": ["CALL a($key, $value)"]}, 7, "BEGIN; CALL a('k/1', 7); COMMIT"),
+        (
+            {"steps": {"w": {"sql": ["CALL w($2)"]}}},
+            [["w", 1], ["w", 2]],
+            "BEGIN; CALL w(1); CALL w(2); COMMIT",
+        ),
+        ({"action": "publish", "queue": "$key"}, 7, "publish k/1 7"),
+        (None, 7, "f k/1 7"),
+    ],
+)
+def test_a_request_is_shown_as_its_client_sent_it_but_for_secrets(described, value, sent):
+    system = SimpleNamespace(client=SimpleNamespace(settings={"operations": {"f": described}}))
+    cluster = SimpleNamespace(described={"s": system} if described else {})
+    records = RunRecords(run={"requests": used_requests({"scenario": {"system": "s"}, "load": []}, cluster)})
+    (operation,) = history(("f", value, 0, 1))
+    assert request_of(replace(operation, key="k/1"), records, is_read=False) == sent
+
+
+def test_the_merged_log_has_every_operation_in_order_and_can_be_filtered(failed, capsys):
+    def shown(nodes=(), level=None, grep=""):
+        show_merged(folder.parent, folder.name, nodes, level, grep)
+        return [line.split() for line in capsys.readouterr().out.splitlines()]
+
+    folder, _results, records = failed
+    rows = shown()
+    assert rows == sorted(rows, key=lambda row: float(row[0]))
+    assert sum(row[2] == "operation" for row in rows) == len(records.operations)
+    assert {row[1] for row in shown(["n1, n2"], grep="READ")} == {"n1", "n2"}
+    assert ["fault" in row for row in shown(level="WARN")] == [True, True]
+    with pytest.raises(InputError, match="--node: given 'n9'; allowed: n1"):
+        shown(["n9"])
