@@ -189,7 +189,7 @@ def test_a_server_that_exits_again_fails_with_its_last_lines_everywhere(run):
     results = judged()
     assert results.verdict == "fail"
     assert sentence(results, records.plan).startswith(
-        "db-server on n1 did not come back after n4 and n5 were"
+        "db-server on n1 did not come back during a run with a fault (n4 and n5 were"
     )
     assert "Bad file <format>" in " ".join(verdict_table(results).split())
     assert '<failure type="fail" message="db-server on n1 did not come back' in junit_xml(results, {})
@@ -296,7 +296,7 @@ def test_a_system_that_does_not_recover_fails_unless_the_machine_is_starved(run,
     probed(records, **probes)
     results = judged()
     assert (results.verdict, [each.kind for each in results.recovery]) == ("fail", [kind])
-    assert results.reasons[0].isprintable() and "did not recover after" in sentence(results, records.plan)
+    assert results.reasons[0].isprintable() and "did not recover during" in sentence(results, records.plan)
     assert 'failures="1"' in junit_xml(results, {}) and kind in verdict_table(results)
     records.cpu = readings(records.plan.hosts, *STARVED)
     assert judged().verdict == "unknown"
