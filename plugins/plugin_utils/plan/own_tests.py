@@ -14,6 +14,7 @@ from ...module_utils.values import not_allowed
 from ..cluster.own_tests import URL, Check, OwnTests
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
+from ..scenario.selection import by_service
 
 PARALLEL_DRIVERS = 3
 
@@ -25,12 +26,8 @@ def tests_of(system: str, cluster: ClusterView) -> OwnTests:
 
 
 def services_of(system: str, cluster: ClusterView) -> dict[str, list[str]]:
-    """Return the nodes of each service that keeps running; without a Compose file, each node is a service."""
-    services: dict[str, list[str]] = {}
-    for node in (str(node) for node in cluster.members(system) if node not in cluster.jobs):
-        name = node in cluster.containers and cluster.containers[node].service
-        services.setdefault(name or node, []).append(node)
-    return services
+    """Return the nodes of each of a system's services that keeps running."""
+    return by_service((node for node in cluster.members(system) if node not in cluster.jobs), cluster)
 
 
 def nodes_named(key: str, names: Sequence[str], system: str, cluster: ClusterView) -> list[str]:

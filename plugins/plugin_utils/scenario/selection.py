@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Annotated, Any
 
@@ -118,18 +118,18 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random) -> list[str]
     return [node for node in pool if node in drawn]
 
 
-def _services(cluster: ClusterView) -> dict[str, list[str]]:
-    """Return the nodes of each Compose service."""
+def by_service(nodes: Iterable[str], cluster: ClusterView) -> dict[str, list[str]]:
+    """Group nodes by their Compose service; any other node is a service of its own."""
     services: dict[str, list[str]] = {}
-    for node, container in cluster.containers.items():
-        if container.service:
-            services.setdefault(container.service, []).append(node)
+    for node in map(str, nodes):
+        service = node in cluster.containers and cluster.containers[node].service
+        services.setdefault(service or node, []).append(node)
     return services
 
 
 def _named(names: list[str], cluster: ClusterView) -> list[str]:
     """Return the nodes with these names, and all replicas of the services with them; raises ValueError."""
-    by_name = _services(cluster) | {node: [node] for node in cluster.nodes}
+    by_name = by_service(cluster.containers, cluster) | {node: [node] for node in cluster.nodes}
     wrong = [f"nodes: {not_allowed(each, by_name)}" for each in names if each not in by_name]
     wrong += [
         f"nodes: given {each}, a job that ends before the run; allowed: a server"
@@ -145,7 +145,8 @@ def _pool(nodes: Selection, cluster: ClusterView) -> list[str]:
     """Return the nodes to draw from; raises ValueError."""
     everyone, members = list(cluster.nodes), None
     if nodes.group is not None:
-        groups = {**_services(cluster), **cluster.groups}
+        composed = (node for node, container in cluster.containers.items() if container.service)
+        groups = {**by_service(composed, cluster), **cluster.groups}
         if nodes.group not in groups:
             raise ValueError(f"nodes.group: {not_allowed(nodes.group, groups)}")
         members = groups[nodes.group]
