@@ -12,7 +12,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.contracts.check import broken, chosen, kept, places
-from ..plugin_utils.contracts.file import contract_files, load_contract
+from ..plugin_utils.contracts.reading import contract_files, load_contract
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records.run_records import write_json

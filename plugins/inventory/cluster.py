@@ -201,7 +201,8 @@ from ..plugin_utils.cluster.service_nodes import (
     service_addresses,
     with_services,
 )
-from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, System, all_systems, read_system, role_name
+from ..plugin_utils.cluster.system_model import System
+from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.images.notes import new_notes

@@ -12,7 +12,8 @@ import time
 from typing import Any
 
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Detection, Results
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.detection import Detection
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import caught
 from ansible_collections.foundation.testbed.tests.bench.lab import must, new_lab
 from ansible_collections.foundation.testbed.tests.integration.support import Lab

@@ -13,7 +13,12 @@ from pathlib import Path
 import click
 import yaml
 from ansible_collections.foundation.testbed.plugins.filter.hosts import FilterModule
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import clients, hosts, systems
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import (
+    clients,
+    hosts,
+    system_model,
+    systems,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import (
     Cluster,
     parse_cluster,
@@ -144,7 +149,7 @@ class _Lenient(GenerateJsonSchema):
 def file_keys():
     schemas = {
         "cluster.yml": Cluster.model_json_schema(schema_generator=_Lenient),
-        "system.yml": systems.System.model_json_schema(schema_generator=_Lenient),
+        "system.yml": system_model.System.model_json_schema(schema_generator=_Lenient),
         **{
             f"system.yml client<{name}>": client.model_json_schema(schema_generator=_Lenient)
             for name, client in clients.TYPES.items()

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted
 from ..judge.named_checks import IT_FOUND, ONLY_CRASHES
-from ..records.results import Detection
+from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
 from ..strategy.outcome import CHECK

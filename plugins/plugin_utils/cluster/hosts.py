@@ -15,7 +15,7 @@ from .client_values import NAMES
 from .description import Cluster, ResourceLimits
 from .kept_addresses import existing_addresses, keep_addresses
 from .service_nodes import Addresses, add_container_vars, with_room
-from .systems import System
+from .system_model import System
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
 
 STATE_DIR = "/var/lib/foundation-testbed"

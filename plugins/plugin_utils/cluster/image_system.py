@@ -6,15 +6,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ...module_utils.oci.installed import HOME, IMAGES, ROOT, UNIT
 from ..images.containers import RENEW, SETTLE, Containers
 from ..images.reading import Compose, ComposeFile, of_container, project_of
 from ..inputs.validation import Source
-
-if TYPE_CHECKING:
-    from .systems import System
+from .system_model import System
 
 PACKAGES = ("crun", "tini", "umoci")
 TEMPLATED = ("command", "entrypoint", "environment", "healthcheck", "post_start")

@@ -11,7 +11,7 @@ from typing import Any
 from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
 from ..inputs.fields import short_name
-from .systems import System
+from .system_model import System
 
 Entry = dict[str, Any]
 

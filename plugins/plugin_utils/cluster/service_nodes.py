@@ -18,7 +18,7 @@ from ..inputs.hand_written import as_declared
 from ..inputs.validation import Source
 from .description import Cluster, ResourceLimits
 from .service_names import name_vars
-from .systems import System
+from .system_model import System
 
 Addresses = Mapping[str, str]
 """The node of each service, with its fixed address or an empty one."""

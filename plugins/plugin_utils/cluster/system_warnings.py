@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ...module_utils.workload import workload_class
 from ..inputs.validation import key_text, no_effect
@@ -15,9 +15,7 @@ from .client_warnings import client_warnings
 from .clients import Client
 from .image_system import TEMPLATED
 from .role_files import never_reads
-
-if TYPE_CHECKING:
-    from .systems import System
+from .system_model import System
 
 TEMPLATE = re.compile(r"\{\{\s*[A-Za-z_].*?\}\}")
 # These keys are used only as variables of a host, which Ansible expands.

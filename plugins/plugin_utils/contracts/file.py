@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from pathlib import Path
 from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, PrivateAttr, model_validator
@@ -14,12 +13,8 @@ from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 from ...module_utils.contracts.matching import KEYWORDS, TYPES, is_a
 from ...module_utils.contracts.substitution import variables
 from ...module_utils.values import not_allowed, quoted
-from ...module_utils.workload import role_folders
-from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import Duration, Strict
-from ..inputs.source_file import read_source
-from ..inputs.validation import Mistakes, parse_model
-from .unused import unused_parts
+from ..inputs.validation import Mistakes
 
 DEPRECATED_KEYS = {"requirement": None}
 BUILT_IN = frozenset({"unique", "large"})
@@ -285,19 +280,3 @@ def _templates(operation: Operation, outcome: Outcome) -> list[Any]:
 def _missing(key: str, template: Any, bound: set[str]) -> Iterator[str]:
     for name in sorted(variables(template) - bound):
         yield f"{key}: variable {name} has no value here; {not_allowed(name, bound)}"
-
-
-def contract_files(systems: list[str]) -> list[Path]:
-    """Return the contract files of some systems, in order."""
-    return [
-        path for system in systems for path in sorted((role_folders()[system] / "contracts").glob("*.yml"))
-    ]
-
-
-def load_contract(path: Path) -> Contract:
-    """Read and check a contract; raises InputError with one line for each mistake."""
-    data, source = read_source(path, path.name)
-    data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
-    contract = parse_model(Contract, data, source)
-    contract._warnings = [*source.warnings, *warnings, *map(source.located, unused_parts(contract))]
-    return contract

@@ -5,13 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from ...module_utils.contracts.substitution import variables
 from ..inputs.validation import no_effect
-
-if TYPE_CHECKING:
-    from .file import Contract
+from .file import Contract
 
 ONLY_IN_STEPS = ("patches", "malformed", "unchanged", "side_effects")
 

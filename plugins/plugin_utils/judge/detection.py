@@ -11,8 +11,8 @@ from functools import partial
 from ...module_utils.workload import Workload
 from ..checkers.bounded import BoundsError, run_bounded
 from ..checkers.planting import Planter
+from ..records.detection import Detection
 from ..records.plan import Plan
-from ..records.results import Detection
 from ..records.run_records import RunRecords
 from .checks import history_of, promised, workloads_of
 

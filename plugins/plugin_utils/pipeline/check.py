@@ -13,7 +13,7 @@ from ...module_utils.values import not_allowed, quoted
 from ...module_utils.words import duration
 from ..campaign import regress
 from ..campaign.beginning import parse_budget, require_reset
-from ..contracts.file import contract_files
+from ..contracts.reading import contract_files
 from ..inputs.validation import InputError, Source
 from ..plan.importing import Importing
 from ..run.suite import choose

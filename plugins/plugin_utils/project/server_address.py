@@ -12,7 +12,7 @@ from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from ..cluster.clients import Driver, Sql
-from ..cluster.systems import System
+from ..cluster.system_model import System
 from ..inputs.validation import InputError
 
 PORTS = {

@@ -11,14 +11,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, fields, replace
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
-if TYPE_CHECKING:
-    from .history import Operation
-    from .plan import Plan, PlannedLoad
+from .history import Operation
+from .plan import Plan, PlannedLoad
 
 Floats = NDArray[np.float64]
 Bools = NDArray[np.bool_]

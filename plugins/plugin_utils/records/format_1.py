@@ -7,21 +7,14 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..inputs.validation import InputError
+from .history import Operation
 from .ledger_entry import number
-
-if TYPE_CHECKING:
-    from .history import Operation
 
 Entry = dict[str, Any]
 
-REFUSALS = frozenset({
-    "already_exists", "already_registered", "already_voted", "closed", "insufficient_funds", "mismatch",
-    "no_winner", "not_closed", "not_found", "too_low",
-})  # fmt: skip
-"""The errors that counted as answers in every workload; the header of a history did not list them."""
 REPLACED = ("asked_operation_timeout_s", "asked_rate_per_s", "max_in_flight", "observer", "rate_per_s")
 
 

@@ -23,8 +23,6 @@ from pathlib import Path
 from sys import intern
 from typing import Any, Literal
 
-from .format_1 import REFUSALS
-
 Outcome = Literal["ok", "fail", "info", "drop"]
 
 FIELDS = (
@@ -32,6 +30,11 @@ FIELDS = (
     "intended_ns", "time_ns", "node", "error", "phase",
 )  # fmt: skip
 OUTCOMES: tuple[Outcome, ...] = ("ok", "fail", "info", "drop")
+FORMAT_1_REFUSALS = frozenset({
+    "already_exists", "already_registered", "already_voted", "closed", "insufficient_funds", "mismatch",
+    "no_winner", "not_closed", "not_found", "too_low",
+})  # fmt: skip
+"""The errors that counted as answers in every workload of format 1, whose headers did not list them."""
 _HEADER_MARK = '{"format"'
 _HEADER = re.compile(rb'\{"format": ?\d+, ?"generator": ?"([^"]*)"')
 _OP, _GENERATOR, _TYPE = FIELDS.index("op"), FIELDS.index("generator"), FIELDS.index("type")
@@ -191,7 +194,7 @@ class _Reader:
             )
         self.order = None if tuple(fields) == FIELDS else [fields.index(field) for field in FIELDS]
         self.width = len(fields)
-        self.refusals = frozenset(map(str, record.get("refusals", REFUSALS) or ()))
+        self.refusals = frozenset(map(str, record.get("refusals", FORMAT_1_REFUSALS) or ()))
         self.headed = True
 
     def _record(self, number: int, record: Any) -> Operation | None:

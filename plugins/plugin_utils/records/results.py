@@ -22,6 +22,7 @@ from pydantic import (
 
 from ...module_utils.record_format import FORMAT, require_known_format
 from .anomaly_kinds import UNNAMED, gravest_first, rank
+from .detection import Detection
 from .plan import PlannedFault, PlannedSteadyState
 from .run_records import write_json
 
@@ -312,29 +313,6 @@ class SteadyStates(Part):
     @model_serializer(mode="wrap")
     def _without_empty(self, dump: SerializerFunctionWrapHandler) -> dict[str, Any]:
         return {key: value for key, value in dump(self).items() if value not in (None, [])}
-
-
-class Detection(Part):
-    """How many planted violations of one type were noticed."""
-
-    violation: str
-    planted: int
-    caught: int
-
-    @property
-    def share(self) -> float:
-        """The share of the violations that were noticed."""
-        return self.caught / self.planted
-
-    @computed_field  # type: ignore[prop-decorator]
-    @property
-    def interval(self) -> tuple[float, float]:
-        """The 95 % confidence interval of the share (Wilson, 1927)."""
-        z, planted = 1.96, self.planted
-        middle = self.caught + z * z / 2
-        spread = z * math.sqrt(self.caught * (planted - self.caught) / planted + z * z / 4)
-        low, high = ((middle + side * spread) / (planted + z * z) for side in (-1, 1))
-        return round(max(low, 0.0), 4), round(min(high, 1.0), 4)
 
 
 class JudgedRecovery(Part):

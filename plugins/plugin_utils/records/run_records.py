@@ -8,13 +8,14 @@ import json
 import os
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from ...module_utils.record_format import UnknownFormat, require_known_format
 from ..inputs.validation import InputError
 from . import earlier_keys
+from .detection import Detection
 from .exits import NodeExits, read_exits
 from .format_1 import with_checksums
 from .history import Operation, read_with_parts
@@ -23,9 +24,6 @@ from .log_errors import log_errors
 from .plan import Plan
 from .sightings import CHECKS, Seen, read_sightings
 from .uncollected import uncollected
-
-if TYPE_CHECKING:
-    from .results import Detection
 
 Entry = dict[str, Any]
 

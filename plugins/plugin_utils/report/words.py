@@ -9,8 +9,9 @@ from typing import Any
 
 from ...module_utils.words import DECIMAL, duration, listed, rounded, size
 from ..records.anomaly_kinds import counted
+from ..records.detection import Detection
 from ..records.plan import PlannedSteadyState
-from ..records.results import Detection, JudgedCheck, JudgedCriterion, JudgedSteadyState, SteadyStates
+from ..records.results import JudgedCheck, JudgedCriterion, JudgedSteadyState, SteadyStates
 
 NOTHING = "\N{EN DASH}"
 VERDICT_WORDS = {"pass": "Passed", "fail": "Failed", "unknown": "Unknown"}

@@ -17,7 +17,8 @@ from ..judge.earlier_keys import SUFFIX
 from ..judge.load_proof import overloaded
 from ..judge.machine import WAS_STARVED, starvation
 from ..records.anomaly_kinds import KINDS, UNNAMED
-from ..records.results import Detection, JudgedCheck, JudgedFault, Results
+from ..records.detection import Detection
+from ..records.results import JudgedCheck, JudgedFault, Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .timing import Timing, observe

@@ -21,11 +21,9 @@ def package_of(root: Path, path: Path) -> str:
     return path.relative_to(root).parts[0].removesuffix(".py")
 
 
-def imported(path: Path, for_types: bool = True) -> set[Path]:
-    """Return what a module imports from the collection, as paths without suffixes."""
+def imported(path: Path) -> set[Path]:
+    """Return what a module imports from the collection, even for types, as paths without suffixes."""
     tree, result = ast.parse(path.read_text(encoding="utf-8")), set()
-    if not for_types:
-        tree.body = [node for node in tree.body if not ast.unparse(node).startswith("if TYPE_CHECKING")]
     for node in ast.walk(tree):
         if isinstance(node, ast.ImportFrom) and (node.level or node.module.startswith(COLLECTION)):
             base = path.parents[node.level - 1] if node.level else ROOT
@@ -47,7 +45,7 @@ def test_no_package_needs_one_that_needs_it(side):
 
 def test_no_module_imports_one_that_imports_it():
     paths = [*PLUGINS.rglob("*.py"), *ROOT.glob("roles/*/workloads/*.py")]
-    graph = {path.with_suffix(""): imported(path, for_types=False) for path in paths}
+    graph = {path.with_suffix(""): imported(path) for path in paths}
     assert sum(map(len, graph.values())) > 1000
     TopologicalSorter(graph).prepare()
 

@@ -19,8 +19,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.contracts.subst
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import ROLES_DIR
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.check import broken, chosen, places
-from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import (
-    Contract,
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import Contract
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import (
     contract_files,
     load_contract,
 )

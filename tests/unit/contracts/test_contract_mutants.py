@@ -11,7 +11,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.contracts.check import Check
 from ansible_collections.foundation.testbed.plugins.module_utils.contracts.exchange import asker
-from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import (
     contract_files,
     load_contract,
 )

@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils import values
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import Cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import System
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,

@@ -10,8 +10,8 @@ import json
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import Cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts import expand, lab_vars
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
-    System,
     all_systems,
     read_system,
 )

@@ -14,7 +14,7 @@ import pytest
 from ansible import constants, context
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import is_stopping, system_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system, role_name
-from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import contract_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import contract_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import (
     NAMESPACE,

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge import detection
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Detection
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.detection import Detection
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import write_report
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary import verdict_table
 from ansible_collections.foundation.testbed.tests.support.small_run import judge

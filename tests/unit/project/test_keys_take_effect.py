@@ -20,7 +20,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.contracts.excha
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import Outcome
 from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule import Operations
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
-from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import load_contract
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import load_contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.ending import judge_steady_state
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.user import User

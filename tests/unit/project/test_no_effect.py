@@ -17,7 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
     all_systems,
     read_system,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import load_contract
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import load_contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.source_file import read_source
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline import file as pipeline_file
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.unused import unused_parts

@@ -16,7 +16,7 @@ from ansible.errors import AnsibleActionFail
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
-from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import load_contract
+from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import load_contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan

@@ -17,7 +17,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.record_format i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import hosts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.clients import Sql
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import System
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,0 +1,282 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The keys of `system.yml`, and the rules between them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Annotated, Any, Literal, cast
+
+from pydantic import AfterValidator, Field, PrivateAttr, model_validator
+
+from ...module_utils.load.client_settings import with_options
+from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
+from ...module_utils.values import not_allowed, quoted
+from ...module_utils.workload import Workload, all_workloads
+from ..images.containers import Containers
+from ..images.reading import Compose
+from ..images.service import Container
+from ..inputs.fields import RegularExpression, WorkloadName
+from ..inputs.hand_written import HandWritten
+from ..inputs.validation import Mistakes
+from ..records.exit_rules import AllowedCrash, ExitRules
+from .actions import AnyAction, CommandLine
+from .client_files import files_in, is_in
+from .clients import AnyClient, Client, Operation, Program, parse_client
+from .metrics_path import checked_path
+from .own_tests import OwnTests
+from .reset_steps import KILL, InOrder, ResetStep, command_of
+from .system_options import Option
+
+Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
+
+
+class Series(HandWritten):
+    """One chart of a system: a PromQL expression, its title and its unit."""
+
+    title: str
+    unit: str = ""
+    query: str
+
+
+class Metrics(HandWritten):
+    """Where each member of the system serves its metrics, and which series to record."""
+
+    port: Annotated[int, Field(ge=1, le=65535)]
+    path: Annotated[str, Field(pattern=r"^/"), AfterValidator(checked_path)] = "/metrics"
+    series: dict[Name, Series] = Field(default={})
+
+
+class ClientOption(HandWritten):
+    """One option of a system's client and its allowed values."""
+
+    about: str
+    values: Annotated[list[bool | int | str], Field(min_length=1)]
+
+
+class System(OwnTests):
+    """What the testbed needs to know to deploy and judge a system (`roles/<system>/system.yml`)."""
+
+    title: str
+    container: Container | None = None
+    compose: Compose | None = None
+    packages: list[str] = Field(default=[])
+    client: AnyClient = None
+    client_packages: list[str] = Field(default=[])
+    client_files: list[str] = Field(default=[])
+    client_variables: list[str] = Field(default=[])
+    send_to: Literal["all", "leader"] = "all"
+    units: list[str]
+    log_paths: list[str] = Field(default=[])
+    log_errors: list[RegularExpression] = Field(default=[])
+    never_exits: bool = False
+    allowed_crashes: list[AllowedCrash] = Field(default=[])
+    data_paths: list[str] = Field(default=[])
+    config_paths: list[str] = Field(default=[])
+    durable: bool = True
+    self_contained: bool = False
+    reset: list[ResetStep] = Field(default=[])
+    chain_episodes: bool = False
+    recovery_step: CommandLine = ""
+    actions: Annotated[dict[Name, AnyAction], Field(max_length=20)] = Field(default={})
+    ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
+    workloads: list[WorkloadName]
+    promises: dict[WorkloadName, str | None] = Field(default={})
+    sized_workloads: list[WorkloadName] = Field(default=[])
+    states: list[str] = Field(default=[])
+    metrics: Metrics | None = None
+    options: dict[Name, Option] = Field(default={})
+    client_options: dict[Name, ClientOption] = Field(default={})
+
+    _warnings: list[str] = PrivateAttr(default=[])
+    _files: Path = PrivateAttr(default=Path("files"))
+    _containers: Containers | None = PrivateAttr(default=None)
+
+    @property
+    def containers(self) -> Containers | None:
+        """What the nodes run, if the system is made from images."""
+        return self._containers
+
+    @property
+    def warnings(self) -> list[str]:
+        """One line for each part of the system's files that is deprecated or has no effect."""
+        return self._warnings
+
+    @model_validator(mode="before")
+    @classmethod
+    def _load_replaces_workloads(cls, given: Any) -> Any:
+        has_load = isinstance(given, dict) and (given.get("load") or given.get("antithesis"))
+        return {"workloads": [], **given} if has_load else given
+
+    @model_validator(mode="after")
+    def _can_be_tested(self) -> System:
+        if self.compose and not self.compose.clients_use and (self.workloads or self.client):
+            raise ValueError(
+                "compose.clients_use: is required but missing; the client talks to these services"
+            )
+        if self.antithesis is not None and not (self.container or self.compose):
+            raise ValueError("antithesis: given for a role; allowed: with compose or container")
+        if self.antithesis is not None and self.chain_episodes:
+            raise ValueError(
+                "chain_episodes: given with antithesis, which needs a fresh start; allowed: false"
+            )
+        return self
+
+    @model_validator(mode="after")
+    def _bound_to_options(self) -> System:
+        for name, option in self.options.items():
+            if option.at_least and option.at_least.option not in self.options:
+                raise ValueError(
+                    f"options.{name}.at_least.option: {not_allowed(option.at_least.option, self.options)}"
+                )
+        return self
+
+    @model_validator(mode="after")
+    def _known_promises(self) -> System:
+        for name, promise in self.promises.items():
+            if name not in self.workloads:
+                raise ValueError(f"promises: {not_allowed(name, self.workloads)}, the system's workloads")
+            try:
+                all_workloads()[name].promising(promise)
+            except LookupError as error:
+                raise ValueError(f"promises.{name}: {error}") from None
+        return self
+
+    @model_validator(mode="after")
+    def _known_sized_workloads(self) -> System:
+        for name in self.sized_workloads:
+            if self.client and self.client.described:
+                raise ValueError(
+                    f"sized_workloads: given with a client of the type {self.client.type}; allowed: with a "
+                    "program or a client.py. Write $filler in the operations instead"
+                )
+            if name not in self.workloads:
+                raise ValueError(
+                    f"sized_workloads: {not_allowed(name, self.workloads)}, the system's workloads"
+                )
+        return self
+
+    @model_validator(mode="after")
+    def _usable_client(self) -> System:
+        if self.client and (problems := list(self._client_problems(self.client.described))):
+            raise Mistakes(problems)
+        return self
+
+    @model_validator(mode="after")
+    def _something_to_kill(self) -> System:
+        if KILL in self.reset and not self.units:
+            raise ValueError(f"reset: given {KILL}, but no units; allowed: {KILL} with at least one unit")
+        return self
+
+    @model_validator(mode="after")
+    def _possible_actions(self) -> System:
+        operations = self.client.described if self.client else {}
+        for name, action in self.actions.items():
+            if action.operation and operations and action.operation not in operations:
+                raise ValueError(f"actions.{name}.operation: {not_allowed(action.operation, operations)}")
+            if action.in_container and not (self.container or self.compose):
+                raise ValueError(f"actions.{name}.in_container: given for a role; allowed: for an image")
+        return self
+
+    @model_validator(mode="after")
+    def _has_a_leader(self) -> System:
+        if self.send_to == "leader" and "leader" not in self.states:
+            raise ValueError(
+                "send_to: given leader, which is not in states; allowed: with `states: [leader]`"
+            )
+        return self
+
+    @property
+    def exit_rules(self) -> dict[str, Any]:
+        """The keys about exits that differ from their defaults, for the plan."""
+        return self.model_dump(include=set(ExitRules.model_fields), exclude_defaults=True)
+
+    @property
+    def variables(self) -> set[str]:
+        """The names of the Ansible variables that the client may use."""
+        return {*self.client_variables, *(self.client.variables if self.client else ())}
+
+    @property
+    def shipped(self) -> list[Path]:
+        """The files that every host gets with the client."""
+        return files_in(self._files, self._named_files().values())
+
+    def _named_files(self) -> dict[str, str]:
+        own = self._files_of(self.client) if self.client else {}
+        listed = {f"client_files[{place}]": name for place, name in enumerate(self.client_files)}
+        for key, command in self.observer_commands.items():
+            words = re.findall(r"[\w./-]+", " ".join(command))
+            listed |= {f"{key}: {word}": word for word in words if is_in(self._files, word)}
+        return listed | {f"client.{key}": name for key, name in own.items()}
+
+    def _files_of(self, client: Client) -> dict[str, str]:
+        words = enumerate(client.command if isinstance(client, Program) else ())
+        return client.files | {
+            f"command[{place}]": word
+            for place, word in words
+            if is_in(self._files, word) or (place == 0 and word.startswith("./"))
+        }
+
+    def _undeclared(self, client: Client) -> Iterator[str]:
+        """Yield the files and variables of a changed client that the hosts do not get."""
+        for key, name in self._files_of(client).items():
+            if not any(path.is_relative_to(self._files / name) for path in self.shipped):
+                yield f"{key}: given {quoted(name)}; allowed: one of the client_files of system.yml"
+        for name in sorted(client.variables - self.variables):
+            if not is_secret_variable(name):
+                allowed = f"one of the client_variables of system.yml, or {SECRET_PREFIX}NAME"
+                yield f"variable: given {quoted(name)}; allowed: {allowed}"
+
+    def reset_commands(self, only_in_order: bool = False) -> list[str]:
+        """Return the commands of `reset`, or only those that run on one node after the other."""
+        steps = [step for step in self.reset if isinstance(step, InOrder) or not only_in_order]
+        return [command_of(step, self.units) for step in steps]
+
+    @property
+    def load_packages(self) -> list[str]:
+        """The packages of a host that generates load."""
+        for_commands = ["curl"] * bool(self.observer_commands)
+        return [*self.client_packages, *for_commands, *(self.client.packages if self.client else ())]
+
+    @property
+    def node_packages(self) -> list[str]:
+        """The packages of a node that generates no load; a ready-made client also checks its health."""
+        return [*self.packages, *(self.load_packages if self.client else ())]
+
+    def client_with(self, options: Mapping[str, Any]) -> Client:
+        """Return the ready-made client as a scenario's options change it; raises ValueError."""
+        own = cast("Client", self.client)
+        client = parse_client(with_options(own.settings, options, own.settable))
+        problems = [each.removeprefix("client.") for each in self._client_problems(client.described)]
+        if problems := [*problems, *self._undeclared(client)]:
+            raise Mistakes(problems)
+        return client
+
+    def sized_with(self, options: Mapping[str, Any]) -> list[str]:
+        """Return the workloads whose writes all store a filler, given valid client options."""
+        if not (self.client and self.client.described):
+            return self.sized_workloads
+        client = self.client_with(options) if options else self.client
+        filling = {f for f, operation in client.described.items() if operation.stores_filler}
+        return [name for name in self.workloads if filling and _writes(all_workloads()[name]) <= filling]
+
+    def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
+        if "client" not in self.ports:
+            yield "ports.client: is required but missing; the client connects to it"
+        for state in sorted(set(self.states) - set(operations)) if operations else ():
+            yield f"states: {not_allowed(state, operations)}, the client's operations"
+        workloads = [all_workloads()[name] for name in self.workloads]
+        with_value = {"version", *self.states}.union(*(each.returns_value for each in workloads))
+        for f, operation in operations.items():
+            if f in with_value and (key := operation.missing_for_a_value):
+                yield f"client.operations.{f}.{key}: is required but missing; it returns a value"
+            for each in (each for each in workloads if f in each.mix):
+                for error in sorted(operation.errors - each.refusals):
+                    yield f"client.operations.{f}: {not_allowed(error, each.refusals)}"
+
+
+def _writes(workload: type[Workload]) -> set[str]:
+    """Return the operations of a workload that store something."""
+    return set(workload.mix) - workload.read_only - ({workload.final_read} if workload.drains else set())
