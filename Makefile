@@ -29,6 +29,11 @@ MACHINES = $(PYTEST) --timeout=1800
 NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
+# make calls every status but 0 an error, even that of a search that has done its job.
+EXPLAIN_STATUS = { status=$$?; case $$status in \
+  10) echo 'The search worked and found a failure. make reports that as "Error 10".';; \
+  11) echo 'The search ended with the verdict unknown. make reports that as "Error 11".';; \
+  esac; exit $$status; }
 
 .PHONY: help demo search shop gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
 
@@ -43,14 +48,14 @@ search: INVENTORY = inventories/minikv
 search: SCENARIO = minikv_early_commit
 search: setup-run ## Create a lab with a small Raft store, and find its planted bug (BUDGET=4m)
 	@$(TESTBED) up
-	@$(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)
+	@$(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS) || $(EXPLAIN_STATUS)
 
 shop: INVENTORY = inventories/shop
 shop: SCENARIO = shop
 shop: BUDGET = 15m
 shop: setup-shop ## Find the two bugs of the example shop, a Compose application (BUDGET=15m)
 	@test -e examples/shop/image.tar || PYTHONPATH=.collections python tests/support/shop_image.py
-	@cd examples/shop && trap '$(TESTBED) down' EXIT && $(TESTBED) up && $(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)
+	@(cd examples/shop && trap '$(TESTBED) down' EXIT && $(TESTBED) up && $(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)) || $(EXPLAIN_STATUS)
 
 gallery: setup-run ## Run each finding of docs/findings.md and its control once; resumes (ARGS='etcd --runs 5')
 	@PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running $(ARGS)
