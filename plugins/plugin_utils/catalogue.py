@@ -165,7 +165,7 @@ GENERATED: dict[str, Callable[[], str]] = {
     "docs/faults.md": partial(_page, "faults.md", catalogue),
     "docs/findings.md": partial(_page, "findings.md", findings_page),
     "docs/providers.md": partial(_page, "providers.md", abilities),
-    "docs/search.md": partial(_page, "search.md", variants),
+    "docs/search-reference.md": partial(_page, "search-reference.md", variants),
     "docs/criteria.md": partial(_page, "criteria.md", criteria),
     "docs/workloads.md": partial(_page, "workloads.md", workloads),
     "schemas/scenario.schema.json": partial(_schema, scenario_schema),
