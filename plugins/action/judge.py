@@ -9,6 +9,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.cluster.client_values import hide_client_values
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
@@ -28,4 +29,5 @@ class ActionModule(ActionBase):
             run_folder.require_readable(folder)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        hide_client_values(task_vars)
         return {**result, **conclude_run(folder, Display().display)}

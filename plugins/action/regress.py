@@ -23,7 +23,7 @@ class ActionModule(CampaignAction):
 
     ARGUMENTS: ClassVar = {
         "findings": {"type": "list", "elements": "str", "default": []},
-        "miss": {"type": "str", "default": regress.MISS},
+        "miss": {"type": "str"},
         "before": {"type": "list", "elements": "str", "default": []},
         "after": {"type": "list", "elements": "str", "default": []},
         "runs": {"type": "str"},
@@ -35,9 +35,11 @@ class ActionModule(CampaignAction):
         runs = self.whole_number("runs", FEWEST_RUNS, MOST_RUNS)
         if runs and not (before or after):
             raise InputError([f"runs: given {runs}; allowed: only with before or after; otherwise set miss"])
-        if miss != regress.MISS and (before or after):
+        if miss is not None and (before or after):
             raise InputError([f"miss: given {quoted(miss)}; allowed: none with before or after; set runs"])
-        chosen, left_out = regress.choose(names, Path(self.options["findings_dir"]), self.cluster, miss)
+        chosen, left_out = regress.choose(
+            names, Path(self.options["findings_dir"]), self.cluster, regress.MISS if miss is None else miss
+        )
         if before or after:
             chosen = [comparison_of(each, before, after, runs, self.cluster) for each in chosen]
         return chosen, left_out

@@ -21,9 +21,8 @@ options:
     elements: str
     default: []
   miss:
-    description: Accepted chance of missing a bug that the exact plan still shows as often as before.
+    description: Accepted chance of missing a bug that the exact plan still shows as often; by default 1%.
     type: str
-    default: 1%
   before:
     description: Options of the system before a change, each as C(OPTION=VALUE); by default the finding's own.
     type: list

@@ -9,10 +9,11 @@ import socket
 import struct
 from collections.abc import Mapping
 
+from ..packets.probe import DISCARD
 from ..paths import EXPORTER_PORT, PROMETHEUS_PORT, ROUTER_PORT
 
-# Traffic on these ports is the testbed's own: ssh, the clock, monitoring and routing.
-OWN_PORTS = frozenset({22, 123, EXPORTER_PORT, ROUTER_PORT, PROMETHEUS_PORT})
+# Traffic on these ports is the testbed's own: the probes of faults, ssh, the clock, monitoring and routing.
+OWN_PORTS = frozenset({DISCARD, 22, 123, EXPORTER_PORT, ROUTER_PORT, PROMETHEUS_PORT})
 ALL_PROTOCOLS, IPV4 = 0x0003, 0x0800
 SYN_OR_PUSH = 0x0A
 # The bytes that are read of each packet, and the most packets in one look; the kernel drops the rest.

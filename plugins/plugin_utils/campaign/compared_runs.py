@@ -6,30 +6,35 @@ from __future__ import annotations
 
 import contextlib
 import shutil
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
+from pydantic import TypeAdapter
+
 from ..records import run_folder
-from ..records.log_lines import Logs
+from ..records.log_lines import LogLine, Logs
+from ..records.run_records import write_text
 from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.leads import Leads, Templates, leads_of, templates_of
+from ..strategy.outcome import UNREACHED
 from ..strategy.trial import Episode
 from .summary import Certificate, records_name
 
 COMPARED = "compared"
-FAILING, PASSING, WITHOUT = "failing", "passing", "without-a-fault"
-MOST_RUNS, MOST_BYTES = 10, 32 * 2**20
-"""The limits for each of the three groups of a finding."""
+FAILING, PASSING, WITHOUT = "failing", "passing", "without-"
+MOST_RUNS, WHOLE_RUNS, MOST_BYTES = 10, 2, 8 * 2**20
+"""In each group: the runs whose templates are kept, those that are kept whole, and the size of one."""
+_TEMPLATES = TypeAdapter[Templates](dict[str, LogLine])
 
 
 def group_of(episode: Episode, kind: str, plan: FaultPlan) -> str | None:
     """Return the group to which an episode belongs for a finding with this plan, if any. Pure."""
-    failed = episode.outcome.shows(kind)
-    if episode.plan == plan and failed is not None:
-        return FAILING if failed else PASSING
-    lacks_one = any(episode.plan == plan.without(fault.number) for fault in plan.faults)
-    return WITHOUT if failed is False and lacks_one else None
+    outcome = episode.outcome
+    if outcome.failures or outcome.void not in ("", UNREACHED):
+        return FAILING if episode.plan == plan and outcome.shows(kind) else None
+    groups = {plan.without(fault.number): WITHOUT + fault.id for fault in plan.faults}
+    return PASSING if episode.plan == plan and not outcome.void else groups.get(episode.plan)
 
 
 def keep(folder: Path, campaign: Campaign, episode: Episode, records: Path | None) -> None:
@@ -37,34 +42,34 @@ def keep(folder: Path, campaign: Campaign, episode: Episode, records: Path | Non
     findings = {records_name(each.kind, each.plan): each for each in campaign.findings.values()}
     for name, finding in findings.items():
         if records and (group := group_of(episode, finding.kind, finding.plan)):
-            _add(records, folder / COMPARED / name / group / str(episode.number))
+            with contextlib.suppress(OSError, ValueError):  # the page says how many runs were compared
+                _add(records, folder / COMPARED / name / group / str(episode.number))
     for path in folder.glob(f"{COMPARED}/*"):
         if path.name not in findings:
             shutil.rmtree(path)
 
 
 def _add(records: Path, target: Path) -> None:
-    runs = _runs(target.parent)
-    if len(runs) < MOST_RUNS and not target.exists() and _size([*runs, records]) <= MOST_BYTES:
-        shutil.copytree(records, target.with_name(f".{records.name}")).rename(target)
-
-
-def _size(folders: Collection[Path]) -> int:
-    return sum(path.lstat().st_size for folder in folders for path in folder.rglob("*"))
-
-
-def _runs(group: Path) -> list[Path]:
-    return sorted(group.glob("[!.]*"))
+    kept = len(list(target.parent.glob("*.json")))
+    if kept < MOST_RUNS:
+        templates = templates_of(Logs(records, run_folder.read(records)).nearest(abs))
+        target.parent.mkdir(parents=True, exist_ok=True)
+        write_text(target.with_suffix(".json"), _TEMPLATES.dump_json(templates).decode())
+    if kept < WHOLE_RUNS and sum(path.lstat().st_size for path in records.rglob("*")) <= MOST_BYTES:
+        shutil.copytree(records, target)
 
 
 def leads_for(folder: Path, finding: Certificate) -> Leads | None:
-    """Compare the runs of a finding; those without a fault count only if its whole plan never passed."""
+    """Compare the runs of a finding; those without a needed fault count only if no others have passed."""
     top = folder / COMPARED / finding.records
     failing, passing = list(_templates(top / FAILING)), list(_templates(top / PASSING))
-    return leads_of(failing, passing or list(_templates(top / WITHOUT)), is_same_plan=bool(passing))
+    others = [
+        run for each in filter(finding.needs, finding.faults) for run in _templates(top / (WITHOUT + each.id))
+    ]
+    return leads_of(failing, passing or others, is_same_plan=bool(passing))
 
 
 def _templates(group: Path) -> Iterator[Templates]:
-    for run in _runs(group):
+    for path in sorted(group.glob("*.json")):
         with contextlib.suppress(OSError, ValueError):
-            yield templates_of(Logs(run, run_folder.read(run)).in_order())
+            yield _TEMPLATES.validate_json(path.read_bytes())

@@ -20,6 +20,7 @@ from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
 RECORDS = "records"
 SHOWN_HANGS = 5
+UNKNOWN_NEEDS = "Which faults this needs is not known"
 Row = tuple[str, str]
 
 
@@ -220,7 +221,7 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     if finding.kind.startswith(CHECK):
         yield "found", finding.sentence.partition(IT_FOUND)[2]
     yield from proof_rows(finding, summary)
-    if (leads := finding.leads) and leads.lines:
+    if (leads := finding.leads) and leads.is_clear:
         without = ", which lack a fault" * (not leads.is_same_plan)
         yield "lead", f'"{leads.lines[0].template}" {leads.words(leads.lines[0])}{without}'
     yield from (("secret", line) for line in finding.secrets)
@@ -233,7 +234,7 @@ def finding_headline(finding: Certificate) -> str:
     """Return what went wrong, and only those faults that were shown to be needed for it."""
     if needed := [fault.words for fault in finding.faults if finding.needs(fault)]:
         return f"{_what(finding)}. This needs {listed(needed)}."
-    needs = "Which faults this needs is not known" if finding.faults else "This needs no fault"
+    needs = "This needs no fault" if finding.rate.failed and not finding.faults else UNKNOWN_NEEDS
     return f"{_what(finding)}. {needs}."
 
 

@@ -8,7 +8,7 @@ import contextlib
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ...module_utils.load.client_variables import is_secret_variable
+from ...module_utils.load.client_variables import VALUES, is_secret_variable
 from ..inputs.validation import InputError, word
 
 NAMES = "testbed_client_variables"
@@ -52,6 +52,19 @@ def required_values(names: Iterable[str], variables: Mapping[str, Any], host: st
 
 def require_client_values(task_vars: Mapping[str, Any]) -> None:
     """Raise InputError if a host of the cluster lacks a variable of its clients."""
-    for host in (name for group in ("nodes", "observers") for name in task_vars["groups"].get(group, ())):
+    for host in _hosts(task_vars):
         variables = task_vars["hostvars"][host]
         required_values(variables.get(NAMES, ()), variables, host)
+
+
+def hide_client_values(task_vars: Mapping[str, Any]) -> None:
+    """Keep the values of all hosts out of the log lines that this process shows."""
+    for host in _hosts(task_vars):
+        variables = task_vars["hostvars"][host]
+        for name, value in client_values(client_names(variables), variables).items():
+            if value not in VALUES.values():
+                VALUES[f"{name} of {host}"] = value
+
+
+def _hosts(task_vars: Mapping[str, Any]) -> list[str]:
+    return [name for group in ("nodes", "observers") for name in task_vars["groups"].get(group, ())]

@@ -27,15 +27,25 @@ _CERTAIN_VALUE = re.compile(
     rf"|(?<!\S)--?[\w-]{{0,30}}?{_CERTAIN_NAME} [^$-]"
     r"|^(?=[\w+/=.-]*$).{0,30}?(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[a-z\d]{16}"
 )
-_HINT = re.compile(r"pass|pwd|secret|token|auth|cookie|credential|jwt|key|bearer|basic|://|identified|-u|eyj")
-# What comes before a secret in a log line or a command, and the secret itself.
-_IN_TEXT = re.compile(
-    rf"(?i)(?P<start>(?:{_CERTAIN_NAME}(?:\\?[\"'])? ?[=:] ?|--[\w-]{{0,30}}?{_CERTAIN_NAME} )"
-    r"(?:basic |bearer )?|\bbearer |(?<!\S)(?:-u|--user) [\"']?[^\s:]{1,100}:"
-    r"|(?:password|identified by) (?=')|\b(?=eyJ[\w-]{8}))"
-    r"(?:(?P<quote>\\?[\"'])(?:\\.|[^\\]){0,4000}?(?P=quote)|(?!\$)[^\s\"'\\&,;{}\[]+)"
+_HINT = re.compile(r"pass|pwd|secret|token|auth|cookie|credential|jwt|key|bearer|@|identified| -|eyj")
+# What comes before a secret in a log line or a command.
+_BEFORE_SECRET = (
+    rf"(?:{_CERTAIN_NAME}|secret_\w{{1,20}})(?:\\?[\"'])? {{0,9}}(?:=>|[=:]) {{0,9}}\[?"
+    r"(?:(?:basic|bearer|token|apikey|digest) )?",
+    rf"--[\w-]{{0,30}}?{_CERTAIN_NAME} ",
+    r"\bbearer ",
+    r"(?<!\S)(?:-u|--user) [\"']?[^\s:]{1,100}:",
+    r"\b(?:mysql|mariadb).{0,200}? (?-i:-p)|\bredis-cli.{0,200}? -a ",
+    r"(?:password|identified by) (?=')",
+    r"\b(?=eyJ[\w-]{8})",
 )
-_IN_URL = re.compile(r"(://[^/:@\s]{0,100}:)[^/\s]{1,200}@")
+_IN_TEXT = re.compile(
+    rf"(?i)(?P<start>{'|'.join(_BEFORE_SECRET)})"
+    r"(?:(?P<quote>\\?[\"'])(?:\\.|[^\\]){0,4000}?(?P=quote)|(?![$>])[^\s\"'\\&,;{}\[\]]+)"
+)
+_IN_ADDRESS = re.compile(
+    r"(?i)(://[^/:@\s]{0,100}:)[^/\s]{1,200}(?=@)|(:)[^\s:]{1,200}(?=@tcp\()|(cookie: )[^\"'\\]+"
+)
 
 
 def is_secret(name: object, value: object = "") -> bool:
@@ -64,7 +74,7 @@ def text_without_secrets(text: str) -> str:
     text = without_values(text)
     if not _HINT.search(text.lower()):
         return text
-    return _IN_TEXT.sub(rf"\g<start>\g<quote>{HIDDEN}\g<quote>", _IN_URL.sub(rf"\1{HIDDEN}@", text))
+    return _IN_TEXT.sub(rf"\g<start>\g<quote>{HIDDEN}\g<quote>", _IN_ADDRESS.sub(rf"\1\2\3{HIDDEN}", text))
 
 
 def scenario_without_secrets(text: str) -> str:

@@ -47,6 +47,8 @@ def show_merged(
     )
     sources = course.events(), map(course.event_of, records.operations), map(Event.of, logs.in_order())
     for event in heapq.merge(*sources, key=lambda event: event.at_s):
+        if getattr(sys.stdout, "is_lost", False):  # as after `| head`
+            break
         if event.matches(names, least, grep):
             source = f"{event.where or '-':<{width}}  {event.kind:<9}  {event.level:<7}"
             line = f"{event.at_s:9.3f}  {source}  {event.text}"

@@ -26,7 +26,8 @@ LONGEST_LINE, LONGEST_TEXT = 1 << 16, 600
 _JOURNAL = re.compile(r"(\d{4}-\d\d-\d\dT\S+) \S+ [^\s\[]+(?:\[\d+\])?: ")
 _TIME = re.compile(r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?)")
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
-_JOURNALS_OWN = ("-- No entries --", "-- Boot ", "-- Journal ", "# end of the log")
+_END = "# end of the log"
+_JOURNALS_OWN = ("-- No entries --", "-- Boot ", "-- Journal ", _END)
 _Raw = tuple[float, str, str]
 
 
@@ -47,15 +48,21 @@ class Logs:
         self.count = 0
         """The lines that were read so far."""
         self.notes: list[str] = []
-        """A sentence for each file that was left out."""
+        """A sentence for everything that was left out."""
 
     def in_order(self) -> Iterator[LogLine]:
         """Yield all lines, the earliest first."""
         return map(_readable, sorted(self._lines(), key=lambda line: line[0]))
 
-    def nearest(self, distance: Callable[[float], float]) -> list[LogLine]:
-        """Return all lines in order; of too many, those whose times have the least distance."""
-        chosen = heapq.nsmallest(MOST_LINES, self._lines(), key=lambda line: distance(line[0]))
+    def nearest(
+        self, distance: Callable[[float], float], is_wanted: Callable[[str], bool] = bool
+    ) -> list[LogLine]:
+        """Return all lines in order; of too many, the wanted ones and those with the least distance."""
+        chosen = heapq.nsmallest(
+            MOST_LINES, self._lines(), key=lambda line: (not is_wanted(line[2]), distance(line[0]))
+        )
+        if self.count > len(chosen):
+            self.notes.append(f"Of {self.count:,} log lines, only {len(chosen):,} near the failure are used.")
         return list(map(_readable, sorted(chosen, key=lambda line: line[0])))
 
     def _lines(self) -> Iterator[_Raw]:
@@ -65,22 +72,36 @@ class Logs:
                     yield from self._of_file(path)
 
     def _of_file(self, path: Path) -> Iterator[_Raw]:
-        """Yield the lines since the start of the run; a line without a time continues the one before."""
-        node, at_s, is_empty = path.relative_to(self._top).parts[0], -math.inf, True
-        start_s, is_journal = _start_s(self._run, node), path.name.endswith(".service.log")
-        with path.open(encoding="utf-8", errors="replace", newline="\n") as stream:
-            for line in iter(partial(stream.readline, LONGEST_LINE), ""):
-                if line.isspace() or line.startswith(_JOURNALS_OWN):
-                    continue
-                is_empty, stamp = False, _JOURNAL.match(line) if is_journal else _TIME.search(line, 0, 100)
-                at_s = _unix_time(stamp[1], at_s) if stamp else at_s
-                if at_s >= (0.0 if is_journal else start_s):  # a file also has the lines of earlier runs
-                    self.count += 1
-                    yield at_s - start_s, node, line[stamp.end() :] if stamp and is_journal else line
-        if at_s == -math.inf and not is_empty:
-            self.notes.append(
-                f"{printable(path.relative_to(self._top.parent))} is left out: no line has a date."
-            )
+        """Yield the lines of this run: a journal has no others, even if a fault has moved the clock."""
+        node, before, is_empty = path.relative_to(self._top).parts[0], self.count, True
+        start_s, length_s = _start_s(self._run, node), number(self._run.get("wall_s"), math.inf)
+        for time_s, is_journal, text in _dated(path):
+            is_empty = False
+            if is_journal or 0 <= time_s - start_s <= length_s:
+                self.count += 1
+                yield time_s - start_s, node, text
+        if self.count == before and not is_empty:
+            name = printable(path.relative_to(self._top.parent))
+            self.notes.append(f"{name} has no line that is dated within the run, in UTC.")
+
+
+def _dated(path: Path) -> Iterator[tuple[float, bool, str]]:
+    """Yield each line's Unix time, whether it is a journal's, and its text. Undated lines continue others."""
+    time_s, is_journal, is_unit = -1.0, False, _is_of_unit(path)
+    with path.open(encoding="utf-8", errors="replace", newline="\n") as stream:
+        for line in iter(partial(stream.readline, LONGEST_LINE), ""):
+            prefix = _JOURNAL.match(line) if is_unit else None
+            if stamp := prefix or (None if is_unit else _TIME.search(line, 0, 100)):
+                time_s, is_journal = _unix_time(stamp[1], time_s), is_unit
+            if not (line.isspace() or line.startswith(_JOURNALS_OWN)):
+                yield time_s, is_journal, line[prefix.end() if prefix else 0 :]
+
+
+def _is_of_unit(path: Path) -> bool:
+    """Whether a file is a journal. A unit's name may lack `.service`; the last line then shows it."""
+    with path.open("rb") as stream:
+        stream.seek(max(0, path.stat().st_size - 50))
+        return path.name.endswith(".service.log") or _END.encode() in stream.read()
 
 
 def journal_line(run: Mapping[str, Any], node: str, line: str) -> LogLine | None:

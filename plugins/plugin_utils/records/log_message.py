@@ -21,18 +21,25 @@ _WORDS = {
 }
 _SIGNS = {ERROR: "EFC", WARNING: "W#", INFO: "IN*", DEBUG: "D.-"}
 _LEVEL_OF = {name: level for level in LEVELS for name in (*_WORDS[level].split("|"), *_SIGNS[level].lower())}
+_LEVEL_OF |= {"10": DEBUG, "20": DEBUG, "30": INFO, "40": WARNING, "50": ERROR, "60": ERROR}
 _ANY = "|".join(_WORDS.values())
 _LEVEL_FIELD = re.compile(rf"""(?i)\b(?:level|lvl|severity|levelname)["':= ]+({_ANY})\b""")
+# The field of a structured line with a number as in pino, or a letter as in MongoDB.
+_SHORT_FIELD = re.compile(r"[·,] (?:level ([1-6]0)|s ([IWEF]))(?:,|$)")
 # A level in capitals, in brackets or before a colon; a letter as in glog; a sign as in Redis.
 _LEVEL_MARK = re.compile(
     rf"\b({_ANY.upper()})\b|(?i:\[({_ANY})\]|^({_ANY}):)|^([IWEFCND])(?:\d{{4}}| \|) |^\d+:[MSCX] ([#*.-]) "
 )
-_TROUBLE = re.compile(r"(?i)(error|exception|\bpanic|\bfatal|\btraceback|\bfail(ed|ure))\b")
+_TROUBLE = re.compile(
+    r"(?i)(error|exception|\bpanic|\bfatal|\btraceback|\bfail(ed|ure)|HTTP/[\d.]+\" 5\d\d)\b"
+)
 _OWN_TIME = re.compile(
     r"\[?(\d{4}[-/]\d\d[-/]\d\d|\d\d [A-Z][a-z]{2} \d{4})[T ]+\d\d?:\d\d:\d\d([.,]\d+)?"
     r"(Z| UTC| ?[+-]\d\d:?\d\d)?\]? +"
 )
-_WORD = re.compile(r"\w+")
+# A status, which stays in a template, or any other word.
+_WORD = re.compile(r"(?i)(HTTP/[\d.]+\"? \d{3}|(?:status_?)?(?:status|code)[ =:]+\d{1,3})\b|\w+")
+_TELLING_FIELD = re.compile(r"(?i)\b(?:error|err|status|status_?code) [^,]*")
 _VARIABLE = re.compile(r"\d|^[a-f]{6,}$")
 _UUID = re.compile(r"(?i)\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b")
 _VARIABLES = re.compile(r"-?…(\W{1,3}…)*")
@@ -56,13 +63,14 @@ def without_time(text: str) -> str:
 
 def level_of(text: str) -> str:
     """Return the level that a line states; without one, a line that speaks of a failure is a warning."""
-    if match := _LEVEL_FIELD.search(text) or _LEVEL_MARK.search(text, 0, 160):
+    if match := _LEVEL_FIELD.search(text) or _SHORT_FIELD.search(text) or _LEVEL_MARK.search(text, 0, 160):
         return _LEVEL_OF.get(match[match.lastindex or 0].lower(), INFO)
     return WARNING if _TROUBLE.search(text.partition(FIELDS)[0]) else INFO
 
 
 def template_of(text: str) -> str:
-    """Return the message of a line, with `…` for its numbers, addresses and identifiers."""
-    message = _UUID.sub("…", text.partition(FIELDS)[0])
-    masked = _WORD.sub(lambda word: "…" if _VARIABLE.search(word[0]) else word[0], message)
+    """Return the message, error and status of a line, with `…` for numbers, addresses and identifiers."""
+    message, _mark, fields = text.partition(FIELDS)
+    message = _UUID.sub("…", FIELDS.join([message, *_TELLING_FIELD.findall(fields)]))
+    masked = _WORD.sub(lambda word: "…" if not word[1] and _VARIABLE.search(word[0]) else word[0], message)
     return " ".join(_VARIABLES.sub("…", masked).split())[:200]

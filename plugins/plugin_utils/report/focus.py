@@ -23,6 +23,7 @@ from .spacetime import label
 MOST_WRITES, MOST_TERMS = 4, 3
 SHORTEST_VALUE = 3
 """A shorter value of a workload would be found in many lines that have nothing to do with it."""
+_CELL, _ID_COLUMN = re.compile(r"\w[\w@.:+-]*"), re.compile(r"(?i)(id|key|number|_no)$")
 Facts = dict[str, str]
 
 
@@ -45,7 +46,7 @@ class Focus:
     @cached_property
     def _pattern(self) -> re.Pattern[str]:
         terms = "|".join(map(re.escape, self.terms))
-        return re.compile(rf"(?<![^\W_])(?<!\d[.:#-])(?<!^\[)(?:{terms})(?![^\W_]|[.:#-]\w)")
+        return re.compile(rf"(?<![^\W_])(?<!\d[.:#-])(?:{terms})(?![^\W_]|[.-]\w|[:#]\d+[:.]|:[A-Z] )")
 
 
 def focus_of(course: Course, kind: str = "") -> Focus:
@@ -101,12 +102,18 @@ def _of_check(course: Course, check: NamedCheck) -> Focus:
 def terms_in(rows: list[str], is_table: bool) -> list[str]:
     """Return what identifies the first result of a check: a table's first cell, or words with digits."""
     if is_table:
-        return re.findall(r"\w[\w@.:+-]*", "".join(rows[1:2]))[:1]
+        column, cell = ("".join(_CELL.findall("".join(rows[at : at + 1]))[:1]) for at in (0, 1))
+        return [cell] if cell and (_ID_COLUMN.search(column) or _is_distinctive(cell)) else []
     for row in rows:
         words = (word.rstrip(".-") for word in re.findall(r"\w[\w@.-]*", row) if re.search(r"\d", word))
-        if terms := sorted(dict.fromkeys(words), key=len, reverse=True)[:MOST_TERMS]:
-            return [terms[0], *(each for each in terms[1:] if len(each) >= SHORTEST_VALUE)]
+        if terms := sorted(filter(_is_distinctive, dict.fromkeys(words)), key=len, reverse=True):
+            return terms[:MOST_TERMS]
     return []
+
+
+def _is_distinctive(word: str) -> bool:
+    """Whether a word is unlikely to be a count, an amount or a status."""
+    return len(word) >= SHORTEST_VALUE + word.isdecimal()
 
 
 def _of_anomaly(course: Course, anomaly: Anomaly) -> Focus:

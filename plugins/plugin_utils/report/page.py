@@ -142,7 +142,7 @@ def script(text: str) -> Markup:
 def _explained(folder: Path, course: Course, kind: str) -> dict[str, Any]:
     """Return the parts of the page that need the logs."""
     focus, logs = focus_of(course, kind), Logs(folder, course.records.run)
-    trail = trail_of(course, focus, logs.nearest(focus.distance))
+    trail = trail_of(course, focus, logs.nearest(focus.distance, focus.is_named_in))
     name = os.path.relpath(folder) if course.records.run.get("episode") else folder.name
     command = f"testbed logs --merged {shlex.quote(name)}"
     whole = f"The run has {logs.count:,} log lines and {len(course.records.operations):,} operations."
@@ -150,7 +150,8 @@ def _explained(folder: Path, course: Course, kind: str) -> dict[str, Any]:
     return {
         "trail": trail,
         "levels": LEVELS,
-        "timeline_notes": [*logs.notes, whole, cut, f"For all, run: {command}"],
+        "log_notes": logs.notes,
+        "timeline_notes": [whole, cut, f"For all, run: {command}"],
     }
 
 

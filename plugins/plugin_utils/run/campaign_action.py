@@ -27,7 +27,7 @@ from ..campaign.episode import LabUnusable, ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
 from ..campaign.room import labs_in_memory
-from ..cluster.client_values import require_client_values
+from ..cluster.client_values import hide_client_values, require_client_values
 from ..cluster.view import cluster_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
@@ -59,6 +59,7 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         try:
             self.cluster = cluster_view(task_vars)
             require_client_values(task_vars)
+            hide_client_values(task_vars)
             self._counts = self._lab_counts()
             return {**result, **self.carry_out()}
         except InputError as error:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ..cluster.client_values import hide_client_values
 from ..engine.life import carry_out
 from ..engine.run import Run
 from ..engine.user import Output, User
@@ -52,5 +53,6 @@ def engine_runner(
             return WAITS_FOR_ROLES
         return int(conclude_run(folder, output.display)["testbed_exit"])
 
+    hide_client_values(task_vars)
     with connected(action, task_vars, names) as hosts:
         yield run

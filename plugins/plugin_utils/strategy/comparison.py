@@ -25,12 +25,12 @@ class Comparison(Regression):
             finding.name, before.scenario, finding.parsed, finding.kind, finding.least_rate, after.runs
         )
         self.before, self.after, self.versions = before, after, [before, after]
-        self._last, self._others = before, Counter[str]()
+        self._last, self._others = before, {before: Counter[str](), after: Counter[str]()}
 
     @property
     def has_failed(self) -> bool:
         """Whether a run after the change has failed, in any way."""
-        return bool(self.after.tally.failed or self._others)
+        return bool(self.after.tally.failed or self._others[self.after])
 
     @property
     def is_open(self) -> bool:
@@ -63,18 +63,23 @@ class Comparison(Regression):
         version = version or self.after
         if version is self.after:
             self._follow_hang(outcome, version, alone)
-            excused = (self.kind,) if version.hang and version.hang.is_confirmed else (self.kind, NO_ANSWER)
-            self._others.update(kind for kind in outcome.failures if kind not in excused)
+        excused = (self.kind,) if version.hang and version.hang.is_confirmed else (self.kind, NO_ANSWER)
+        self._others[version].update(kind for kind in outcome.failures if kind not in excused)
         failed = outcome.shows(self.kind)
         version.tally.add(failed)
         if failed is None:
-            self.void_causes[outcome.void] += 1
+            self.void_causes[f"{outcome.void} {self._side(version)}"] += 1
+            self.reason = outcome.reason
+
+    def _side(self, version: Version) -> str:
+        return "before" if version is self.before else "after"
 
     @property
     def planned_words(self) -> str:
         """The runs of both sides, in lines."""
-        sides = {"before": self.before, "after": self.after}
-        lines = (f"{side.runs:>6} {name}, with {side.words}" for name, side in sides.items())
+        lines = (
+            f"{side.runs:>6} {self._side(side)}, with {side.words}" for side in (self.before, self.after)
+        )
         return "\n".join([f"{self.name}: {counted(2 * self.runs, 'run')}, alternating", *lines])
 
     @property
@@ -88,13 +93,19 @@ class Comparison(Regression):
 
     def _remarks(self) -> Iterator[str]:
         if not (self.before.is_done and self.after.is_done):
-            yield f"Each side needs {counted(self.runs, 'judged run')}."
+            yield f"Each side needs {counted(self.runs, 'judged run')}. {self.reason}".strip()
+        elif chance_of_gap(self.after.tally, self.before.tally) <= ALPHA / 2:
+            yield "The change made the failure more frequent."
         elif self.after.tally.failed:
             yield f"The failure is {'rarer, but ' * (self.chance <= ALPHA / 2)}still there."
         elif self.chance > ALPHA / 2:
-            yield "The plan failed too rarely before the change to tell; try more --runs."
-        for kind, count in self._others.most_common(3):
-            yield f"After the change, {counted(count, 'run')} failed in another way: {title_of(kind)}."
+            yield f"The plan failed too rarely before the change: a pass needs p <= {ALPHA / 2:g}."
+        for side, others in self._others.items():
+            if others:
+                counts = ", ".join(
+                    f"{title_of(kind)} in {counted(n, 'run')}" for kind, n in others.most_common(3)
+                )
+                yield f"Other failures {self._side(side)}: {counts}."
         if self.after.hang and not self.has_failed:
             yield f"After the change, a run hung. {self.after.hang.words}"
         yield from self._void()

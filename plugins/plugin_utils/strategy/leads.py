@@ -13,11 +13,12 @@ from pydantic import BaseModel, Field, FiniteFloat
 
 from ..records.log_lines import LogLine
 from ..records.log_message import LEVELS, template_of
-from .limits import Count
+from .statistics import ALPHA, Tally, chance_of_gap
 
 LEAST_GAP = 0.5
 """By how much the shares of failing and of passing runs with a line must differ."""
-FEWEST_FAILING, MOST_LEADS = 2, 60
+FEWEST_FAILING, MOST_LEADS, MOST_TEMPLATES = 2, 60, 2000
+Count = Annotated[int, Field(ge=0, le=1000)]
 Templates = Mapping[str, LogLine]
 
 
@@ -37,8 +38,16 @@ class Leads(BaseModel):
     failing: Count
     passing: Count
     is_same_plan: bool
-    """False if the passing runs lack a fault of the plan."""
+    """False if the passing runs lack a needed fault."""
     lines: Annotated[list[Lead], Field(max_length=MOST_LEADS)]
+
+    @property
+    def is_clear(self) -> bool:
+        """Whether the best lead, taken by itself, is unlikely to be chance."""
+        if not self.lines:
+            return False
+        one, other = Tally(self.lines[0].failing, self.failing), Tally(self.lines[0].passing, self.passing)
+        return min(chance_of_gap(one, other), chance_of_gap(other, one)) <= ALPHA / 2
 
     def words(self, lead: Lead) -> str:
         """Return how well a lead separates the runs."""
@@ -47,10 +56,11 @@ class Leads(BaseModel):
 
 
 def templates_of(lines: Iterable[LogLine]) -> Templates:
-    """Return the first line of each template; lines from before the load belong to another episode."""
+    """Return where each template first occurs; lines from before the load belong to another episode."""
     first: dict[str, LogLine] = {}
     for line in (each for each in lines if each.at_s >= 0):
-        first.setdefault(template_of(line.text), line)
+        if len(first) < MOST_TEMPLATES:
+            first.setdefault(template_of(line.text), line._replace(text=""))
     return first
 
 

@@ -27,6 +27,10 @@ def test_the_line_that_best_separates_the_runs_comes_first():
     assert leads.words(leads.lines[0]) == "in 9 of 9 failing runs and 0 of 11 passing ones"
 
 
+def test_one_passing_run_gives_no_clear_lead():
+    assert not leads_of([run("x")] * 10, [run()], is_same_plan=True).is_clear
+
+
 @given(st.lists(st.lists(st.sampled_from("xyz")), min_size=2, max_size=10))
 def test_equal_groups_of_runs_give_no_lead(logs):
     runs = [run(*texts) for texts in logs]
@@ -61,11 +65,13 @@ def test_runs_without_a_fault_are_compared_only_if_the_whole_plan_never_passed(
     assert (leads.is_same_plan, {each.template for each in leads.lines}) == (is_same_plan, lines)
     assert [path.name for path in tmp_path.glob("compared/*")] == [finding.records]
     assert leads.failing == compared_runs.MOST_RUNS
+    assert len(list(tmp_path.glob("compared/*/failing/*/logs"))) == compared_runs.WHOLE_RUNS
 
 
-def test_runs_that_are_too_large_are_not_kept(tmp_path, monkeypatch):
+def test_of_a_large_run_only_the_templates_are_kept(tmp_path, monkeypatch):
     monkeypatch.setattr(compared_runs, "MOST_BYTES", 10)
-    assert compared_runs.leads_for(tmp_path, certified(tmp_path, 1)) is None
+    assert compared_runs.leads_for(tmp_path, certified(tmp_path, 1)).is_clear
+    assert not list(tmp_path.glob("compared/**/logs"))
 
 
 def test_the_headline_of_a_finding_names_only_faults_that_were_shown_to_be_needed(tmp_path):

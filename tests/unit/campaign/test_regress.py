@@ -211,12 +211,13 @@ def test_a_comparison_alternates_and_states_the_exact_test(choose, tmp_path):
     [
         ([LOST] * 10, [LOST], "fail", "1 of 10 after"),
         ([LOST] * 10, [LOST] * 9, "fail", "The failure is still there."),
-        ([LOST] * 10, [Outcome(failures={"stale": "Old."})], "fail", "1 run failed in another way: stale"),
+        ([LOST] * 10, [Outcome(failures={"stale": "Old."})], "fail", "after: stale reads in 1 run"),
         ([LOST] * 10, [Outcome(failures={"no answer": "Hung."}, void="no answer")] * 99, "fail", "no answer"),
         ([LOST] * 10, [STARVED] * 99, "unknown", "a run hung"),
         ([LOST] * 10, [VOID] * 99, "unknown", "Each side needs 10 judged runs."),
         ([LOST] * 3, [], "unknown", "too rarely before the change"),
-        ([Outcome(failures={"stale": "Old."})] * 10, [], "unknown", "0 of 10 runs before"),
+        ([Outcome(failures={"stale": "Old."})] * 10, [], "unknown", "Other failures before: stale"),
+        ([], [LOST] * 10, "fail", "made the failure more frequent"),
     ],
 )
 def test_a_change_passes_only_if_the_bug_was_there_and_nothing_fails_after(

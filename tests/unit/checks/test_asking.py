@@ -20,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.checks.assertio
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.executing import Ended
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.sql import sql_command
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.traffic import receiver
+from ansible_collections.foundation.testbed.plugins.module_utils.packets.probe import PROTOCOLS, segment
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.timeline import draw_timeline, having
 from hypothesis import given
 from hypothesis import strategies as st
@@ -139,6 +140,11 @@ def packet(protocol=socket.IPPROTO_TCP, port=80, flags=0x18):
 def test_only_data_and_new_connections_of_the_system_are_traffic():
     assert {*map(receiver, (packet(), packet(flags=2), packet(socket.IPPROTO_UDP)))} == {"10.0.0.2"}
     assert {*map(receiver, (packet(flags=0x10), packet(port=19100), packet(socket.IPPROTO_ICMP)))} == {""}
+
+
+@pytest.mark.parametrize("protocol", ["tcp", "udp"])
+def test_the_probe_of_a_partition_is_no_traffic(protocol):
+    assert receiver(packet(PROTOCOLS[protocol])[:20] + segment(protocol, 80)) == ""
 
 
 @given(st.binary(max_size=80))

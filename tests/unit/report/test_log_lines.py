@@ -4,7 +4,13 @@
 
 from __future__ import annotations
 
+from unittest.mock import patch
+
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.load.client_variables import VALUES
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.client_values import (
+    hide_client_values,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.secrets import text_without_secrets
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import log_lines
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import (
@@ -17,7 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_mes
 from hypothesis import given
 from hypothesis import strategies as st
 
-RUN = {"start_wall_ns": 1767225600 * 10**9, "clock_offset_ms": {"n2": 250}}
+RUN = {"start_wall_ns": 1767225600 * 10**9, "clock_offset_ms": {"n2": 250}, "wall_s": 70}
 
 
 def logs_of(folder, files):
@@ -34,15 +40,17 @@ def test_journals_and_files_of_all_nodes_are_merged_on_the_clock_of_the_run(tmp_
             "    fourth",
             "# end of the log",
         ],
-        "n2/a.service.log": [
+        "n2/a.log": [
             "-- Boot 1a --",
             "2026-01-01T00:00:01.750000+0000 n2 a[7]: \x1b[31msecond\x1b[0m",
+            "# end of the log",
         ],
         "n3/var_log/deep/a.log": [
             "2025/12/31 23:00:00 earlier run",
             "  too",
             "2026-01-01 00:00:01,000 first",
         ],
+        "n3/local.log": ["2025-12-31 19:00:01 west", "2026-01-01 09:00:01 east"],
         "n3/plain.log": ["no date"],
         "n3/a.service.log": ["-- No entries --"],
         "n3/agent.log": ["2026-01-01 00:00:01 the testbed's own"],
@@ -51,13 +59,17 @@ def test_journals_and_files_of_all_nodes_are_merged_on_the_clock_of_the_run(tmp_
     assert [line[:3] for line in logs.in_order()] == [
         (1, "n3", "first"), (1.5, "n2", "second"), (2, "n1", "third"), (2, "n1", "fourth"),
     ]  # fmt: skip
-    assert logs.notes == ["logs/n3/plain.log is left out: no line has a date."]
+    assert logs.notes == [
+        f"logs/n3/{name}.log has no line that is dated within the run, in UTC." for name in ("local", "plain")
+    ]
 
 
-def test_of_too_many_lines_those_near_the_failure_are_kept(tmp_path, monkeypatch):
+def test_of_too_many_lines_those_near_the_failure_or_about_it_are_kept(tmp_path, monkeypatch):
     monkeypatch.setattr(log_lines, "MOST_LINES", 3)
-    logs = logs_of(tmp_path, {"n1/a.log": [f"2026-01-01 00:00:{at} x" for at in range(10, 60)]})
-    assert [line.at_s for line in logs.nearest(lambda at_s: abs(at_s - 50))] == [49, 50, 51]
+    logs = logs_of(tmp_path, {"n1/a.log": [f"2026-01-01 00:00:{at} x{at}" for at in range(10, 60)]})
+    assert [
+        line.at_s for line in logs.nearest(lambda at_s: abs(at_s - 50.1), lambda text: "x12" in text)
+    ] == [12, 50, 51]
     assert logs.count == 50
 
 
@@ -72,6 +84,9 @@ def test_of_too_many_lines_those_near_the_failure_are_kept(tmp_path, monkeypatch
         ("[9] 2026/01/01 00:00:01.5 [WRN] slow", "warning"),
         ("12:X 01 Jan 2026 00:00:01.123 # +sdown master", "warning"),
         ("E0101 00:00:01.1 7 a.go:1] no", "error"),
+        ('{"level": 50, "msg": "no"}', "error"),
+        ('{"s": "W", "msg": "slow"}', "warning"),
+        ('1.2.3.4 "POST /a HTTP/1.1" 502 17', "warning"),
         ("panic: out of range", "error"),
         ("java.io.EOFException", "warning"),
         ("I saved a snapshot", "info"),
@@ -103,6 +118,8 @@ def test_a_letter_that_only_folds_to_a_level_is_no_error():
         "DB_PASSWORD=%s next", '{"api_key": "%s", "a": 1}', r'{"msg": "sent {\"token\":\"%s\"}"}',
         "GET /a?token=%s&b=1", "postgres://me:%s@db/a", "-H 'Authorization: Basic %s' next", "with Bearer %s",
         "curl -u me:%s http://a", "run --db-password %s next", "ALTER ROLE a PASSWORD '%s';",
+        "Authorization: Token %s", "Cookie: %s", 'password => "%s"', '{"Authorization":["%s"]}', "password:   %s",
+        "root:%s@tcp(db)", "SECRET_KEY_BASE=%s", "mysql -P3306 -p%s", "redis-cli -h a -a %s ping",
     ],
 )  # fmt: skip
 def test_a_secret_in_a_text_is_hidden_and_the_rest_stays(form):
@@ -112,3 +129,16 @@ def test_a_secret_in_a_text_is_hidden_and_the_rest_stays(form):
 @pytest.mark.parametrize("text", ["charged with the key 4a-17", "password authentication failed", "token=$1"])
 def test_words_that_only_look_like_secrets_stay(text):
     assert text_without_secrets(text) == text
+
+
+def test_the_value_of_a_clients_variable_is_hidden_in_any_text():
+    with patch.dict(VALUES):
+        hide_client_values({"groups": {"nodes": ["n1"]}, "hostvars": {"n1": {"testbed_secret_a": "hunter2"}}})
+        assert text_without_secrets("no login for bob/hunter2") == "no login for bob/(hidden)"
+
+
+@pytest.mark.parametrize(
+    "form", ['"POST /a/7 HTTP/1.1" %d 17', '{"msg": "request", "status": %d}', "exit status=%d"]
+)
+def test_lines_with_another_status_have_another_template(form):
+    assert template_of(message_first(form % 200)) != template_of(message_first(form % 500))

@@ -102,6 +102,12 @@ def test_the_output_of_a_command_is_followed_by_its_first_identifiers():
     assert terms_in(["unpaid:", "2 items of ord-771.", "ord-772"], is_table=False) == ["ord-771"]
 
 
+def test_a_count_or_an_amount_is_not_followed():
+    assert (
+        not terms_in(["count", "3"], True) + terms_in(["balance", "-5"], True) + terms_in(["2 orders"], False)
+    )
+
+
 def test_a_headline_lists_the_faults_from_the_write_to_the_read_and_no_others():
     periods = {"n1": (1, 2), "n2": (3, 5), "n3": (8, 10), "n4": (11, 12)}
     planned = [
