@@ -118,7 +118,8 @@ def test_a_letter_that_only_folds_to_a_level_is_no_error():
         "DB_PASSWORD=%s next", '{"api_key": "%s", "a": 1}', r'{"msg": "sent {\"token\":\"%s\"}"}',
         "GET /a?token=%s&b=1", "postgres://me:%s@db/a", "-H 'Authorization: Basic %s' next", "with Bearer %s",
         "curl -u me:%s http://a", "run --db-password %s next", "ALTER ROLE a PASSWORD '%s';",
-        "Authorization: Token %s", "Cookie: %s", 'password => "%s"', '{"Authorization":["%s"]}', "password:   %s",
+        "Authorization: Token %s", "Cookie: %s", 'password => "%s"', '{"Authorization":["%s"]}',
+        "password:   %s",
         "root:%s@tcp(db)", "SECRET_KEY_BASE=%s", "mysql -P3306 -p%s", "redis-cli -h a -a %s ping",
     ],
 )  # fmt: skip
