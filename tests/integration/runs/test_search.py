@@ -53,7 +53,8 @@ def test_a_search_finds_stale_reads_and_resumes_after_a_kill(whole, tmp_path):
         search.wait_for(lambda: len(search.episodes()) > len(before), "a further episode")
     assert search.process.returncode == 10, search.output
     assert search.episodes()[: len(before)] == before and "The search was interrupted" in search.output
-    assert list(tmp_path.glob("*/records/stale-reads-*/report.html"))
+    pages = [path.read_text() for path in tmp_path.glob("*/records/stale-reads-*/report.html")]
+    assert any('id="finding"' in page and "This is impossible" in page for page in pages)
     assert is_clean(whole) and whole.playbook("healthy").status == 0
 
 
