@@ -36,6 +36,7 @@ from . import main_process
 from .campaign_lab import opened_lab
 from .erasing import confirm_erasing
 
+GALLERY = Path(__file__).resolve().parents[3] / "gallery"
 CLEANING_UP_S = 90.0
 SHARED_ARGUMENTS = {
     "labs": {"type": "str"},
@@ -89,6 +90,10 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         """The option with which `testbed` finds this inventory; empty for a project's only one."""
         source = Path(os.path.relpath(self.variables["ansible_inventory_sources"][0]))
         own = [path.parent for path in Path("inventories").glob("*/cluster.yml")]
+        name = source.parent.name
+        is_taken = Path(name).exists() or Path("inventories", name) in own
+        if source.resolve() == GALLERY / name / "cluster.yml" and not is_taken:
+            return f"-i {name}"
         return "" if own == [source] else f"-i {shlex.quote(source.name if source in own else str(source))}"
 
     def confirm_erasing(self) -> None:
