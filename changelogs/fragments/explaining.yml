@@ -9,3 +9,4 @@ minor_changes:
 bugfixes:
   - A search of an application took the probes of its own faults for connections between services.
   - "``testbed merge`` left out ``checks.jsonl``."
+  - A search made more copies of a large lab than the machine could carry, and then missed failures in starved episodes.

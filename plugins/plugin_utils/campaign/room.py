@@ -14,6 +14,8 @@ from ..strategy.outcome import STARVED_SHARE
 
 # Seconds over which the machine's load is measured.
 WINDOW_S = 12.0
+# What one processor carries at most. A large lab is often idle, but starves the others when it is reset.
+LABS_PER_CPU, HOSTS_PER_CPU = 3, 8
 
 
 def labs_for(idle_share: float, labs: int) -> int:
@@ -22,6 +24,11 @@ def labs_for(idle_share: float, labs: int) -> int:
         return max(1, labs - 1)
     share_of_one = max(1 - idle_share, 0.01) / labs
     return labs + min(int((idle_share - STARVED_SHARE) / share_of_one + 0.65), 2 * labs)
+
+
+def labs_on_processors(hosts: int, processors: int) -> int:
+    """Return the most labs of so many hosts. Pure."""
+    return max(1, min(LABS_PER_CPU * processors, HOSTS_PER_CPU * processors // hosts))
 
 
 def labs_at_first() -> int:

@@ -26,7 +26,7 @@ from ..campaign.activity import RUNNING
 from ..campaign.episode import LabUnusable, ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
-from ..campaign.room import labs_in_memory
+from ..campaign.room import labs_in_memory, labs_on_processors
 from ..cluster.client_values import hide_client_values, require_client_values
 from ..cluster.view import cluster_view
 from ..inputs.exit_status import ExitStatus
@@ -143,9 +143,10 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
                     [f"labs: given {given}; allowed: 1, as only a lab of containers can be copied"]
                 )
             return 1, 1
-        hosts = (self.variables["hostvars"][name] for name in (*self.cluster.nodes, *self.cluster.observers))
+        hosts = [self.variables["hostvars"][name] for name in (*self.cluster.nodes, *self.cluster.observers)]
         in_memory = labs_in_memory(sum(host["testbed_memory_bytes"] for host in hosts))
-        return (given, given) if given else (1, min(in_memory, 3 * len(os.sched_getaffinity(0)), MOST_LABS))
+        on_processors = labs_on_processors(len(hosts), len(os.sched_getaffinity(0)))
+        return (given, given) if given else (1, min(in_memory, on_processors, MOST_LABS))
 
 
 def _try_to_lock(descriptor: int) -> bool:

@@ -26,7 +26,7 @@ from .finding import Finding
 from .hangs import MOST_REPLAYED, Hang, HungPlan
 from .measuring import Measuring
 from .opening import on_each_service, opening_name, opening_plans
-from .outcome import NO_ANSWER, UNREACHED
+from .outcome import NO_ANSWER, STARVED, UNREACHED
 from .space import Space
 from .sweep import Sweep
 from .totals import Totals
@@ -49,6 +49,7 @@ class Campaign:
         """Those that are neither confirmed nor explained."""
         self.explained_hangs = 0
         self._attempts, self._singles = Counter[str](), set[object]()
+        self._starved_singles = set[object]()
 
     def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
         """Return the episode of the first stage that wants one; the labs have `left_s` together."""
@@ -171,7 +172,7 @@ class Campaign:
         if trial.purpose == "measure":
             self.measuring.record(trial.plan, outcome)
         if trial.purpose == "single":
-            self._singles.add(opening_name(trial.plan, self.space))
+            self._note_single(opening_name(trial.plan, self.space), outcome.void == STARVED)
         if trial.purpose == "sweep":
             self.sweep.record(trial.plan, outcome)
         if trial.purpose == "retry":
@@ -189,6 +190,11 @@ class Campaign:
         for kind, sentence in (outcome.also | outcome.failures).items():
             if kind in self.findings and episode.plan in self.findings[kind].candidates:
                 self.findings[kind].sentences.setdefault(episode.plan, sentence)
+
+    def _note_single(self, name: object, was_starved: bool) -> None:
+        """Give a starved single fault a second try, as its hang is not repeated once there are findings."""
+        is_open = was_starved and self.findings and name not in self._starved_singles
+        (self._starved_singles if is_open else self._singles).add(name)
 
     def _note_failure(self, kind: str, chain: list[Episode]) -> None:
         episode = chain[-1]

@@ -18,7 +18,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episod
     LabUnusable,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job, Labs
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import labs_for
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import (
+    labs_for,
+    labs_on_processors,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     CRASHED,
     UNHEALTHY,
@@ -154,3 +157,7 @@ def test_the_work_goes_on_without_a_copy_that_cannot_be_made(tmp_path):
 )
 def test_labs_are_added_where_there_is_room_and_rest_on_a_starved_machine(idle_share, labs, wanted):
     assert labs_for(idle_share, labs) == wanted
+
+
+def test_two_processors_carry_several_small_labs_but_only_one_large_one():
+    assert [labs_on_processors(hosts, 2) for hosts in (2, 4, 9, 40)] == [6, 4, 1, 1]
