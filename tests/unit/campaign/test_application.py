@@ -70,9 +70,10 @@ def test_a_single_fault_that_was_starved_beside_a_finding_gets_a_second_try():
             ("main-db",): Outcome(failures={"check: a": "A."}),
             ("queue",): Outcome(void="starved machine"),
         }
-        return outcomes.get(episode.plan.faults[0].nodes, Outcome(timing=Timing(restart_s=0.3)))
+        hit = tuple(node for each in episode.plan.faults for node in each.nodes)
+        return outcomes.get(hit, Outcome(timing=Timing(restart_s=0.3)))
 
     cluster = application()
     campaign = Campaign(Space(read_subject("own", cluster, None), cluster))
-    hit = [each.plan.faults[0].nodes[0] for each in simulate(campaign, system, 6, labs=1)]
+    hit = [each.plan.faults[0].nodes[0] for each in simulate(campaign, system, 60, labs=1)[:6]]
     assert hit[2:] == ["main-db", "queue", "queue", "tester"]
