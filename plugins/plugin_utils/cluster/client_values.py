@@ -67,4 +67,4 @@ def hide_client_values(task_vars: Mapping[str, Any]) -> None:
 
 
 def _hosts(task_vars: Mapping[str, Any]) -> list[str]:
-    return [name for group in ("nodes", "observers") for name in task_vars["groups"].get(group, ())]
+    return [name for group in ("nodes", "observers") for name in task_vars.get("groups", {}).get(group, ())]
