@@ -117,6 +117,27 @@ def test_a_slow_transaction_does_not_hold_up_the_next():
     assert with_store(scenario, delay_s=SLOW_MACHINE_S) == ("done", False)
 
 
+@pytest.mark.parametrize(("count", "size", "admitted"), [(1010, 1, 1000), (60, 60_000, 50)])
+def test_too_many_or_too_large_operations_are_refused_until_there_is_room_again(count, size, admitted):
+    async def scenario(store, etcd):
+        result = await asyncio.gather(*(outcome(store.do(create(f"k{i}", "v" * size))) for i in range(count)))
+        assert result == ["done"] * admitted + ["Refused"] * (count - admitted)
+        assert len(etcd.kvs) == admitted
+        return await outcome(store.do(create("later", "v" * size)))
+
+    assert with_store(scenario) == "done"
+
+
+def test_a_stalled_member_gets_a_limited_number_of_unbatched_requests():
+    async def scenario(store, etcd):
+        asked = [asyncio.ensure_future(outcome(store.do_alone(create(f"k{i}", "v")))) for i in range(70)]
+        await asyncio.wait(asked[64:], timeout=SLOW_MACHINE_S / 2)
+        assert len(etcd.asked) == 64
+        return {each.result() for each in asked[64:]}
+
+    assert with_store(scenario, timeout_s=0.05, delay_s=SLOW_MACHINE_S) == {"Refused"}
+
+
 def test_without_a_majority_nothing_is_sent_and_a_proof_lets_it_through_again():
     async def scenario(store, etcd):
         with pytest.raises(NoMajority):

@@ -9,9 +9,10 @@ transaction is running, new operations wait, and then share the next one, which 
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable, Iterator
 from typing import Any
 
 from testbed_service.batch import Operation, Step, answers, request, take
@@ -25,6 +26,15 @@ OVERTAKE_S = 0.1
 UNDER_WAY = 4
 """About this many transactions share a slow round trip; more would fill the links between the members."""
 PROBE_S = 0.5
+MAX_OPERATIONS, MAX_VALUE_BYTES = 1000, 4_000_000
+"""Limits for all operations in flight, whether queued or sent."""
+MAX_UNBATCHED = 64
+"""Requests outside of batches that are sent at once; each has its own connection to etcd."""
+
+
+def overloads(operations: int, value_bytes: int) -> bool:
+    """Whether this is too much to have in flight."""
+    return operations > MAX_OPERATIONS or value_bytes > MAX_VALUE_BYTES
 
 
 def pace_s(took_s: float) -> float:
@@ -65,6 +75,8 @@ class Store:
         self._sent: dict[asyncio.Task[None], float] = {}
         """The start of each transaction that is under way."""
         self._next_s = 0.0
+        self._operations = self._bytes = 0
+        self._unbatched = asyncio.Semaphore(MAX_UNBATCHED)
         self._majority_s: float | None = None
 
     @property
@@ -79,27 +91,51 @@ class Store:
 
     async def do(self, operation: Operation, outdated: Callable[[], bool] = lambda: False) -> Step:
         """Do one operation, batched with others; raises Outdated if `outdated` says so before it is sent."""
-        self._admit(bool(operation.writes))
-        waiting = _Waiting(operation, time.monotonic() + self.timeout_s, outdated)
-        self._line.append(waiting)
-        if self._sending is None:
-            self._sending = asyncio.ensure_future(self._send_all())
-        return await waiting.done
+        with self._admit(bool(operation.writes), operation.size):
+            waiting = _Waiting(operation, time.monotonic() + self.timeout_s, outdated)
+            self._line.append(waiting)
+            if self._sending is None:
+                self._sending = asyncio.ensure_future(self._send_all())
+            return await waiting.done
 
     async def do_alone(self, operation: Operation) -> Step:
         """Do one operation in its own transaction, because it could make etcd refuse a whole batch."""
-        self._admit(bool(operation.writes))
-        return (await self._transact([operation]))[0]
+        with self._admit(bool(operation.writes), operation.size):
+            async with self._take_turn():
+                return (await self._transact([operation]))[0]
 
     async def ask(self, path: str, body: dict[str, Any], writes: bool) -> dict[str, Any]:
         """Send a request that is not a transaction but needs a majority, such as for a lease."""
-        self._admit(writes)
-        return await self.gateway.ask(path, body, self.timeout_s, writes)
+        with self._admit(writes, 0):
+            async with self._take_turn():
+                return await self.gateway.ask(path, body, self.timeout_s, writes)
 
-    def _admit(self, writes: bool) -> None:
+    @contextlib.contextmanager
+    def _admit(self, writes: bool, size: int) -> Iterator[None]:
+        """Count an operation as in flight, or refuse it."""
         mode = self.mode
         if not admits(mode, writes):
             raise NoMajority(mode)
+        if overloads(self._operations + 1, self._bytes + size):
+            raise Refused("overloaded")
+        self._operations, self._bytes = self._operations + 1, self._bytes + size
+        try:
+            yield
+        finally:
+            self._operations, self._bytes = self._operations - 1, self._bytes - size
+
+    @contextlib.asynccontextmanager
+    async def _take_turn(self) -> AsyncIterator[None]:
+        """Wait until one more unbatched request may be sent."""
+        try:
+            async with asyncio.timeout(self.timeout_s):
+                await self._unbatched.acquire()
+        except TimeoutError:
+            raise Refused("waited-too-long") from None
+        try:
+            yield
+        finally:
+            self._unbatched.release()
 
     async def _send_all(self) -> None:
         while self._line:
