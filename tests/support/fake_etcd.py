@@ -13,7 +13,7 @@ import base64
 from collections.abc import AsyncIterator
 from typing import Any
 
-from testbed_service.etcd import LeaseNotFound, Refused
+from testbed_service.etcd import COMPACTED, LeaseNotFound, failure_of
 
 
 def _text(data: str) -> str:
@@ -42,7 +42,7 @@ class FakeEtcd:
         self.log: list[list[dict[str, Any]]] = []
         self.asked: list[tuple[str, dict[str, Any]]] = []
         self.failing: list[tuple[str, Exception]] = []
-        self.delay_s = 0.0
+        self.delay_s, self.leader = 0.0, "1"
         self.compacted, self._granted = 0, 0
         self._news, self._cut = asyncio.Event(), False
 
@@ -64,7 +64,7 @@ class FakeEtcd:
         first, end = _text(body["key"]), _text(body.get("range_end", ""))
         wanted = int(body.get("revision", self.revision))
         if wanted < self.compacted:
-            raise Refused("server-error")
+            raise failure_of(COMPACTED, writes=False)
         result = [
             kv
             for key, kv in sorted(self.past[wanted].items())
@@ -73,8 +73,18 @@ class FakeEtcd:
         by = {"MOD": "mod_revision", "CREATE": "create_revision"}.get(body.get("sort_target", ""))
         if by:
             result.sort(key=lambda kv: int(kv[by]), reverse=body.get("sort_order") == "DESCEND")
-        result = result[: int(body.get("limit", "0")) or None]
-        return self._header(**({"kvs": result, "count": str(len(result))} if result else {}))
+        page = result[: int(body.get("limit", "0")) or None]
+        more = {"more": True} if len(page) < len(result) else {}
+        return self._header(**({"kvs": page, "count": str(len(page))} if page else {}), **more)
+
+    def _status(self, _body: dict[str, Any]) -> dict[str, Any]:
+        return {"header": {"member_id": "1"}, "leader": self.leader}
+
+    def _compaction(self, body: dict[str, Any]) -> dict[str, Any]:
+        if int(body["revision"]) <= self.compacted:
+            raise failure_of(COMPACTED, writes=True)
+        self.compacted = int(body["revision"])
+        return self._header()
 
     def _put(self, body: dict[str, Any]) -> dict[str, Any]:
         events: list[dict[str, Any]] = []
@@ -169,8 +179,8 @@ class FakeEtcd:
     async def stream(self, path: str, body: dict[str, Any]) -> AsyncIterator[dict[str, Any]]:
         start = int(body["create_request"]["start_revision"])
         yield {"result": self._header(created=True)}
-        if start <= self.compacted:
-            yield {"result": self._header(canceled=True, compact_revision=str(self.compacted + 1))}
+        if start < self.compacted:
+            yield {"result": self._header(canceled=True, compact_revision=str(self.compacted))}
             return
         sent = start - 2
         while True:

@@ -21,6 +21,8 @@
       timeout_s: "{{ mabeam_request_timeout_ms / 1000 }}"
       detect_s: "{{ mabeam_detect_ms / 1000 }}"
       safe_s: "{{ mabeam_safe_ms / 1000 }}"
+      # foundation's readers need the history, so foundation decides how much of it stays.
+      compacts: "{{ groups['foundation'] | default([]) | length == 0 }}"
       faulty: "{{ mabeam_faulty }}"
 
 - name: Wait until the node is healthy

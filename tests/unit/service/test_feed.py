@@ -12,7 +12,7 @@ from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeE
 from ansible_collections.foundation.testbed.tests.support.waiting import SLOW_MACHINE_S, eventually
 from hypothesis import given
 from hypothesis import strategies as st
-from testbed_service.batch import create, remove, request
+from testbed_service.batch import create, put, remove, request
 from testbed_service.feed import Change, Changes, Feed, Gone
 
 GROUPS = st.lists(st.integers(1, 4), max_size=20)
@@ -149,6 +149,44 @@ def test_a_compacted_store_is_listed_anew_and_readers_are_told():
         await eventually(lambda: len(feed.view) == 4, "the three new keys")
         with pytest.raises(Gone) as gone:
             await feed.after(start, anything, 10, 0)
-        return gone.value.oldest == etcd.revision == feed.revision
+        assert gone.value.oldest == etcd.compacted
+        return [one.key for one in (await feed.after(etcd.compacted, anything, 10, 0))[0]]
 
-    assert following(scenario)
+    assert following(scenario) == ["/f/2"]
+
+
+def test_a_large_store_is_listed_in_pages():
+    async def scenario(etcd, feed):
+        etcd.cut()
+        await written(etcd, create("/f/missed", "v"))
+        await etcd.ask("/v3/kv/txn", {"success": [put(f"/f/{i}", "v") for i in range(1100)]}, 1.0, True)
+        etcd.compacted = etcd.revision
+        await eventually(lambda: feed.view.keys() == etcd.kvs.keys(), "all keys")
+        return {body.get("limit") for _, body in etcd.asked if "range_end" in body}
+
+    assert following(scenario) == {"1000"}
+
+
+def test_changes_that_etcd_skips_in_silence_after_a_compaction_are_noticed():
+    async def scenario(etcd, feed):
+        start = feed.revision
+        for i in range(150):
+            etcd._txn({"success": [put(f"/f/{i}", "v")]})
+        etcd.compacted = etcd.revision
+        del etcd.log[1:]
+        await written(etcd, create("/f/next", "v"))
+        await eventually(lambda: feed.revision > start, "the feed to move on")
+        assert "/f/0" in feed.view
+        with pytest.raises(Gone):
+            await feed.after(start, anything, 10, 0)
+
+    following(scenario)
+
+
+def test_ignored_keys_take_no_room_in_the_view():
+    async def scenario(etcd, feed):
+        await written(etcd, create("/f/bid", "v"))
+        assert await feed.reached(etcd.revision, SLOW_MACHINE_S)
+        return set(feed.view)
+
+    assert following(scenario, ignores=lambda key: key == "/f/bid") == {"/f/old"}

@@ -11,6 +11,7 @@ from typing import Any
 
 from mabeam_service.coordination import assembly as coordination
 from mabeam_service.economics import assembly as economics
+from mabeam_service.economics.keys import is_bid
 from mabeam_service.part import Part
 from testbed_service.assembly import SLOW_ANSWERS, Base, described
 from testbed_service.contract import Contract
@@ -33,7 +34,7 @@ def description() -> Contract:
 
 def build(settings: dict[str, Any], gateway: Gateway, check_answers: bool = False) -> Service:
     """Return the service; with `check_answers`, an answer that breaks the contract is an error."""
-    base = Base("mabeam", settings, gateway, PREFIX)
+    base = Base("mabeam", settings, gateway, PREFIX, ignores=is_bid)
     parts = [make(base) for make in PARTS.values()]
     handlers = {name: handler for part in parts for name, handler in part.handlers.items()}
     background = [each for part in parts for each in part.background]

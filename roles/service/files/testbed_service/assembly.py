@@ -11,6 +11,7 @@ from importlib.resources.abc import Traversable
 from typing import Any
 
 import yaml
+from testbed_service.compaction import Compactor
 from testbed_service.contract import Contract, merged
 from testbed_service.etcd import Gateway, Indeterminate, Refused
 from testbed_service.events import Publisher
@@ -42,12 +43,13 @@ class Base:
         gateway: Gateway,
         prefix: str,
         leaves_out: Callable[[int], bool] | None = None,
+        ignores: Callable[[str], bool] = lambda _key: False,
     ) -> None:
-        """Create it; the feed follows the keys with this `prefix`, and gets `leaves_out`."""
+        """Create it; the feed follows the keys with this `prefix`, and gets `leaves_out` and `ignores`."""
         self.settings, self.metrics = settings, Metrics(service)
         limits = Limits(settings["detect_s"], settings["safe_s"])
         self.store = Store(gateway, settings["timeout_s"], limits, self.metrics.batch)
-        self.feed = Feed(gateway, prefix, leaves_out=leaves_out)
+        self.feed = Feed(gateway, prefix, leaves_out=leaves_out, ignores=ignores)
         self.publisher = Publisher(service, settings["node"])
 
     def faulty(self, bug: str) -> bool:
@@ -95,6 +97,8 @@ class Base:
         faces = {name: with_outcome(handler) for name, handler in {**handlers, **own}.items()}
         app = application(contract, faces, self.metrics.request, check_answers)
         own_work = [self.store.watch_majority(), self.feed.follow(), self.publisher.go_on(self.store.gateway)]
+        if self.settings.get("compacts"):
+            own_work.append(Compactor(self.store, self.feed).run())
         return Service(app, [*own_work, *background])
 
 

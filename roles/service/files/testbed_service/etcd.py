@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import AsyncIterator
+from collections.abc import AsyncGenerator
 from typing import Any
 
 import aiohttp
@@ -26,6 +26,10 @@ class Refused(StoreError):
 
 class LeaseNotFound(Refused):
     """The request had no effect, because the lease does not exist."""
+
+
+class Compacted(Refused):
+    """The request had no effect, because its revision is no longer in the history."""
 
 
 class Indeterminate(StoreError):
@@ -63,6 +67,8 @@ def failure_of(message: str, writes: bool) -> StoreError:
     """Return the error for a message of etcd."""
     if message == LEASE_NOT_FOUND:
         return LeaseNotFound("lease-not-found")
+    if message == COMPACTED:
+        return Compacted("compacted")
     return failure(error_of_message(message), writes)
 
 
@@ -106,7 +112,7 @@ class Gateway:
             message = "bad answer"
         raise failure_of(message, writes)
 
-    async def stream(self, path: str, body: dict[str, Any]) -> AsyncIterator[dict[str, Any]]:
+    async def stream(self, path: str, body: dict[str, Any]) -> AsyncGenerator[dict[str, Any], None]:
         """Send one request with a streamed answer; yield its parts until the member ends it."""
         timeout = aiohttp.ClientTimeout(total=None, sock_connect=1.0)
         async with self.session.post(self._url + path, data=json.dumps(body), timeout=timeout) as response:
@@ -120,3 +126,9 @@ class Gateway:
                 for line in lines:
                     if line.strip():
                         yield json.loads(line)
+
+
+async def leads(gateway: Gateway, timeout_s: float) -> bool:
+    """Whether the member considers itself the leader; raises Refused."""
+    status = await gateway.ask("/v3/maintenance/status", {}, timeout_s, writes=False)
+    return bool(status.get("leader") == status["header"]["member_id"])

@@ -12,16 +12,19 @@ import asyncio
 import contextlib
 import logging
 from collections import deque
-from collections.abc import Callable
+from collections.abc import AsyncGenerator, Callable
 from typing import Any, NamedTuple
 
 import aiohttp
-from testbed_service.etcd import Gateway, StoreError, after_prefix, decoded, encoded
+from testbed_service.etcd import Compacted, Gateway, StoreError, after_prefix, decoded, encoded
 
 LOG = logging.getLogger(__name__)
 KEPT = 10_000
 AGAIN_S = 0.2
 LIST_TIMEOUT_S = 2.0
+PAGE = 1000
+LEAP = 100
+"""Fewer revisions than a compaction leaves, and more than usually lie between two changes of a busy feed."""
 
 
 class Held(NamedTuple):
@@ -49,10 +52,6 @@ class Gone(Exception):
         self.oldest = oldest
 
 
-class _Compacted(Exception):
-    """The member has already compacted the next changes."""
-
-
 def held_of(kv: dict[str, Any]) -> Held:
     """Convert a key-value of etcd."""
     return Held(decoded(kv.get("value", "")), int(kv["mod_revision"]), kv.get("lease"))
@@ -66,6 +65,8 @@ class Changes:
         self._groups: deque[tuple[int, list[Change]]] = deque()
         self.floor = 0
         """All changes with a greater number are available."""
+        self.overflowed = False
+        """Whether a change was ever dropped to make room."""
 
     def begin(self, revision: int) -> None:
         """Remove all changes; the next one comes after `revision`."""
@@ -81,6 +82,7 @@ class Changes:
         while self._count > self._kept and len(self._groups) > 1:
             self.floor, dropped = self._groups.popleft()
             self._count -= len(dropped)
+            self.overflowed = True
 
     def after(
         self, revision: int, wanted: Callable[[Change], bool], limit: int
@@ -133,8 +135,13 @@ class Feed:
         prefix: str,
         kept: int = KEPT,
         leaves_out: Callable[[int], bool] | None = None,
+        ignores: Callable[[str], bool] = lambda _key: False,
     ) -> None:
-        """Create it. `leaves_out` is a deliberate bug: revisions that it selects are missing in the logs."""
+        """Create it. The view omits the keys that `ignores` selects.
+
+        `leaves_out` is a deliberate bug: revisions that it selects are missing in the logs.
+        """
+        self._ignores = ignores
         self._gateway, self._kept, self._leaves_out = gateway, kept, leaves_out
         self._keys = {"key": encoded(prefix), "range_end": encoded(after_prefix(prefix))}
         self.view: dict[str, Held] = {}
@@ -161,7 +168,7 @@ class Feed:
                     await self._list()
                     listed = True
                 await self._watch()
-            except _Compacted:
+            except Compacted:
                 listed = False
             except (TimeoutError, StoreError, aiohttp.ClientError, OSError) as error:
                 if self._following:  # log each failure once, not each attempt
@@ -170,42 +177,60 @@ class Feed:
             await asyncio.sleep(AGAIN_S)
 
     async def _list(self) -> None:
-        """Load an old view, so that the watch then fills the logs; the current one if that is compacted."""
-        now = int((await self._range(limit="1"))["header"]["revision"])
-        begin = max(now - self._kept, 1)
+        """Load an old view, so that the watch then fills the logs."""
+        begin = max(await self._probe() - self._kept, 1)
         try:
-            answer = await self._range(revision=str(begin))
-        except StoreError:
-            answer = await self._range()
-            begin = int(answer["header"]["revision"])
-        self.view = {decoded(kv["key"]): held_of(kv) for kv in answer.get("kvs", [])}
+            self.view = await self._view_at(begin)
+        except Compacted:
+            begin = await self._oldest_revision()
+            self.view = await self._view_at(begin)
         self.revision = begin
         for log in self._logs:
             log.changes.begin(begin)
         self._tell()
 
-    async def _range(self, **more: str) -> dict[str, Any]:
-        body = {**self._keys, "serializable": True, **more}
-        return await self._gateway.ask("/v3/kv/range", body, LIST_TIMEOUT_S, writes=False)
+    async def _view_at(self, revision: int) -> dict[str, Held]:
+        """Read all keys in pages, because etcd holds several copies of an answer in memory."""
+        view: dict[str, Held] = {}
+        body = {**self._keys, "revision": str(revision), "limit": str(PAGE)}
+        while True:
+            answer = await self._range(body)
+            page = {decoded(kv["key"]): kv for kv in answer.get("kvs", [])}
+            view |= {key: held_of(kv) for key, kv in page.items() if not self._ignores(key)}
+            if not answer.get("more"):
+                return view
+            body["key"] = encoded(max(page) + "\0")
+
+    async def _probe(self, **at: str) -> int:
+        """Return the member's current revision; raises Compacted if the given `revision` is gone."""
+        return int((await self._range({"key": self._keys["key"], **at}))["header"]["revision"])
+
+    async def _range(self, body: dict[str, str]) -> dict[str, Any]:
+        local = {**body, "serializable": True}
+        return await self._gateway.ask("/v3/kv/range", local, LIST_TIMEOUT_S, writes=False)
+
+    def _stream(self, start: int) -> contextlib.aclosing[AsyncGenerator[dict[str, Any], None]]:
+        create = {**self._keys, "start_revision": str(start), "progress_notify": True}
+        return contextlib.aclosing(self._gateway.stream("/v3/watch", {"create_request": create}))
+
+    async def _oldest_revision(self) -> int:
+        """Return where a compacted history begins. Only a refused watch reports that."""
+        async with asyncio.timeout(LIST_TIMEOUT_S), self._stream(1) as parts:
+            async for part in parts:
+                if oldest := part.get("result", {}).get("compact_revision"):
+                    return int(oldest)
+        raise OSError("the watch ended")
 
     async def _watch(self) -> None:
-        create = {
-            **self._keys,
-            "start_revision": str(self.revision + 1),
-            "progress_notify": True,
-        }
-        async for part in self._gateway.stream("/v3/watch", {"create_request": create}):
-            result = part.get("result")
-            if result is None:
-                raise OSError(str(part.get("error"))[:200])
-            if result.get("canceled"):
-                if "compact_revision" in result:
-                    raise _Compacted
-                raise OSError(str(result.get("cancel_reason")))
-            if not self._following:
-                LOG.info("following the store from revision %d", self.revision)
-                self._following = True
-            self._take(result)
+        async with self._stream(self.revision + 1) as parts:
+            async for part in parts:
+                result = result_of(part)
+                if not self._following:
+                    LOG.info("following the store from revision %d", self.revision)
+                    self._following = True
+                if leaps(result, self.revision):
+                    await self._probe(revision=str(self.revision))
+                self._take(result)
 
     def _take(self, result: dict[str, Any]) -> None:
         events = result.get("events", [])
@@ -213,7 +238,7 @@ class Feed:
             change = change_of(event, self.view)
             if change.now is None:
                 self.view.pop(change.key, None)
-            else:
+            elif not self._ignores(change.key):
                 self.view[change.key] = change.now
             if self._leaves_out is None or not self._leaves_out(change.revision):
                 self._keep(change)
@@ -254,6 +279,29 @@ async def _heard(news: asyncio.Event, wait_s: float) -> None:
     with contextlib.suppress(asyncio.TimeoutError):
         async with asyncio.timeout(wait_s):  # wait_for can lose a cancellation that comes with the news
             await news.wait()
+
+
+def result_of(part: dict[str, Any]) -> dict[str, Any]:
+    """Return the content of a part of a watch; raises Compacted or OSError if it ends the watch."""
+    result: dict[str, Any] | None = part.get("result")
+    if result is None:
+        raise OSError(str(part.get("error"))[:200])
+    if "compact_revision" in result:
+        raise Compacted("compacted")
+    if result.get("canceled"):
+        raise OSError(str(result.get("cancel_reason")))
+    return result
+
+
+def leaps(result: dict[str, Any], revision: int) -> bool:
+    """Whether a watch continues so far after `revision` that it may have skipped compacted changes.
+
+    etcd 3.4.23 does so in silence if the watch's buffer has no room for the cancellation.
+    """
+    if result.get("created"):
+        return False
+    events = result.get("events")
+    return int(events[0]["kv"]["mod_revision"] if events else result["header"]["revision"]) > revision + LEAP
 
 
 def change_of(event: dict[str, Any], view: dict[str, Held]) -> Change:

@@ -12,8 +12,8 @@ import math
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from mabeam_service.economics.auction_rules import OPEN, SETTLED
-from mabeam_service.economics.keys import PAYMENTS, auction_of
+from mabeam_service.economics.auction_rules import OPEN, SETTLED, minimum
+from mabeam_service.economics.keys import PAYMENTS, auction_key, auction_of
 from testbed_service.feed import Change, Held
 
 KEPT = 10_000
@@ -21,8 +21,18 @@ KEPT = 10_000
 Json = dict[str, Any]
 
 
+def listed(auction: Json) -> Json:
+    """Return an open auction as market data shows it."""
+    highest = auction["highest"]
+    return {
+        **{name: auction[name] for name in ("title", "seller", "bids", "ends_at_s")},
+        "price": None if highest is None else highest["amount"],
+        "minimum_bid": minimum(auction),
+    }
+
+
 class Board:
-    """Open auctions by name, the latest last, and settled ones in the order of their settlement."""
+    """The market data of open auctions, the latest last, and settled ones in the order of settlement."""
 
     def __init__(self) -> None:
         self.open: dict[str, Json] = {}
@@ -37,7 +47,10 @@ class Board:
         self.open, self.completed, self.payments = {}, [], 0
         for key, held in sorted(view.items(), key=lambda item: item[1].revision):
             self._put(key, held, fresh=True)
-        self.open = dict(sorted(self.open.items(), key=lambda item: float(item[1]["created_s"])))
+        created_s = {
+            name: float(json.loads(view[auction_key(name)].value)["created_s"]) for name in self.open
+        }
+        self.open = dict(sorted(self.open.items(), key=lambda item: created_s[item[0]]))
         self.revision = revision
 
     def apply(self, changes: Iterable[Change], revision: int) -> None:
@@ -56,7 +69,7 @@ class Board:
             return
         auction = json.loads(held.value)
         if auction["status"] == OPEN:
-            self.open[name] = auction
+            self.open[name] = listed(auction)
             self._first_end_s = min(self._first_end_s, auction["ends_at_s"] or math.inf)
             return
         self.open.pop(name, None)

@@ -35,6 +35,11 @@ def bid_key(auction: str, number: int) -> str:
     return f"{auction_prefix(auction)}bids/{number:09d}"
 
 
+def is_bid(key: str) -> bool:
+    """Whether this is the key of a bid. Bids are always read from the store, so no view needs them."""
+    return key.startswith(AUCTIONS) and not key.endswith(STATE)
+
+
 def payment_key(payment: str) -> str:
     """Return the key of a payment."""
     return PAYMENTS + payment

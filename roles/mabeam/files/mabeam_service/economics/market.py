@@ -11,7 +11,6 @@ import random
 import time
 from typing import Any
 
-from mabeam_service.economics.auction_rules import minimum
 from mabeam_service.economics.auctions import Auctions
 from mabeam_service.economics.board import Board
 from mabeam_service.economics.keys import ROOT
@@ -31,16 +30,6 @@ AT_ONCE = 20
 CACHED_S = 1.0
 MOST = 200
 """Maximum number of auctions that a report lists; its totals include all."""
-
-
-def listed(auction: dict[str, Any]) -> dict[str, Any]:
-    """Return an open auction as market data shows it."""
-    highest = auction["highest"]
-    return {
-        **{name: auction[name] for name in ("title", "seller", "bids", "ends_at_s")},
-        "price": None if highest is None else highest["amount"],
-        "minimum_bid": minimum(auction),
-    }
 
 
 def completed(auction: dict[str, Any]) -> dict[str, Any]:
@@ -77,7 +66,7 @@ class Market:
         return Answer(
             200,
             {
-                "active_auctions": {name: listed(auction) for name, auction in latest},
+                "active_auctions": dict(latest),
                 "open": len(board.open),
                 "completed": len(board.completed),
                 "payments": board.payments,
@@ -91,7 +80,7 @@ class Market:
         auction = self.board.open.get(name)
         if auction is None:
             raise not_found("open auction", name)
-        return Answer(200, {**listed(auction), "revision": self.board.revision})
+        return Answer(200, {**auction, "revision": self.board.revision})
 
     async def report(self, arguments: Arguments) -> Answer:
         """Return the auctions completed in a period; the report is at most a second old."""
