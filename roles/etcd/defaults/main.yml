@@ -21,5 +21,9 @@ etcd_replace_dead_members: false
 etcd_member_dead_ms: 3000
 # Minimum number of voting members; dead members are removed only above it.
 etcd_member_floor: 3
+# MiB near which etcd collects garbage more often (GOMEMLIMIT, for builds with Go 1.19 or newer); 0 sets no target.
+etcd_memory_target_mib: 0
+# Size of the database in MiB above which etcd refuses writes; 0 keeps etcd's own 2 GiB.
+etcd_quota_mib: 0
 # Seconds within which every member must be healthy.
 etcd_healthy_timeout_s: 60

@@ -49,6 +49,14 @@ argument_specs:
         type: int
         default: 3
         description: Minimum number of voting members; dead members are removed only above it.
+      etcd_memory_target_mib:
+        type: int
+        default: 0
+        description: MiB near which etcd collects garbage more often (GOMEMLIMIT, for builds with Go 1.19 or newer); 0 sets no target.
+      etcd_quota_mib:
+        type: int
+        default: 0
+        description: Size of the database in MiB above which etcd refuses writes; 0 keeps etcd's own 2 GiB.
       etcd_healthy_timeout_s:
         type: float
         default: 60
