@@ -126,9 +126,3 @@ class Gateway:
                 for line in lines:
                     if line.strip():
                         yield json.loads(line)
-
-
-async def leads(gateway: Gateway, timeout_s: float) -> bool:
-    """Whether the member considers itself the leader; raises Refused."""
-    status = await gateway.ask("/v3/maintenance/status", {}, timeout_s, writes=False)
-    return bool(status.get("leader") == status["header"]["member_id"])

@@ -135,6 +135,7 @@ class Feed:
         prefix: str,
         kept: int = KEPT,
         leaves_out: Callable[[int], bool] | None = None,
+        *,
         ignores: Callable[[str], bool] = lambda _key: False,
     ) -> None:
         """Create it. The view omits the keys that `ignores` selects.
