@@ -81,7 +81,7 @@ def test_a_history_of_each_format_gets_a_verdict_and_a_report(act, tmp_path, nam
     ("events", "sentence"),
     [
         ([], "No fault is recorded"),
-        (["start-partition"], "“start-partition” was in effect (since "),
+        (["start-partition"], "“start-partition” was in effect (from "),
         (["start", "start", "stop", "stop"], "“start” was in effect) had ended"),
         (["kill", "kill", "start", "start"], "“kill” was in effect) had ended"),
     ],
