@@ -118,8 +118,9 @@ class Course:
             place, gap_s = bisect_right(samples, (at_s, "~")), 2 * self.plan.sample_every_s
             near = [each for each in samples[max(place - 1, 0) : place + 1] if abs(each[0] - at_s) <= gap_s]
             if near:
-                (_, role), (next_s, following) = near[0], near[-1]
-                by_role[role if role == following else f"{role} ({following} at {next_s:g} s)"].append(node)
+                (last_s, role), (next_s, following) = near[0], near[-1]
+                change = f"{role} at {last_s:g} s, {following} by {next_s:g} s"
+                by_role[role if role == following else change].append(node)
             elif at_s <= self.plan.duration_s:
                 by_role["no report"].append(node)
         return "; ".join(f"{listed(nodes)}: {role}" for role, nodes in by_role.items())
@@ -137,12 +138,13 @@ class Course:
 
     def _acknowledged(self, writes: list[Operation], until_s: float) -> str:
         """Say how many of some writes were acknowledged in time, and by which nodes."""
-        done = Counter(
-            one.node for one in writes if one.outcome == "ok" and (one.complete_ns or 0) <= until_s * 1e9
-        )
+        succeeded = [one for one in writes if one.outcome == "ok"]
+        done = Counter(one.node for one in succeeded if (one.complete_ns or 0) <= until_s * 1e9)
         what = counted(len(writes), "load command" if self.plan.runs_commands else "write")
         nodes = listed([f"{count} on {printable(node)}" for node, count in done.most_common(7) if node])
-        return f". Meanwhile {done.total()} of {what} succeeded{f': {nodes}' * bool(nodes)}" * bool(writes)
+        text = f". Meanwhile {done.total()} of {what} succeeded{f': {nodes}' * bool(nodes)}" * bool(writes)
+        later = len(succeeded) - done.total()
+        return f"{text}; {later} more succeeded afterwards" if later else text
 
     def _role_events(self) -> Iterator[Event]:
         for node, samples in self._roles.items():

@@ -25,6 +25,7 @@ _CHANGE = re.compile(
     r"|switch-master|(^|(became|becomes|becoming|is now|lost|changed|new)( \w+)? )"
     r"(leader|follower|candidate|primary|master|replica|standby)|stepp\w+ down)\b"
 )
+_DROPPED_DATA = re.compile(r"(?i)\b(truncat(ed|ing)|rewind(ing)?|roll(ed|ing) back|old data|full resync)\b")
 
 
 @dataclass(frozen=True)
@@ -89,11 +90,15 @@ def _naming_rows(course: Course, focus: Focus, naming: Sequence[Event]) -> list[
 
 
 def _is_notable(event: Event) -> bool:
-    return event.level in (WARNING, ERROR) or bool(_CHANGE.search(event.text.partition(FIELDS)[0]))
+    return event.level in (WARNING, ERROR) or _says(event, _CHANGE) or _says(event, _DROPPED_DATA)
+
+
+def _says(event: Event, pattern: re.Pattern[str]) -> bool:
+    return bool(pattern.search(event.text.partition(FIELDS)[0]))
 
 
 def _grouped(events: Sequence[Event], around: Focus) -> list[Row]:
-    """Return one row for each template: errors first, then those near a step; those after the last, last."""
+    """Return one row for each template: dropped data, errors, lines near a step, lines after the last."""
     groups = defaultdict[tuple[str, tuple[str, ...]], list[Event]](list)
     for event in events:  # for a change of state, the node matters
         groups[template_of(event.text), event.nodes if event.level == INFO else ()].append(event)
@@ -101,7 +106,12 @@ def _grouped(events: Sequence[Event], around: Focus) -> list[Row]:
     rows = (Row(first, LOG, alike=rest) for first, *rest in groups.values())
     return sorted(
         rows,
-        key=lambda row: (row.event.at_s > end_s, row.event.level != ERROR, around.distance(row.event.at_s)),
+        key=lambda row: (
+            not _says(row.event, _DROPPED_DATA),
+            row.event.at_s > end_s,
+            row.event.level != ERROR,
+            around.distance(row.event.at_s),
+        ),
     )
 
 

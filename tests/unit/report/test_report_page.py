@@ -234,3 +234,9 @@ def test_figures_of_any_kind_of_fault_are_said_plainly():
         "backend nfqueue", "delay (asked 50 ms, measured 49.63 ms, of 37)", "processes (pid 145, name etcd)",
         "<b> <i>",
     ]  # fmt: skip
+
+
+def test_a_generators_lateness_is_in_the_order_of_its_heading(tmp_path):
+    records = read_run(write_run(tmp_path, Shape(rate_per_s=5.0)))
+    records.load[0]["lateness_ms"] = {"max": 3, "p50": 1, "p99": 2}
+    assert "1 / 2 / 3" in render(judge(tmp_path), records, None)

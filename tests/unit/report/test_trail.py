@@ -51,7 +51,7 @@ def test_the_write_and_the_read_have_their_request_answer_faults_and_roles(cours
     *_earlier, write, read = (row for row in story(course, "").rows if row.style == "step")
     key = course.results.anomalies[0].key
     assert key in write.facts["request"] and write.facts["answer"].startswith("ok after")
-    assert CUT in write.facts["faults"] and "n2: follower (leader at 16 s)" in write.facts["roles"]
+    assert CUT in write.facts["faults"] and "n2: follower at 15 s, leader by 16 s" in write.facts["roles"]
     assert read.facts["request"].endswith(key) and "This is impossible" in read.event.text
 
 
@@ -65,6 +65,17 @@ def test_warnings_changes_of_state_and_lines_with_the_key_are_told_and_others_on
     trail = story(course, "", *enumerate(texts))
     assert [row.event.text for row in trail.rows if row.event.kind == "log"] == texts[:3]
     assert [event.text for event in trail.timeline if event.kind == "log"] == texts
+
+
+def test_a_line_about_dropped_data_is_told_however_late_it_comes(course):
+    chatter = [(16, f"WARNING {'x' * length}") for length in range(1, 50)]
+    assert story(course, "", *chatter, (99, "truncating the log")).rows[-1].event.text == "truncating the log"
+
+
+def test_a_write_that_is_answered_after_a_fault_does_not_look_failed(course):
+    course.records.operations = history(("write", 1, 20, 21), ("write", 2, 22, 59))
+    (end,) = (event.text for event in course.events() if "Meanwhile" in event.text)
+    assert "1 of 2 writes succeeded" in end and end.endswith("1 more succeeded afterwards")
 
 
 def test_a_check_is_followed_by_its_first_result_however_often_one_line_repeats(course):
