@@ -968,3 +968,40 @@ releases:
         name: serve_lab
         namespace: ''
     release_date: '2026-12-29'
+  0.14.0:
+    changes:
+      bugfixes:
+        - A report shows the lateness of each generator in the order of its heading.
+          The maximum stood in the place of the median.
+        - A search made more copies of a large lab than the machine could carry, and
+          then missed failures in starved episodes.
+        - A search of an application took the probes of its own faults for connections
+          between services.
+        - '``testbed merge`` left out ``checks.jsonl``.'
+        - foundation and mabeam compact etcd's history and limit what they have in
+          flight, and mabeam needs less memory. ``high_frequency_trading`` ran etcd
+          out of memory.
+      minor_changes:
+        - The headline of a finding names only needed faults. That of a single run
+          says "during", and lists all that were active.
+        - The manual starts with tasks. The rules of a search have moved to ``docs/search-reference.md``.
+        - The page of a failure follows it step by step, with requests, answers, faults,
+          roles and the log lines that name its key or value.
+        - The page of a finding lists the log lines that best separate its failing
+          runs from passing ones.
+        - The role ``etcd`` takes ``etcd_memory_target_mib`` and ``etcd_quota_mib``.
+          Both are off by default; ``inventories/mabeam`` sets them.
+        - '``make search`` and ``make shop`` explain the statuses 10 and 11, which
+          make reports as errors.'
+        - '``testbed logs --merged`` and the report show faults, roles, operations
+          and all logs on one timeline.'
+        - '``testbed regress --before --after`` compares two sets of options in alternating
+          runs, with Fisher''s exact test.'
+      release_summary: A finding explains itself, and ``testbed regress`` compares
+        a system before and after a change.
+    fragments:
+      - explaining.yml
+      - lateness.yml
+      - manual.yml
+      - sample-services.yml
+    release_date: '2026-12-29'

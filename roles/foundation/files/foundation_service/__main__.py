@@ -11,7 +11,6 @@ from typing import Any
 from foundation_service.events import Events
 from foundation_service.forgetful import Forgetful
 from foundation_service.ids import Ids
-from foundation_service.leadership import Leadership, Links
 from foundation_service.registry import Leases, Registry
 from foundation_service.single_mistakes import LostWrite, OldRead
 from foundation_service.telemetry import Telemetry
@@ -42,7 +41,6 @@ def build(settings: dict[str, Any], gateway: Gateway, check_answers: bool = Fals
     registry = registry_type(base.store, base.feed, base.faulty(REGISTRY_LOCAL_READS))
     leases, telemetry, ids = Leases(base.store, base.feed), Telemetry(base), Ids(base.store)
     events = Events(base.store, base.feed, base.publisher, ids)
-    links = Links(gateway, settings)
     handlers = {
         "registerName": registry.register,
         "lookupName": registry.lookup,
@@ -57,13 +55,10 @@ def build(settings: dict[str, Any], gateway: Gateway, check_answers: bool = Fals
         "unsubscribe": events.unsubscribe,
         "readEvents": events.events,
         "readCurrentMetrics": telemetry.metrics,
-        "readLinks": links.read,
         "recordWorkflowEvent": telemetry.record,
         "readWorkflowEvents": telemetry.events,
     }
     background = [ids.keep_lease(), *([forgetful.watch(base.store)] if forgetful else [])]
-    if slow_s := settings.get("slow_link_s"):
-        background.append(Leadership(gateway, links, slow_s, settings["timeout_s"]).run())
     return base.service(description(), handlers, background, check_answers)
 
 

@@ -12,29 +12,6 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/CurrentMetrics"}
         "400": {$ref: "#/components/responses/Problem"}
-  /v1/telemetry/links:
-    get:
-      operationId: readLinks
-      summary: Measure this node's links to the other voting members of etcd.
-      parameters:
-        - name: within_s
-          in: query
-          description: Longest round trip of a fast link.
-          schema: {type: number, minimum: 0.001, maximum: 5, default: 0.25}
-      responses:
-        "200":
-          description: The number of other voting members, and of those with a fast link.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [peers, fast]
-                additionalProperties: false
-                properties:
-                  peers: {type: integer}
-                  fast: {type: integer}
-        "400": {$ref: "#/components/responses/Problem"}
-        "503": {$ref: "#/components/responses/Problem"}
   /v1/telemetry/workflows/{workflow}/events:
     parameters:
       - name: workflow
