@@ -79,7 +79,9 @@ def find_run(runs_dir: Path, name: str) -> Path:
             return candidate.resolve()
     runs = (path.parent.name for path in runs_dir.glob("*/run.json") if not path.parent.is_symlink())
     newest = sorted(runs, reverse=True)[:5]
-    raise InputError([f"run: {not_allowed(name, ['latest', *newest] if newest else [])}"])
+    of_findings = (str(path.parent.relative_to(runs_dir)) for path in runs_dir.glob("*/records/*/run.json"))
+    allowed = ["latest", *newest] if newest else sorted(of_findings, reverse=True)[:5]
+    raise InputError([f"run: {not_allowed(name, allowed)}"])
 
 
 def require_readable(folder: Path) -> None:

@@ -178,3 +178,10 @@ def test_the_merged_log_has_every_operation_in_order_and_can_be_filtered(failed,
     assert ["fault" in row for row in shown(level="WARN")] == [True, True]
     with pytest.raises(InputError, match="--node: given 'n9'; allowed: n1"):
         shown(["n9"])
+
+
+def test_a_project_with_only_searches_is_offered_the_runs_of_its_findings(tmp_path):
+    (folder := tmp_path / "search/records/data-loss").mkdir(parents=True)
+    (folder / "run.json").touch()
+    with pytest.raises(InputError, match="allowed: search/records/data-loss"):
+        show_merged(tmp_path, "latest", (), None, "")
