@@ -12,6 +12,8 @@ reset:
   - find /var/lib/galera -mindepth 1 -delete
   - in_order: sh -e /etc/mysql/first-start.sh
 chain_episodes: true
+actions:
+  optimize: mariadb testbed -e 'OPTIMIZE TABLE sets, lists, registers'
 recovery_step: sh /etc/mysql/recover.sh
 workloads: [set, list_append, register]
 promises: # each node applies a commit some time after it is acknowledged

@@ -12,6 +12,10 @@ reset:
   - find /var/lib/postgres -mindepth 1 -delete
   - systemctl start postgres.service
 chain_episodes: true
+actions:
+  checkpoint: {operation: checkpoint}
+  vacuum: vacuumdb --host=127.0.0.1 --username=postgres --full --table=sets --table=lists postgres
+  restart: {command: systemctl restart postgres.service, stops_node: true, takes: 4s}
 workloads: [list_append, set]
 promises: {list_append: serializable} # it says nothing about real time
 states: [leader]
@@ -30,6 +34,7 @@ client:
     health: {sql: SELECT 1 FROM sets WHERE false}
     leader: {sql: SELECT NOT pg_is_in_recovery(), returns: value}
     version: {sql: SHOW server_version, returns: value, pattern: '(\S+)'}
+    checkpoint: {sql: CHECKPOINT}
     add: {sql: ["INSERT INTO sets VALUES ($key, $value, $filler)"]}
     elements: {sql: SELECT v FROM sets WHERE k = $key, returns: list}
     txn:

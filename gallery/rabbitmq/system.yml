@@ -12,6 +12,8 @@ reset:
   - find /var/lib/rabbitmq/mnesia /var/log/rabbitmq -mindepth 1 -delete
   - in_order: systemctl start rabbitmq-server.service
 chain_episodes: true
+actions:
+  rebalance: {command: rabbitmq-queues rebalance all, takes: 8s}
 workloads: [queue] # no state `leader`: each queue has its own
 promises: {queue: at least once}
 client:
