@@ -26,6 +26,7 @@ LONGEST_WAIT_S, POLL_S = 60.0, 0.25
 def pause() -> None:
     """Pause the monitoring, unless it is paused."""
     if not PAUSED.exists():
+        PAUSED.parent.mkdir(exist_ok=True)
         PAUSED.touch()
         _send(signal.SIGSTOP)
 
