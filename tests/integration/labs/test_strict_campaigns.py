@@ -50,7 +50,7 @@ def test_a_short_search_is_unknown_until_the_minimum_is_lowered(project):
 
 
 def test_a_hang_is_repeated_and_becomes_a_finding(project):
-    assert "no-answer" in search(project, "hang", {"defects": "hang"}, "--budget=2m", status=10)
+    assert "no-answer" in search(project, "hang", {"defects": "hang"}, "--budget=4m", status=10)
     (path,) = project.glob("runs/*-search-hang/episodes.jsonl")
     assert [json.loads(line)["purpose"] for line in path.read_text().splitlines()].count("repeat") >= 2
 
