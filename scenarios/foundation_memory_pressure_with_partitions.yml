@@ -6,7 +6,7 @@ description: >-
   to 2 seconds, and one node is cut off for ten seconds.
 system: foundation
 # An answer takes 2 to 6 s on these links, and every timer must allow for that.
-options: {request_timeout: 5s, detect_after: 15s, safe_after: 20s, election_timeout: 2500ms}
+options: {request_timeout: 5s, detect_after: 15s, safe_after: 20s, election_timeout: 2500ms, slow_link: 250ms}
 seed: 1
 duration: 45s
 

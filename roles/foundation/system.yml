@@ -49,6 +49,13 @@ options:
     default: 1000
     minimum: 500
     maximum: 50000
+  slow_link:
+    about: round trip above which etcd's leader hands over to a member with faster links; 0 never does
+    variable: foundation_slow_link_ms
+    type: duration
+    default: 0
+    minimum: 0
+    maximum: 5000
 client_options:
   consistency:
     about: a node answers lookups from its own data, which may be old

@@ -43,6 +43,7 @@ class FakeEtcd:
         self.asked: list[tuple[str, dict[str, Any]]] = []
         self.failing: list[tuple[str, Exception]] = []
         self.delay_s, self.leader = 0.0, "1"
+        self.members: list[dict[str, Any]] = []
         self.compacted, self._granted = 0, 0
         self._news, self._cut = asyncio.Event(), False
 
@@ -51,7 +52,7 @@ class FakeEtcd:
         await asyncio.sleep(self.delay_s)
         if self.failing and self.failing[0][0] in mentioned(path, body):
             raise self.failing.pop(0)[1]
-        return getattr(self, f"_{path.rsplit('/', 1)[-1]}")(body)
+        return getattr(self, f"_{path.rsplit('/', 1)[-1].replace('-', '_')}")(body)
 
     def fail(self, error: Exception, what: str = "") -> None:
         """Make the next request that mentions `what` in its path or keys fail without any effect."""
@@ -79,6 +80,13 @@ class FakeEtcd:
 
     def _status(self, _body: dict[str, Any]) -> dict[str, Any]:
         return {"header": {"member_id": "1"}, "leader": self.leader}
+
+    def _list(self, _body: dict[str, Any]) -> dict[str, Any]:
+        return {"header": {"member_id": "1"}, "members": self.members}
+
+    def _transfer_leadership(self, body: dict[str, Any]) -> dict[str, Any]:
+        self.leader = body["targetID"]
+        return {}
 
     def _compaction(self, body: dict[str, Any]) -> dict[str, Any]:
         if int(body["revision"]) <= self.compacted:

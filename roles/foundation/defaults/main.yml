@@ -7,5 +7,7 @@ foundation_detect_ms: 3000
 foundation_safe_ms: 8000
 # Bugs to enable on purpose, so that a run can show that they are found; the choices are in meta/argument_specs.yml.
 foundation_faulty: []
+# Round trip in milliseconds, at most 5000, above which etcd's leader hands over to a member with faster links; 0 never does.
+foundation_slow_link_ms: 0
 # Seconds within which every node must be healthy.
 foundation_healthy_timeout_s: 60

@@ -22,6 +22,10 @@ argument_specs:
         choices: [registry_local_reads, registry_lost_write, registry_old_read, events_dropped_at_reconnect, slow_answers]
         default: []
         description: Bugs to enable on purpose, so that a run can show that they are found.
+      foundation_slow_link_ms:
+        type: int
+        default: 0
+        description: Round trip in milliseconds, at most 5000, above which etcd's leader hands over to a member with faster links; 0 never does.
       foundation_healthy_timeout_s:
         type: float
         default: 60

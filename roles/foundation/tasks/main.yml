@@ -36,6 +36,7 @@
       timeout_s: "{{ foundation_request_timeout_ms / 1000 }}"
       detect_s: "{{ foundation_detect_ms / 1000 }}"
       safe_s: "{{ foundation_safe_ms / 1000 }}"
+      slow_link_s: "{{ foundation_slow_link_ms / 1000 }}"
       compacts: true
       faulty: "{{ foundation_faulty }}"
 

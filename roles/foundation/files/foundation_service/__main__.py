@@ -11,6 +11,7 @@ from typing import Any
 from foundation_service.events import Events
 from foundation_service.forgetful import Forgetful
 from foundation_service.ids import Ids
+from foundation_service.leadership import keep_leader_fast
 from foundation_service.registry import Leases, Registry
 from foundation_service.single_mistakes import LostWrite, OldRead
 from foundation_service.telemetry import Telemetry
@@ -59,6 +60,8 @@ def build(settings: dict[str, Any], gateway: Gateway, check_answers: bool = Fals
         "readWorkflowEvents": telemetry.events,
     }
     background = [ids.keep_lease(), *([forgetful.watch(base.store)] if forgetful else [])]
+    if settings.get("slow_link_s"):
+        background.append(keep_leader_fast(gateway, settings))
     return base.service(description(), handlers, background, check_answers)
 
 

@@ -1,0 +1,4 @@
+---
+minor_changes:
+  - foundation's option ``slow_link`` moves etcd's leadership to a member with faster links. ``foundation_memory_pressure_with_partitions`` sets it.
+  - The gallery's PostgreSQL, Galera and RabbitMQ declare actions.
