@@ -49,8 +49,12 @@ def test_a_short_search_is_unknown_until_the_minimum_is_lowered(project):
     assert "Not drawn: " in search(project, "short", {}, "--resume", "--min-episodes=1", status=0)
 
 
-def test_a_hang_is_repeated_and_becomes_a_finding(project):
-    assert "no-answer" in search(project, "hang", {"defects": "hang"}, "--budget=4m", status=10)
+def test_a_primary_that_answers_nothing_is_a_finding(project):
+    assert "no-writes" in search(project, "silent", {"defects": "hang"}, "--budget=2m", status=10)
+
+
+def test_a_hang_of_the_final_read_alone_is_repeated_and_becomes_a_finding(project):
+    assert "no-answer" in search(project, "hang", {"defects": "large_reads_hang"}, "--budget=2m", status=10)
     (path,) = project.glob("runs/*-search-hang/episodes.jsonl")
     assert [json.loads(line)["purpose"] for line in path.read_text().splitlines()].count("repeat") >= 2
 

@@ -9,7 +9,8 @@ A replica: `segfault`; `leak` (takes all memory); `exits` (with status 1); `comp
 `unavailable` (answers 503); `stops_applying`.
 The primary: `read_only` (refuses writes); `hang` (answers no read or write); `drops` (acknowledges one
 element without storing it); `repeats` (stores an element again, once the writes have paused for 1.5 s);
-`forgets` (loses every set of the first run, once another run has written).
+`forgets` (loses every set of the first run, once another run has written); `large_reads_hang` (answers no
+read of a set with over ten elements, which the probes after a run do not notice).
 From the start: `never_syncs`.
 """
 
@@ -60,13 +61,19 @@ def is_old(key):
     return bool(log) and key[:16] == log[0][0][:16] != log[-1][0][:16]
 
 
+def hangs(operation, key):
+    if "large_reads_hang" in active and operation == "elements":
+        return sum(entry[0] == key for entry in log) > 10
+    return "hang" in active
+
+
 def answer(peer, operation, key, body):
     if operation in ("health", "leader"):
         return 200, OWN == PRIMARY
     if operation == "log":
         hear(peer)
         return 200, log[int(key) :]
-    if OWN == PRIMARY and "hang" in active:
+    if OWN == PRIMARY and hangs(operation, key):
         time.sleep(3600)
     if operation == "elements":
         if OWN != PRIMARY and "unavailable" in active:
