@@ -108,6 +108,12 @@ def overloaded(plan: Plan, records: RunRecords) -> list[str]:
     return problems
 
 
+def may_have_measured_itself(plan: Plan, records: RunRecords) -> bool:
+    """Whether a generator was too late, or a client's library found the observer out of threads."""
+    late = late_seconds(plan, records) if plan.find_limit else overloaded(plan, records)
+    return bool(late) or any(one.error == "can't start new thread" for one in records.operations)
+
+
 def late_seconds(plan: Plan, records: RunRecords) -> set[int]:
     """Return the seconds of the run in which a generator took up operations too late."""
     own = _by_generator(records)

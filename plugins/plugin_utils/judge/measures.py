@@ -46,7 +46,7 @@ class Evidence:
     incomplete: str = ""
     """Why the record of the load is incomplete; empty if it is complete."""
     overloaded: bool = False
-    """Whether a generator sent its operations too late to measure the system."""
+    """Whether a generator was too late or too short of threads to measure the system."""
     starvation: str = ""
     """Why the machine may be the cause of slow or missing answers; empty if it is not."""
 

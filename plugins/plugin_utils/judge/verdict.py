@@ -32,7 +32,13 @@ from .earlier_keys import chain_notes, earlier_checks
 from .expectation import expected_notes, with_expectation
 from .faults import fault_notes, fault_results
 from .limit import load_steps
-from .load_proof import fault_load_problems, late_seconds, load_problems, load_results, overloaded, shortened
+from .load_proof import (
+    fault_load_problems,
+    load_problems,
+    load_results,
+    may_have_measured_itself,
+    shortened,
+)
 from .machine import full_processors, machine_load, severe_starvation, starvation
 from .measured import switched_off
 from .named_checks import check_notes, named_checks
@@ -184,7 +190,7 @@ def _evidence(
             fault.id: without_majority(fault, members, applied.get(fault.id, ())) for fault in plan.faults
         },
         incomplete=shortened(plan, records),
-        overloaded=bool(late_seconds(plan, records) if plan.find_limit else overloaded(plan, records)),
+        overloaded=may_have_measured_itself(plan, records),
         starvation=starved,
     )
 

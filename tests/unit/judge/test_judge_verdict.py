@@ -203,6 +203,21 @@ def test_what_an_overloaded_generator_measures_fails_nobody(run, late_ms, criter
     assert ("overloaded" in judged.reason) is (verdict == "unknown")
 
 
+@pytest.mark.parametrize(
+    ("error", "verdict"),
+    [("can't start new thread", "unknown"), ("status 500: can't start new thread", "fail")],
+)
+def test_a_generator_that_runs_out_of_threads_does_not_fail_the_system(run, error, verdict):
+    change(
+        run,
+        "plan.json",
+        lambda plan: plan["criteria"][0].update(name="error_rate", threshold=-1, comparison="<="),
+    )
+    records = read_run(run)
+    records.operations[0] = replace(records.operations[0], error=error)
+    assert decide(records, []).criteria[0].verdict == verdict
+
+
 def test_a_checker_that_crashes(run):
     def crash(operations, clock_error_ns, gaps):
         raise RuntimeError("boom")
