@@ -152,6 +152,7 @@ class Storage(Fault):
         self._undo: Optional[dict[str, Any]] = None
         self.counts = {"looked": 0, "seen": 0}
         self.refused_unit = 0
+        self.started_on_damage = False
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
@@ -259,6 +260,9 @@ class Storage(Fault):
                 if problems := _kept_file(program["file"]):
                     raise RuntimeError(problems[0])
                 _file_damage.damage(program, self.trace, extra)
+                if self.unit_was_up:
+                    self.observe()
+                    self.started_on_damage = self.counts["seen"] > 0
 
     def observe(self) -> None:
         """Test whether writes are refused, or whether the damage is still there."""
@@ -285,6 +289,8 @@ class Storage(Fault):
             return {"present": present, **seen, "writes": {**tries, **as_unit}}
         meta = _file_damage.read_meta(self.trace)
         damage = {"present": False} if meta is None else {"file": meta["path"], **_file_damage.look(meta)}
+        if meta is not None and self.started_on_damage:
+            damage["present"] = True  # the server may have moved or repaired the damage since
         return {**damage, **seen, "looks": dict(self.counts)}
 
     @staticmethod

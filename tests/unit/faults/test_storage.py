@@ -195,6 +195,19 @@ def recovered(fault):
     return asyncio.run(fault.recovered())
 
 
+@pytest.mark.parametrize("started", [True, False])
+def test_overwritten_damage_is_proved_only_if_the_unit_was_started_on_it(units, file, started):
+    units.up = started
+    before, fault = file.read_bytes(), flips(file)
+    fault.apply()
+    file.write_bytes(before)
+    fault.observe()
+    evidence = fault.evidence()
+    assert (evidence["present"], evidence["effective"], evidence["bytes"]["still"]) == (started, started, 0)
+    fault.revert(fault.undo())
+    assert not fault.evidence()["present"]
+
+
 def test_a_unit_that_came_to_run_meanwhile_runs_again_afterwards(units, file):
     units.up = False
     fault = flips(file)
