@@ -1005,3 +1005,19 @@ releases:
       - manual.yml
       - sample-services.yml
     release_date: '2026-12-29'
+  0.15.0:
+    changes:
+      bugfixes:
+        - A ``storage`` fault stays proved if a unit was started on the damaged file
+          and has rewritten it. Such episodes of the variant ``damage`` were void.
+        - A missed criterion of the load is ``unknown``, not a failure, if a client's
+          library could not start a thread on the observer.
+      minor_changes:
+        - The gallery's PostgreSQL, Galera and RabbitMQ declare actions.
+        - foundation's option ``slow_link`` moves etcd's leadership to a member with
+          faster links. ``foundation_memory_pressure_with_partitions`` sets it.
+      release_summary: Actions for every system of the gallery, a handover of leadership
+        on slow links, and two corrected verdicts.
+    fragments:
+      - leadership.yml
+    release_date: '2026-12-30'
