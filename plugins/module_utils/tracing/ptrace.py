@@ -70,12 +70,19 @@ def attach(pid: int) -> bool:
     return tracer_of(pid) == os.getpid()
 
 
-def wait() -> tuple[int, int]:
-    """Return a thread that has stopped or ended, and its status; or -1 after a signal to this process."""
+def wait() -> list[tuple[int, int]]:
+    """Return all threads that have stopped or ended, with their status; none after a signal to this process.
+
+    The kernel reports threads in a fixed order, so taking one at a time would let busy ones starve others.
+    """
     thread = _LIBC.waitpid(-1, _STATUS_ADDRESS, ALL_THREADS)  # os.waitpid would go on after a signal
     if thread < 0 and ctypes.get_errno() == errno.ECHILD:
         signal.pause()
-    return thread, _status.value
+    events = []
+    while thread > 0:
+        events.append((thread, _status.value))
+        thread = _LIBC.waitpid(-1, _STATUS_ADDRESS, ALL_THREADS | os.WNOHANG)
+    return events
 
 
 def entered_call(thread: int) -> Optional[tuple[int, ...]]:

@@ -71,10 +71,10 @@ class Tracer:
         signal.setitimer(signal.ITIMER_REAL, TICK_S, TICK_S)
         self._tick()
         while not self._has_acted and self._ticked_s < self._end_s:
-            thread, status = ptrace.wait()
-            if thread > 0:
+            events = ptrace.wait()
+            for thread, status in events:  # even after the action, or a thread would lose its signal
                 self._handle(thread, status)
-            if thread < 0 or time.monotonic() > self._ticked_s + TICK_S:
+            if not events or time.monotonic() > self._ticked_s + TICK_S:
                 self._tick()
         self._report(ended=True)
 
