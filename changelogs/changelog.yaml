@@ -1012,6 +1012,8 @@ releases:
           and has rewritten it. Such episodes of the variant ``damage`` were void.
         - A missed criterion of the load is ``unknown``, not a failure, if a client's
           library could not start a thread on the observer.
+        - The tracer of a crash point serves all threads in turn. If it could not keep up,
+          some stood still and never reached their point.
       minor_changes:
         - The gallery's PostgreSQL, Galera and RabbitMQ declare actions.
         - foundation's option ``slow_link`` moves etcd's leadership to a member with
