@@ -25,6 +25,8 @@ ADDED_ROLES: dict[str, Path] = {}
 """Roles of other projects that this process uses, by the name of their system."""
 CONVERGE, OVERDUE = "converge", "overdue"
 """Phases of final reads on every node: while they may still catch up, and once after the time is up."""
+REWRITE = "rewrite"
+"""The phase of the writes that test, after the faults and the final read, whether old keys still take any."""
 EVENTUAL = "eventual"
 """The promise under which an acknowledged write may take any time to show."""
 LOSSES = ("one lost write", "a loss of 5 ms", "a loss of 50 ms", "a loss of 500 ms")
@@ -89,6 +91,9 @@ class Workload:
     """The promise that the scenario names, if any; `promising` sets it."""
     can_be_chained: ClassVar[bool] = False
     """Whether it works on a system that holds other keys from earlier episodes. It is not inherited."""
+    can_be_revisited: ClassVar[bool] = False
+    """Whether its keys can be compared with `has_converged` after the faults, and take the writes of
+    `rewrite` after the final read, which is then repeated. It is not inherited."""
     retention: ClassVar[Any] = None
     """What a key must still hold in later episodes (`retention.py`); with None, it is not read again."""
 
@@ -97,6 +102,8 @@ class Workload:
         super().__init_subclass__()
         if not vars(cls).keys() & {"can_be_chained", "promise"}:
             cls.can_be_chained = False
+        if not vars(cls).keys() & {"can_be_revisited", "promise"}:
+            cls.can_be_revisited = False
         if "promises" not in vars(cls) and vars(cls).keys() & {"checkers", "model"}:
             cls.promises = {}
 
@@ -145,6 +152,13 @@ class Workload:
         With None, the recovery of writes is not checked, and nodes are not read one by one.
         """
         return None
+
+    def rewrite(self, number: int, key: str) -> Any:
+        """Return an operation and its value that change a key of the load, or None to leave that key alone.
+
+        It is part of the history, and a healthy system must not keep refusing it. It may never be sent.
+        """
+        return self.probe_write(number)
 
     def can_be_probed(self) -> bool:
         """Whether a final read can be sent to any node at any time, without changing anything."""

@@ -30,7 +30,7 @@ def generate(folder: str, generator: str) -> int:
     if adapter is None:
         command = [*locust.command(), folder, generator]
         os.execvp(command[0], command)
-    return run_load(wanted, program["start_wall_ns"], folder, adapter)
+    return run_load(wanted, program["start_wall_ns"], folder, adapter, resumable="episode" in program)
 
 
 def _run_commands(folder: Path, wanted: dict[str, Any]) -> int:

@@ -154,6 +154,13 @@ def reset(check: bool, command: list[str], rest: list[list[str]]) -> Answer:
     return {"changed": True}
 
 
+def resume_load(check: bool, run: str) -> Answer:
+    """Let this host's generators repeat what they had left open at the end of an episode."""
+    from .asking_again import resume_loads  # slow import, only needed here
+
+    return {} if check else {"changed": bool(resume_loads(run_dir(run)))}
+
+
 def stage(check: bool, program: dict[str, Any]) -> Answer:
     """Stage this node's part of a run, and arm it if the program has its start instant."""
     if check:
@@ -317,7 +324,7 @@ def collected(check: bool, run: str) -> Answer:
 
 
 AD_HOC = (fault, fault_info, ledger)
-OF_A_CAMPAIGN = (objection, vacant, reset)
+OF_A_CAMPAIGN = (objection, vacant, reset, resume_load)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks, collect, fetch, collected
 )  # fmt: skip

@@ -14,6 +14,7 @@ from .engine import Engine
 from .final import WORKERS, attempt
 from .schedule import NS
 
+FIRST_PAUSE_S = 0.1
 PAUSE_S = 0.5
 QUIET_S = 2.0
 """Under `eventual`, the least time for which agreeing nodes must not change: a duplicate may come late."""
@@ -45,11 +46,11 @@ class Convergence:
     the nodes still differ get a last round, in phase `overdue`.
     """
 
-    def __init__(self, engine: Engine, first_number: int) -> None:
+    def __init__(self, engine: Engine, keys: Iterable[str]) -> None:
         specs = replica_specs(engine.program["clients"], engine.program["replicas"])
-        self._engine, self._numbers = engine, count(first_number)
+        self._engine = engine
         self._groups = [engine.groups.get(spec["name"]) or engine.add_group(spec) for spec in specs]
-        self._silent = {key: list(engine.program["replicas"]) for key in engine.workload.keys}
+        self._silent = {key: list(engine.program["replicas"]) for key in keys}
         """For each key, the nodes that did not answer its last round."""
         self._behind: set[str] = set()
         self._held: dict[tuple[str, str], Any] = {}
@@ -64,6 +65,25 @@ class Convergence:
             await self._await_answers(deadline_ns)
             deadline_ns = min(deadline_ns, self._in(timeout_s))
         await self._settle(deadline_ns)
+        return await self._conclude(deadline_ns)
+
+    async def run_again(self) -> dict[str, Any]:
+        """Like `run`, for keys that were written again after it. This has no quiet period, and is quick."""
+        deadline_ns = self._in(catch_up_s(self._engine.program))
+        for number in count(1):
+            await self._sweep(self._silent, CONVERGE, deadline_ns)
+            if self.is_settled or self._engine.now_ns() >= deadline_ns:
+                break
+            await asyncio.sleep(min(number * FIRST_PAUSE_S, PAUSE_S))
+        return await self._conclude(deadline_ns)
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether all nodes answered the last round of every key, and agreed."""
+        return not self._behind and not any(self._silent.values())
+
+    async def _conclude(self, deadline_ns: int) -> dict[str, Any]:
+        timeout_s = catch_up_s(self._engine.program)
         await self._sweep(sorted(self._behind), OVERDUE, self._in(OVERDUE_S))
         unread = sorted(f"{key} ({', '.join(nodes)})" for key, nodes in self._silent.items() if nodes)
         final = {"keys": len(self._silent), "read": len(self._silent) - len(unread), "unread": unread}
@@ -82,7 +102,7 @@ class Convergence:
         engine, began_ns, agreed_ns = self._engine, self._engine.now_ns(), None
         while engine.now_ns() < deadline_ns:
             await self._sweep(self._silent, CONVERGE, deadline_ns)
-            if self._behind or any(self._silent.values()):
+            if not self.is_settled:
                 agreed_ns, pause_s = None, PAUSE_S
             elif engine.workload.promise != EVENTUAL or (agreed_ns and not self._changed_since(agreed_ns)):
                 return
@@ -109,9 +129,7 @@ class Convergence:
 
     async def _round(self, key: str, phase: str) -> None:
         engine, f = self._engine, self._engine.workload.final_read
-        outcomes = await asyncio.gather(
-            *(attempt(engine, next(self._numbers), f, key, group, phase) for group in self._groups)
-        )
+        outcomes = await asyncio.gather(*(attempt(engine, f, key, group, phase) for group in self._groups))
         self._silent[key] = [group.name for group, one in zip(self._groups, outcomes) if one.type != "ok"]
         for group, one in zip(self._groups, outcomes):
             if one.type == "ok":

@@ -33,3 +33,21 @@ def duties(before: Mapping[str, Habits], node: str, role: Role) -> Habits:
     serves = all(each.serves for each in peers)
     follows = before[node].follows if role is None else all(each.follows for each in peers)
     return Habits(role, serves, serves and follows)
+
+
+def owes_writes(before: Mapping[str, Habits], writers: Mapping[str, Role], node: str, role: Role) -> bool:
+    """Return whether a node must take writes in its present role; `writers` did, each in its role then.
+
+    A node that has kept a known role owes what it did itself. Any other must take writes only if all
+    nodes of that role did, or all nodes if the role is new.
+    """
+    roles = {name: writers.get(name, habits.role) for name, habits in before.items()}
+    if role is not None and roles[node] == role:
+        return node in writers
+    peers = [name for name in roles if roles[name] == role] or list(roles)
+    return all(name in writers for name in peers)
+
+
+def is_standby(writers: Mapping[str, Role], role: Role) -> bool:
+    """Return whether a node is no leader in a system where only leaders took writes."""
+    return role is False and set(writers.values()) == {True}

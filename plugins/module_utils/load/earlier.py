@@ -19,6 +19,9 @@ from .engine import GRACE_S, Engine
 from .final import WORKERS, failover_spec
 from .schedule import NS
 
+Answer = tuple[Optional[dict[str, Any]], Optional[Loss]]
+"""The `answer` and the `loss` of a read."""
+
 
 class Read:
     """One key and one client group. It is open until it has an `answer` that nothing can improve."""
@@ -46,9 +49,23 @@ class Read:
 class EarlierRead:
     """Sweeps over the open reads until there are none, or the time of a final read is up."""
 
-    def __init__(self, engine: Engine) -> None:
+    def __init__(self, engine: Engine, answers: Sequence[Answer] = ()) -> None:
+        """Take over the `answers` of an earlier wait, if there was one."""
         self._engine, self._changed_ns = engine, 0
         self._reads = [read for source in engine.program["earlier"] for read in self._reads_of(source)]
+        for read, (answer, loss) in zip(self._reads, answers):
+            read.answer = answer
+            read.loss = loss
+
+    @property
+    def answers(self) -> list[Answer]:
+        """What each read has found."""
+        return [(read.answer, read.loss) for read in self._reads]
+
+    @property
+    def is_open(self) -> bool:
+        """Whether more time could improve an answer."""
+        return bool(self._open())
 
     async def run(self) -> dict[str, Any]:
         """Return the number of reads, those without an answer, and the answers that lack something."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 import asyncio
 import time
 import traceback
+from dataclasses import dataclass, field
 from types import ModuleType
 from typing import Any, Optional
 
@@ -37,6 +38,23 @@ class Flight:
         self.head = (op.number, op.intended_ns, op.client, op.key)
 
 
+@dataclass
+class Facts:
+    """What the load has shown, and the numbers that the generator has used. It can be pickled."""
+
+    process_numbers: Numbers
+    succeeded: set[tuple[str, str]] = field(default_factory=set)
+    """The client groups and the operations that succeeded for them."""
+    first_written_keys: list[str] = field(default_factory=list)
+    """The keys of the first successful operations that may have changed something."""
+    wrote_through: dict[str, str] = field(default_factory=dict)
+    """The nodes that answered such an operation, each with the first client group that sent one."""
+    unanswered_keys: set[str] = field(default_factory=set)
+    """The keys of such operations that got no answer."""
+    next_number: int = 0
+    probe_writes: int = 0
+
+
 class Engine:
     """Sends operations through client groups when they are due.
 
@@ -51,20 +69,21 @@ class Engine:
         workload: Workload,
         recorder: Recorder,
         start_mono_ns: int,
+        facts: Optional[Facts] = None,
     ) -> None:
         self.program, self.workload, self.recorder = program, workload, recorder
         self.timeout_ns = int(program["operation_timeout_s"] * NS)
         self.tally, self.flights = Tally(), {}  # type: Tally, dict[int, Flight]
         self.groups: dict[str, Group] = {}
-        self.succeeded: set[tuple[str, str]] = set()
-        """The client groups and the operations that succeeded for them."""
-        self.written_keys: list[str] = []
-        """The keys of the first successful operations that may have changed something."""
+        self.facts = facts or Facts(Numbers(program))
         self.namespace = program.get("namespace", "")
-        self.module, self._numbers, self._start_mono_ns = module, Numbers(program), start_mono_ns
+        self.module = module
+        self._start_mono_ns = start_mono_ns
+        self._loop = asyncio.get_running_loop()
         self._arrivals, self._operations = arrivals_of(program), Operations(program)
         self._alarm_ns: Optional[int] = None
         self._flush_due = False
+        self._is_loading = False
         self._idle = asyncio.Event()
         for spec in program["clients"]:
             self.add_group(spec)
@@ -72,7 +91,7 @@ class Engine:
     def add_group(self, spec: dict[str, Any]) -> Group:
         """Make the clients of one group."""
         kind = LeaderGroup if spec.get("follows_leader") else Group
-        group = kind(self.module, spec, self.program["operation_timeout_s"], self._numbers)
+        group = kind(self.module, spec, self.program["operation_timeout_s"], self.facts.process_numbers)
         self.groups[group.name] = group
         return group
 
@@ -82,18 +101,30 @@ class Engine:
 
     async def run(self) -> None:
         """Send everything that becomes due; return when all of it has ended."""
-        self._loop = asyncio.get_running_loop()
+        self._is_loading = True
         self._alarm = make_alarm(self._loop, self._ring)
         try:
             self._tick()
             await self._idle.wait()
         finally:
+            self._is_loading = False
+            self.facts.next_number = self.drawn
             self._alarm.close()
 
     @property
     def drawn(self) -> int:
         """How many operations were due so far."""
         return self._operations.drawn
+
+    def next_number(self) -> int:
+        """Return the number for an operation that follows the load."""
+        self.facts.next_number += 1
+        return self.facts.next_number - 1
+
+    def next_probe_number(self) -> int:
+        """Return the number for a write outside the history; the first is 1."""
+        self.facts.probe_writes += 1
+        return self.facts.probe_writes
 
     def _ring(self) -> None:
         self._alarm_ns = None
@@ -196,16 +227,23 @@ class Engine:
             self.tally.complete(kind, answered, outcome.node, (now_ns - flight.op.intended_ns) / NS)
             self._arrivals.ended(flight.op.user, now_ns)
             if kind == "ok":
-                self._note_success(flight)
+                self._note_success(flight, outcome.node)
+            elif not answered and flight.f not in self.workload.read_only:
+                self.facts.unanswered_keys.add(flight.op.key)
         if not flight.expired:  # else the client hangs: its slot is not used again
             slot.group.give(slot, retired=kind == "info")
         del self.flights[flight.op.number]
         self._flush_soon()
 
-    def _note_success(self, flight: Flight) -> None:
-        self.succeeded.add((flight.op.client, flight.f))
-        if len(self.written_keys) < FIRST_WRITES and flight.f not in self.workload.read_only:
-            self.written_keys.append(flight.op.key)
+    def _note_success(self, flight: Flight, node: Optional[str]) -> None:
+        facts = self.facts
+        facts.succeeded.add((flight.op.client, flight.f))
+        if flight.f in self.workload.read_only:
+            return
+        if len(facts.first_written_keys) < FIRST_WRITES:
+            facts.first_written_keys.append(flight.op.key)
+        if node := node or getattr(flight.slot.client, "node", None):
+            facts.wrote_through.setdefault(node, flight.op.client)
 
     def _flush_soon(self) -> None:
         if not self._flush_due:
@@ -214,7 +252,10 @@ class Engine:
 
     def _flush(self) -> None:
         self._flush_due = False
-        self._tick()
+        if self._is_loading:
+            self._tick()
+        else:
+            self.recorder.flush()
 
     def expire(self) -> None:
         """Give up the operations whose client has overrun its own timeout; call it about once a second."""

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import asyncio
-from itertools import count
 from typing import Any
 
 from .clients import Group, Outcome
@@ -15,6 +14,9 @@ from .schedule import NS, Op
 WORKERS = 8
 PAUSE_S = 0.1
 NOTHING: dict[str, Any] = {"keys": 0, "read": 0, "unread": []}
+
+Read = tuple[str, ...]
+"""An entry of `Workload.final_reads`."""
 
 
 def failover_spec(clients: list[dict[str, Any]], with_options: bool) -> dict[str, Any]:
@@ -36,34 +38,33 @@ class FinalRead:
     A workload may name the client group that reads, and repeat a read until it is complete.
     """
 
-    def __init__(self, engine: Engine, first_number: int) -> None:
+    def __init__(self, engine: Engine, reads: list[Read], timeout_s: float) -> None:
         with_options = getattr(engine.module, "OPTIONS_IN_FINAL_READ", False)
         spec = failover_spec(engine.program["clients"], with_options)
-        self._engine, self._numbers = engine, count(first_number)
+        self._engine = engine
         self._group: Group = engine.groups.get(spec["name"]) or engine.add_group(spec)
         self._group.end_load()
-        self._todo = engine.workload.final_reads()
-        self._deadline_ns = engine.now_ns() + int(engine.program["final_read_timeout_s"] * NS)
-        self._unread: list[str] = []
+        self._todo = reads[::-1]
+        self._deadline_ns = engine.now_ns() + int(timeout_s * NS)
+        self._unread: list[Read] = []
 
-    async def run(self) -> dict[str, Any]:
-        """Return how many keys there were, how many were read, and which were not."""
-        keys = len(self._todo)
-        self._todo.reverse()
+    async def run(self) -> list[Read]:
+        """Return the reads that were not complete in time."""
         await asyncio.gather(*(self._work() for _ in range(WORKERS)))
-        return {"keys": keys, "read": keys - len(self._unread), "unread": sorted(self._unread)}
+        return self._unread
 
     async def _work(self) -> None:
         while self._todo:
-            f, key, *client = self._todo.pop()
+            read = self._todo.pop()
+            f, key, *client = read
             group = self._engine.groups[client[0]] if client else self._group
             if not await self._read(f, key, group):
-                self._unread.append(f"{key} ({client[0]})" if client else key)
+                self._unread.append(read)
 
     async def _read(self, f: str, key: str, group: Group) -> bool:
         workload = self._engine.workload
         while self._engine.now_ns() < self._deadline_ns:
-            answered = (await attempt(self._engine, next(self._numbers), f, key, group, "final")).type == "ok"
+            answered = (await attempt(self._engine, f, key, group, "final")).type == "ok"
             if answered and workload.is_read(f, key, group.name):
                 return True
             if not (answered and workload.drains):
@@ -71,10 +72,18 @@ class FinalRead:
         return False
 
 
-async def attempt(engine: Engine, number: int, f: str, key: str, group: Group, phase: str) -> Outcome:
+async def attempt(engine: Engine, f: str, key: str, group: Group, phase: str) -> Outcome:
     """Send one read after the end of the load, and record it."""
-    op = Op(number, engine.now_ns(), group.name, f, key)
+    number = engine.next_number()
     f, value = engine.workload.prepare_final(number, f, key, group.name)
+    return await send(engine, number, f, key, value, group, phase)
+
+
+async def send(
+    engine: Engine, number: int, f: str, key: str, value: Any, group: Group, phase: str
+) -> Outcome:
+    """Send one operation after the end of the load, and record it."""
+    op = Op(number, engine.now_ns(), group.name, f, key)
     flight = engine.begin(op, group.take(), f, value, phase)
     engine.recorder.flush()
     flight.task = asyncio.ensure_future(engine.execute(flight))

@@ -55,7 +55,9 @@ class Claims:
 
     def require_one(self) -> None:
         """From now on, accept only a sole leader: a deposed one has writes that it is about to discard."""
-        self._only_one, self._claims = True, {}
+        if not self._only_one:
+            self._only_one = True
+            self._claims = {}
 
     async def close(self) -> None:
         """Stop asking, and close the connections."""

@@ -40,14 +40,27 @@ def _plain(value: Any) -> str:
 
 
 class Recorder:
-    """Writes `history.<generator>.jsonl`; refuses to overwrite one."""
+    """Writes `history.<generator>.jsonl`; refuses to overwrite one.
 
-    def __init__(self, out_dir: str, generator: str, start_wall_ns: int, refusals: Sequence[str]) -> None:
+    With `written`, the size and checksum of an existing history, it appends to that.
+    """
+
+    def __init__(
+        self,
+        out_dir: str,
+        generator: str,
+        start_wall_ns: int,
+        refusals: Sequence[str],
+        written: Optional[dict[str, int]] = None,
+    ) -> None:
         path = Path(out_dir) / f"history.{generator}.jsonl"
-        flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | os.O_CLOEXEC
+        flags = os.O_WRONLY | os.O_APPEND | os.O_CLOEXEC
         self._name, self._pending = _text(generator), []  # type: str, list[str]
-        self.written = {"lines": 0, "crc32": 0}
-        self._fd = os.open(path, flags, 0o644)
+        self.written = dict(written or {"lines": 0, "crc32": 0})
+        if written:
+            self._fd = os.open(path, flags)
+            return
+        self._fd = os.open(path, flags | os.O_CREAT | os.O_EXCL, 0o644)
         header = {
             "format": 1, "generator": generator, "start_wall_ns": start_wall_ns, "refusals": refusals,
             "fields": FIELDS,

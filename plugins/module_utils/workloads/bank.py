@@ -31,6 +31,7 @@ class Bank(Workload):
     final_read = "balances"
     initial = {}
     can_be_chained = True
+    can_be_revisited = True
     retention = Balances()
     criteria = {
         "bank-balances": "Banks where money was created, destroyed or overdrawn, or where a read returned "
@@ -41,6 +42,7 @@ class Bank(Workload):
         super().__init__(first, step)
         self._random = random.Random(first)
         self._open: set[str] = set()
+        self._balances: dict[str, Any] = {}
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:
         """Open each bank first. Large random amounts let balances reveal which transfers were made."""
@@ -52,13 +54,24 @@ class Bank(Workload):
         return f, [payer, payee, self._random.randint(1, DEPOSIT // 2)]
 
     def observe(self, f: str, key: str, value: Any, outcome: str) -> None:
-        """Remember which banks are open."""
+        """Remember which banks are open, and the last balances that were read."""
+        if f == "balances" and outcome == "ok":
+            self._balances[key] = value
         if f == "open" and outcome == "ok":
             self._open.add(key)
 
     def probe_write(self, number: int) -> tuple[str, Any]:
         """Open the bank."""
         return "open", OPENING
+
+    def rewrite(self, number: int, key: str) -> Any:
+        """Transfer an amount that the richest account can pay many times; nothing if the bank is not open."""
+        balances = self._balances.get(key)
+        if not isinstance(balances, dict) or not all(isinstance(balances.get(name), int) for name in OPENING):
+            return None
+        payer = max(OPENING, key=balances.__getitem__)
+        payee = self._random.choice(sorted(OPENING.keys() - {payer}))
+        return "transfer", [payer, payee, self._random.randint(1, DEPOSIT // 50)]
 
     @classmethod
     def checkers(cls) -> dict[str, Any]:

@@ -25,6 +25,7 @@ class Counter(Workload):
     final_read = "count"
     initial = 0
     can_be_chained = True
+    can_be_revisited = True
     retention = Count()
     criteria = {
         "linearizable-counter": "Counters that lost an increment, counted too many, or returned an old "

@@ -37,6 +37,7 @@ class ListAppend(Workload):
     final_read = "txn"
     initial = dict.fromkeys(LISTS, ())
     can_be_chained = True
+    can_be_revisited = True
     retention: ClassVar[Any] = Elements(written_steps, read_steps)
     criteria = {
         "transaction-isolation": "Groups of lists whose transactions were not isolated as the system "
@@ -78,6 +79,11 @@ class ListAppend(Workload):
     def probe_write(self, number: int) -> tuple[str, Any]:
         """Append to one list."""
         return "txn", [["append", LISTS[0], self.unique(number)]]
+
+    def rewrite(self, number: int, key: str) -> tuple[str, Any]:
+        """Append to every list, as each may have a lock of its own."""
+        values = (self.unique(MOST_STEPS * number + place) for place in range(len(LISTS)))
+        return "txn", [["append", name, value] for name, value in zip(LISTS, values)]
 
     @classmethod
     def checkers(cls) -> dict[str, Any]:

@@ -30,6 +30,7 @@ class Queue(Workload):
     drains = True
     initial = ()
     can_be_chained = True
+    can_be_revisited = True
     criteria = {
         "linearizable-queue": "Queues that lost, reordered or duplicated a message, returned one that was "
         "never enqueued, or seemed empty too early. Unknown if a queue was not emptied at the end."

@@ -47,6 +47,7 @@ class Register(Workload):
     read_only = returns_value = returns_plain = frozenset({"read"})
     refusals = frozenset({"mismatch"})
     can_be_chained = True
+    can_be_revisited = True
     retention = LastValue(values_of("write", "cas"))
     criteria = {"linearizable-register": "Keys whose history is not linearizable."}
     model = RegisterModel()

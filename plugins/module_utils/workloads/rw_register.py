@@ -28,6 +28,7 @@ class RwRegister(ListAppend):
     final_read = "rw_txn"
     initial = dict.fromkeys(LISTS)
     can_be_chained = True
+    can_be_revisited = True
     retention = LastValue(written_steps, read_steps)
     criteria = {
         "register-isolation": "Groups of registers whose transactions were not isolated as the system "
@@ -52,6 +53,13 @@ class RwRegister(ListAppend):
     def probe_write(self, number: int) -> tuple[str, Any]:
         """Write to one register."""
         return "rw_txn", [["r", LISTS[0], None], ["w", LISTS[0], self.unique(number)]]
+
+    def rewrite(self, number: int, key: str) -> tuple[str, Any]:
+        """Read and write every register, as each may have a lock of its own."""
+        steps: list[list[Any]] = []
+        for place, name in enumerate(LISTS):
+            steps += [["r", name, None], ["w", name, self.unique(MOST_STEPS * number + place)]]
+        return "rw_txn", steps
 
     @classmethod
     def checkers(cls) -> dict[str, Any]:

@@ -24,6 +24,7 @@ class Set(Workload):
     final_read = "elements"
     initial = ()
     can_be_chained = True
+    can_be_revisited = True
     retention = Elements(values_of("add"))
     criteria = {
         "linearizable-set": "Sets with an element that was lost, stale, returned twice or never added. "

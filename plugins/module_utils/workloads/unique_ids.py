@@ -20,6 +20,7 @@ class UniqueIds(Workload):
     returns_value = returns_plain = frozenset({"new_id"})
     ignores = frozenset({"final_read_timeout"})
     can_be_chained = True
+    can_be_revisited = True
     criteria = {"unique-ids": "Sources that returned an id twice. Unknown if there was no id."}
 
     def prepare(self, number: int, f: str, key: str, client: str) -> tuple[str, Any]:

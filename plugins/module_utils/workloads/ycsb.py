@@ -65,6 +65,7 @@ class Ycsb(Workload):
     read_only = returns_value = frozenset({"read_record", "scan"})
     final_read = "read_record"
     can_be_chained = True
+    can_be_revisited = True
     retention = LastValue(values_of("update", "insert", "read_modify_write"))
     criteria = {"linearizable-record": "Records that were damaged, or whose history is not linearizable."}
     model = RecordModel()
@@ -74,6 +75,7 @@ class Ycsb(Workload):
         super().__init__(first, step)
         self._random = random.Random(first)
         self._inserted = [_key(0)]
+        self._existing: set[str] = set()
 
     def start(self, keys: int) -> None:
         """Set how often each record is chosen, by popularity and by age."""
@@ -97,10 +99,15 @@ class Ycsb(Workload):
         """Remember which records were inserted."""
         if f == "insert" and outcome == "ok":
             self._inserted.append(key)
+            self._existing.add(key)
 
     def probe_write(self, number: int) -> tuple[str, Any]:
         """Insert a record."""
         return "insert", self.unique(number)
+
+    def rewrite(self, number: int, key: str) -> Any:
+        """Update a record, if it certainly exists."""
+        return ("update", self.unique(number)) if key in self._existing else None
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.words import listed
-from ...module_utils.workload import CONVERGE, OVERDUE
+from ...module_utils.workload import CONVERGE, OVERDUE, REWRITE
 from ..records.history import Operation
 from .anomaly import ended_at, ended_ns, who
 from .findings import Finding
@@ -64,3 +64,14 @@ def last_rounds(
         if len(sides) == 1 or reads[0].phase == OVERDUE:
             rounds.append(Round(list(sides.values())))
     return {one.last.key: one for one in sorted(rounds, key=lambda one: one.start_ns)}
+
+
+def rounds_before_rewrites(operations: Sequence[Operation]) -> dict[str, Round]:
+    """Return the last round of each key before a generator began to rewrite keys; none if none did."""
+    rewrites = [one for one in operations if one.phase == REWRITE]
+    if not rewrites:
+        return {}
+    first = min(rewrites, key=lambda one: one.invoke_ns)
+    return last_rounds(
+        one for one in operations if one.generator == first.generator and one.invoke_ns < first.invoke_ns
+    )

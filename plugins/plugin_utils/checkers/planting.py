@@ -19,7 +19,7 @@ from itertools import accumulate, chain, repeat
 from typing import Any, NamedTuple
 
 from ...module_utils.model import ValueModel
-from ...module_utils.workload import Refusal, Workload
+from ...module_utils.workload import REWRITE, Refusal, Workload
 from ..records.history import Operation
 from .anomaly import ended_ns
 from .blocks import Contradiction, in_order
@@ -168,7 +168,10 @@ class Planter:
         for one in operations:
             if one.outcome != "drop":
                 self._keys[one.key].append(one)
-        succeeded = sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
+        # A rewrite is read back at once, so its loss is easier to notice than any of the load.
+        succeeded = sorted(
+            (one for one in operations if one.outcome == "ok" and one.phase != REWRITE), key=ended_ns
+        )
         self._reads = [one for one in succeeded if one.f in workload.read_only]
         terms = workload.terms()
         self._writes = [

@@ -61,7 +61,7 @@ def give_up_s(plan: Plan, reads_earlier_keys: bool = False) -> float:
         return plan.duration_s + final_read_s + patience_s
     timeout_s = max((part.operation_timeout_s for part in plan.load), default=0.0)
     waits_s = max(final_read_s, min(plan.recovery_wait_s, LONGEST_WAIT_S))
-    return plan.duration_s + waits_s + overtime_s(timeout_s) + patience_s
+    return plan.duration_s + waits_s + overtime_s(timeout_s, final_read_s) + patience_s
 
 
 def pause_s(left_s: float, took_s: float) -> float:

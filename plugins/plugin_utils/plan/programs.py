@@ -100,7 +100,7 @@ def _recovery(plan: Plan, part: PlannedLoad) -> Program:
         "first_fault_s": min(fault.start_s for fault in plan.faults),
         "from_s": max(plan.duration_s, *(fault.end_s for fault in plan.faults)),
         "wait_s": max(min(plan.recovery_wait_s, LONGEST_WAIT_S), step_s),
-        "overtime_s": overtime_s(part.operation_timeout_s),
+        "overtime_s": overtime_s(part.operation_timeout_s, part.final_read_timeout_s),
     }
     return {"recovery": probes}
 

@@ -6,6 +6,7 @@ import time
 from types import ModuleType
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.load.aftermath import Aftermath
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
 from ansible_collections.foundation.testbed.tests.support import services
 from load_support import Records, make_program
@@ -24,3 +25,20 @@ def run(tmp_path):
         return Records(tmp_path)
 
     return call
+
+
+@pytest.fixture
+def after_the_faults(monkeypatch):
+    """A function that registers what happens once the baseline is learned, and the final read is done."""
+    await_recovery = Aftermath._await_recovery
+    changes = []
+
+    async def with_changes(self, *arguments):
+        if self._learning:
+            await self._learning
+        while changes:
+            changes.pop(0)()
+        await await_recovery(self, *arguments)
+
+    monkeypatch.setattr(Aftermath, "_await_recovery", with_changes)
+    return changes.append

@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections import defaultdict
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.load import probes
+from ansible_collections.foundation.testbed.plugins.module_utils.load.aftermath import Aftermath
 from ansible_collections.foundation.testbed.plugins.module_utils.load.duties import Habits, duties
-from ansible_collections.foundation.testbed.plugins.module_utils.load.recovery import Recovery
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
 from hypothesis import given
 from hypothesis import strategies as st
@@ -27,7 +28,7 @@ def probed(run, monkeypatch):
 
     def call(before, after, name="set", **changes):
         workload, ways = workload_class(name, "etcd"), dict(before)
-        states, probe = defaultdict(lambda: workload.initial), Recovery.run
+        states, probe = defaultdict(lambda: workload.initial), Aftermath._await_recovery
 
         class Node(Client):
             def apply(self, f, key, value):
@@ -45,13 +46,12 @@ def probed(run, monkeypatch):
                     states[key] = state
                 return Completion("ok", answer, None, self.node)
 
-        async def after_the_faults(self):
-            for task in self._learning:
-                await task
+        async def after_the_faults(self, *arguments):
+            await self._learning
             ways.update(after)
-            return await probe(self)
+            return await probe(self, *arguments)
 
-        monkeypatch.setattr(Recovery, "run", after_the_faults)
+        monkeypatch.setattr(Aftermath, "_await_recovery", after_the_faults)
         changes = {"mix": workload.mix, "clients": [{**LEADER[0], "options": {}}], **changes}
         records = run(Node, workload=name, recovery=PROBES, **changes)
         assert not any("probe" in event["key"] for event in records.events)
@@ -86,7 +86,7 @@ def test_a_deposed_primary_that_is_now_a_silent_standby_is_not_blamed(probed):
 
 
 def test_no_write_is_sent_if_the_load_wrote_nothing(probed, monkeypatch):
-    monkeypatch.setattr(f"{Recovery.__module__}.LEARNING_S", 0.1)
+    monkeypatch.setattr(probes, "LEARNING_S", 0.1)
     assert probed(WELL, {"n1": "refuses"}, mix={"elements": 1}) == (None, ["recovered"] * 3)
 
 

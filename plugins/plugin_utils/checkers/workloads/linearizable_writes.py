@@ -22,7 +22,7 @@ from ...records.history import Operation
 from ...records.results import JudgedCheck
 from ..anomaly import ended_at, ended_ns, who
 from ..by_steps import has_order
-from ..convergence import NOT_READ, Round, last_rounds
+from ..convergence import NOT_READ, Round, last_rounds, rounds_before_rewrites
 from ..entries import FOREVER, NEVER, Entry, entries_by_key
 from ..findings import Finding, result_of, under_promise
 from ..witness import findings_of
@@ -57,10 +57,13 @@ class OrderedWrites(Model):
 class Key:
     """The history of one register. Only the reads on which all nodes agreed at the end must be fresh."""
 
-    def __init__(self, name: str, entries: Sequence[Entry], last: Round | None, error_ns: int) -> None:
+    def __init__(self, name: str, entries: Sequence[Entry], rounds: Iterable[Round], error_ns: int) -> None:
         self._name, self._error_ns = name, error_ns
-        self._fresh = last.reads if last and len(last.sides) == 1 else []
-        self._fresh_ns = last.start_ns if last else NEVER
+        agreed = [one for one in rounds if len(one.sides) == 1]
+        self._fresh = {
+            id(read): replace(read, invoke_ns=one.start_ns) for one in agreed for read in one.reads
+        }
+        """The reads that must be fresh, by their identity, each starting when its round did."""
         self._entries = [self._relaxed(entry) if entry.kind == READ else entry for entry in entries]
         self._writers = {entry.new: entry for entry in entries if entry.writes}
         self.is_unique = None not in self._writers and len(self._writers) == sum(
@@ -68,9 +71,8 @@ class Key:
         )
 
     def _relaxed(self, read: Entry) -> Entry:
-        return replace(
-            read, start=self._fresh_ns - self._error_ns if read.operation in self._fresh else NEVER
-        )
+        fresh = self._fresh.get(id(read.operation))
+        return replace(read, start=fresh.invoke_ns - self._error_ns if fresh else NEVER)
 
     def patterns(self, changes: Iterable[Change]) -> Iterator[Finding]:
         """Find the violations that a few operations prove."""
@@ -116,7 +118,7 @@ class Key:
         read_ns: dict[Any, int] = {}
         for entry in sorted((one for one in self._entries if one.kind == READ), key=lambda one: one.end):
             read_ns.setdefault(entry.expect, ended_ns(entry.operation))
-        operations = [replace(read, invoke_ns=self._fresh_ns) for read in self._fresh]
+        operations = list(self._fresh.values())
         for entry in (one for one in self._entries if one.kind != READ):
             one = entry.operation
             if entry.writes and entry.new in read_ns:
@@ -137,9 +139,12 @@ def check_linearizable_writes(
         time.process_time() + MAX_SECONDS,
     )
     findings, allowed, doubts = [], [], {}  # type: list[Finding], list[Finding], dict[str, str]
+    earlier_rounds = rounds_before_rewrites(
+        operations
+    )  # a rewrite would hide the loss of the value before it
     for name, entries in keys.items():
         last = rounds.get(name)
-        key = Key(name, entries, last, clock_error_ns)
+        key = Key(name, entries, filter(None, (earlier_rounds.get(name), last)), clock_error_ns)
         if gaps or not key.is_unique:
             doubts[name] = "operations are missing" if gaps else "a value was written twice"
             continue

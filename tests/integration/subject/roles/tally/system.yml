@@ -34,7 +34,8 @@ options:
     about: defects to switch on; files/server.py describes them
     variable: tally_defects
     type: words
-    words: [segfault, leak, exits, complains, unavailable, stops_applying, read_only, hang, large_reads_hang, drops, repeats, forgets, never_syncs]
+    words: [segfault, leak, exits, complains, unavailable, stops_applying, read_only, hang, large_reads_hang, drops, repeats, forgets, never_syncs,
+            skips, locks, forwards, stops_forwarding]
 client:
   type: http
   failures: [503]

@@ -6,12 +6,13 @@ The primary syncs each element before it answers. Replicas copy its log, and ser
 The defects begin when a node hears from a peer again after missing it for longer than the timeout.
 
 A replica: `segfault`; `leak` (takes all memory); `exits` (with status 1); `complains` (logs an error);
-`unavailable` (answers 503); `stops_applying`.
+`unavailable` (answers 503); `stops_applying`; `skips` (what it has missed); `stops_forwarding`.
 The primary: `read_only` (refuses writes); `hang` (answers no read or write); `drops` (acknowledges one
 element without storing it); `repeats` (stores an element again, once the writes have paused for 1.5 s);
 `forgets` (loses every set of the first run, once another run has written); `large_reads_hang` (answers no
-read of a set with over ten elements, which the probes after a run do not notice).
-From the start: `never_syncs`.
+read of a set with over ten elements, which the probes after a run do not notice);
+`locks` (refuses writes to the sets that exist by then).
+From the start: `never_syncs`; `forwards` (no defect: replicas pass writes on to the primary).
 """
 
 import ctypes
@@ -20,7 +21,7 @@ import os
 import sys
 import threading
 import time
-from contextlib import suppress
+from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -28,6 +29,7 @@ from pathlib import Path
 PORT, DATA = 7500, Path("/var/lib/tally/log")
 OWN, PRIMARY, TIMEOUT_MS, DELAY_MS, *DEFECTS = sys.argv[1:]
 log = []  # key, element, and the time from which reads return it
+locked = set()
 heard, active, lock = {}, set(), threading.Lock()
 
 
@@ -36,6 +38,8 @@ def hear(peer):
     if now - heard.get(peer, now) > int(TIMEOUT_MS) / 1000:
         print(f"{peer} was away for {now - heard[peer]:.2f} s", flush=True)
         active.update(DEFECTS)
+        if "locks" in DEFECTS:
+            locked.update(entry[0] for entry in log)
     heard[peer] = now
 
 
@@ -67,6 +71,12 @@ def hangs(operation, key):
     return "hang" in active
 
 
+def forward(key, body):
+    with closing(HTTPConnection(PRIMARY, PORT, timeout=0.3)) as connection:
+        connection.request("POST", f"/add/{key}", body)
+        return connection.getresponse().status, None
+
+
 def answer(peer, operation, key, body):
     if operation in ("health", "leader"):
         return 200, OWN == PRIMARY
@@ -82,7 +92,9 @@ def answer(peer, operation, key, body):
             return 200, []
         now = time.time()
         return 200, [element for own, element, due in log if own == key and (DELAY_MS == "0" or due <= now)]
-    if OWN != PRIMARY or "read_only" in active:
+    if OWN != PRIMARY and "forwards" in DEFECTS and "stops_forwarding" not in active:
+        return forward(key, body)
+    if OWN != PRIMARY or "read_only" in active or key in locked:
         return 503, None
     if not fires_once("drops"):
         store(key, json.loads(body)[0])
@@ -139,6 +151,8 @@ def follow():
         else:
             hear(PRIMARY)
             misbehave()
+            if fires_once("skips"):
+                entries = [["", None, 0]] * len(entries)
             log.extend([] if "stops_applying" in active else entries)
         time.sleep(0.1)
 
