@@ -17,7 +17,7 @@ from .schedule import NS
 
 PAUSE_S = 0.1
 LONGEST_PAUSE_S = 0.5
-TASKS_PER_WORKER = 16
+TASKS_PER_WORKER = 3
 """Each worker opens its own connections, so a short sweep has few workers."""
 LEAST_WAIT_S = 5.0
 """The time that tasks get even if earlier stages have used up `recovery_wait`, unless that is shorter."""
