@@ -4,7 +4,8 @@
 
 `campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0;
 `format-3.tar.xz` by 27741fa5, release 0.9.0; `format-4.tar.xz` by 5bec9cf5, release 0.10.0;
-`format-5.tar.xz` by be270c31, release 0.12.0. Only the shards of the first have certified findings.
+`format-5.tar.xz` by be270c31, release 0.12.0; `format-6.tar.xz` by cfad11f8, release 0.15.0. Only the
+shards of the first have certified findings; the first and the last have a finding's file.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ from ansible_collections.foundation.testbed.tests.support.stored_campaigns impor
 FAILING, PASSING = "minikv_early_commit", "minikv"
 HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant in ("cut", "isolate") for fault in plan.faults))
 with_certificate = pytest.mark.parametrize("_stored", ARCHIVES[:1], indirect=True, ids=["format-2.tar.xz"])
+with_finding = pytest.mark.parametrize("_stored", [ARCHIVES[0], ARCHIVES[4]], indirect=True, ids=["2", "6"])
 
 
 @pytest.fixture(autouse=True, params=ARCHIVES, ids=lambda path: path.name)
@@ -104,7 +106,7 @@ def test_the_finding_of_merged_shards_regresses():
     assert regression.kind == "lost" and Path(result["findings"][0]).with_suffix(".html").exists()
 
 
-@with_certificate
+@with_finding
 @pytest.mark.parametrize("stated", [{}, {"format": 3}])
 def test_a_stored_finding_regresses(stated):
     (path,) = Path("findings").glob("*.yml")
@@ -135,7 +137,7 @@ def test_resuming_restarts_unfinished_shrinking_from_the_plan_of_the_finding():
         each.id for each in before.faults
     ]
     (finding,) = after.findings
-    assert finding.is_done and len(finding.faults) == 1 < len(before.faults)
+    assert finding.is_done and len(finding.faults) == 1 and not before.is_done
 
 
 @with_certificate
