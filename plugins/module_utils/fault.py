@@ -181,6 +181,11 @@ class Context:
 
 NODE, NETWORK, UNIT, POWER = "node", "network", "unit", "power"
 
+PROGRAM_ERRORS = ("SIGSEGV", "SIGBUS", "SIGILL", "SIGFPE")
+"""The signals by which a program dies of its own errors."""
+ERRORS_BESIDE_IO = ("SIGSEGV", "SIGILL", "SIGFPE")
+"""The same while storage fails: the kernel reports a failed access to a mapped file as SIGBUS."""
+
 
 class Fault:
     """One fault on one node. Each fault type is a subclass; its methods may block, as they run in threads."""
@@ -212,6 +217,8 @@ class Fault:
     prefers_whole_seconds: ClassVar[bool] = False
     # Whether its jitter is drawn in whole seconds if all of its times are whole seconds.
     whole_jitter: ClassVar[bool] = False
+    # Whether it changes the node's clock, so that the times in its logs cannot be trusted.
+    sets_clock: ClassVar[bool] = False
     # Whether it is proved without an effect if another fault can explain that the system refused it.
     may_be_refused: ClassVar[bool] = False
 
@@ -283,7 +290,7 @@ class Fault:
     @staticmethod
     def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
         """Return the signals that are a crash in spite of `excuses_exit`."""
-        return ()
+        return PROGRAM_ERRORS
 
     @staticmethod
     def disturbs(params: Mapping[str, Any]) -> bool:

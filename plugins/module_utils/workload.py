@@ -65,6 +65,8 @@ class Workload:
 
     mix: ClassVar[Mapping[str, float]]
     """Its operations and their default shares."""
+    mix_for_losses: ClassVar[Mapping[str, float]] = {}
+    """A mix that shows lost writes, if unanswered operations of the default one would excuse them."""
     read_only: ClassVar[frozenset[str]]
     """Operations that change nothing: without an answer they count as failed, not as unknown."""
     returns_value: ClassVar[frozenset[str]]

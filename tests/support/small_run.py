@@ -4,10 +4,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria import all_criteria
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import apply_rule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge as judge_run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedCriterion
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
@@ -15,6 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
     JudgedFault,
     Results,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape
 
 PLAN = Shape(title="x").plan()
@@ -70,6 +75,15 @@ def anomaly(key: str = "k", **parts: Any) -> dict[str, Any]:
 def results(verdict: str, **parts: Any) -> Results:
     """Return the results of a run."""
     return Results.model_validate({"run": "r", "scenario": "s", "seed": 1, "verdict": verdict, **parts})
+
+
+def by_rule(
+    rule: ModuleType, planned: Plan, checks: Sequence[JudgedCheck] = (), **records: Any
+) -> RunEvidence:
+    """Apply one rule, with its excuses, to a run with only these records; its judgements are in `judged`."""
+    evidence = RunEvidence(planned, RunRecords(planned, **records), checks)
+    evidence.judged += list(apply_rule(rule, evidence))
+    return evidence
 
 
 def judge(folder: Path, **how: Any) -> Results:

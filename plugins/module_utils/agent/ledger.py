@@ -14,6 +14,8 @@ from ..run_clock import RunClock
 
 # The message of an agent that ends before its plan does.
 STOPPED_EARLY = "the agent was told to stop before the plan's end"
+# The event, and the key of CPU readings, that mark the second wait of an episode that hung.
+ASKED_AGAIN = "asked_again"
 # The events after which nothing of a fault is left to do.
 OVER = ("gone", "idle", "error")
 

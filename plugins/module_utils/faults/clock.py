@@ -116,6 +116,7 @@ class Clock(Fault):
         "synchronization daemons are stopped while the fault is active.",
         "Needs nodes with their own clock. Containers are refused because they share the host's clock.",
     )
+    sets_clock: ClassVar[bool] = True
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("step", "skew", "strobe"),

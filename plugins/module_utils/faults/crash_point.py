@@ -12,7 +12,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from ..fault import ClusterView, Context, Row, Targets
+from ..fault import ERRORS_BESIDE_IO, PROGRAM_ERRORS, ClusterView, Context, Row, Targets
 from ..fault_variant import ACTS, BEFORE_POWER_CUT, LISTS, Variant, levels
 from ..linux import processes
 from ..linux.files import read_all, read_json, write_json
@@ -148,8 +148,8 @@ class CrashPoint(WithHelper):
 
     @staticmethod
     def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
-        """Return the signals of a program's own errors, unless a call fails."""
-        return () if program["action"] == "fail" else ("SIGSEGV", "SIGBUS", "SIGILL", "SIGFPE")
+        """Return the signals of a program's own errors."""
+        return ERRORS_BESIDE_IO if program["action"] == "fail" else PROGRAM_ERRORS
 
     @staticmethod
     def disturbs(params: Mapping[str, Any]) -> bool:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from ..fault import NETWORK, NODE, UNIT, Fault, Row, Targets
+from ..fault import ERRORS_BESIDE_IO, NETWORK, NODE, UNIT, Fault, Row, Targets
 from ..fault_variant import Variant, levels
 from ..values import Parameter, choice, whole
 from ._provider import missing_disk, own_disk_problems, programs
@@ -71,6 +71,11 @@ class Disk(Fault):
             yield "iops: is required for slow; allowed: a whole number from {} to {}".format(*IOPS)
         if params["action"] != "slow" and "iops" in params:
             yield f"iops: given for {params['action']}; allowed: with slow only"
+
+    @staticmethod
+    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
+        """Return the signals that no failing write explains."""
+        return ERRORS_BESIDE_IO
 
     @staticmethod
     def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:

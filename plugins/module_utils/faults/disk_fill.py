@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable, ClassVar, Optional
 
-from ..fault import UNIT, Context, Fault, Row, Targets
+from ..fault import ERRORS_BESIDE_IO, UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Variant
 from ..linux import own_limits
 from ..paths import CONTAINER
@@ -175,6 +175,11 @@ class DiskFill(Fault):
         self.before: Optional[Usage] = None
         self.held = self.held_most = 0
         self.denied = {"asked": 0, "denied": 0}
+
+    @staticmethod
+    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
+        """Return the signals that no failing write explains."""
+        return ERRORS_BESIDE_IO
 
     @staticmethod
     def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:

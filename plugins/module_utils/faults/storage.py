@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from ..fault import UNIT, ClusterView, Context, Fault, Row, Targets
+from ..fault import ERRORS_BESIDE_IO, UNIT, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
 from ..oci.installed import path_inside
@@ -170,6 +170,11 @@ class Storage(Fault):
         for key in params:
             if key != "action" and key not in MAY[action]:
                 yield f"{key}: given for {action}; allowed: {', '.join(MAY[action])}"
+
+    @staticmethod
+    def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
+        """Return no signal for damaged data: a server that trusts its own files may fail in any way."""
+        return ERRORS_BESIDE_IO if program["action"] == "read_only" else ()
 
     @staticmethod
     def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:

@@ -23,6 +23,7 @@ class Queue(Workload):
     """
 
     mix = {"enqueue": 0.45, "dequeue": 0.55}  # so that little is left at the end
+    mix_for_losses = {"enqueue": 1.0}  # an unanswered dequeue may have taken any message
     read_only = frozenset()
     returns_value = returns_plain = frozenset({"dequeue"})
     refusals = frozenset({"conflict"})

@@ -10,9 +10,10 @@ from dataclasses import dataclass
 from ...module_utils.fault import ClusterView
 from ...module_utils.workload import workload_class
 from ..judge.client_errors import read_only_operations
-from ..judge.comeback import may_not_have_ended
+from ..judge.faults import may_not_have_ended
 from ..judge.load_proof import shortened
 from ..records.earlier_keys import EarlierKeys
+from ..records.judgement import HANGS
 from ..records.ledger_entry import number
 from ..records.plan import Plan
 from ..records.results import Results
@@ -87,7 +88,8 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         return True
     return bool(
         outcome.failures
-        or outcome.unanswered
+        or outcome.was_asked_again
+        or any(judgement.doubt in HANGS for judgement in results.judgements)
         or any(check.anomalies or check.detail.undecided for check in results.checks)
         or any(check.verdict != "pass" for check in results.named_checks)
         or results.down

@@ -12,12 +12,12 @@ from pathlib import Path
 from pydantic import TypeAdapter
 
 from ..records import run_folder
+from ..records.judgement import Doubt
 from ..records.log_lines import LogLine, Logs
 from ..records.run_records import write_text
 from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.leads import Leads, Templates, leads_of, templates_of
-from ..strategy.outcome import UNREACHED
 from ..strategy.trial import Episode
 from .summary import Certificate, records_name
 
@@ -31,7 +31,7 @@ _TEMPLATES = TypeAdapter[Templates](dict[str, LogLine])
 def group_of(episode: Episode, kind: str, plan: FaultPlan) -> str | None:
     """Return the group to which an episode belongs for a finding with this plan, if any. Pure."""
     outcome = episode.outcome
-    if outcome.failures or outcome.void not in ("", UNREACHED):
+    if outcome.failures or outcome.void not in ("", Doubt.UNREACHED):
         return FAILING if episode.plan == plan and outcome.shows(kind) else None
     groups = {plan.without(fault.number): WITHOUT + fault.id for fault in plan.faults}
     return PASSING if episode.plan == plan and not outcome.void else groups.get(episode.plan)

@@ -21,6 +21,7 @@ from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
 from ..engine.admission import admit
 from ..engine.answers import Answer
+from ..engine.asking_again import ask_again
 from ..engine.ending import end_faults
 from ..engine.hosts import Host, Hosts
 from ..engine.life import carry_out
@@ -93,6 +94,7 @@ class Lab:
     _last: Run | None = None
     _is_outdated: bool = False
     _chain: Chain | None = None
+    _hung: tuple[Run, Outcome] | None = None
 
     def check(self, scenario: ScenarioData, samples: Mapping[str, ScenarioData]) -> dict[str, str]:
         """Return why hosts cannot apply the faults of a sample; raises LabUnusable if they refuse any run."""
@@ -141,6 +143,23 @@ class Lab:
         elif chain:
             outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
         outcome.follows = run.state.follows
+        self._hung = (run, outcome) if outcome.hung else None
+        if not outcome.hung:
+            run_folder.remove_parts(run.folder)
+        return outcome, run.folder
+
+    def ask_again(self) -> tuple[Outcome, Path]:
+        """Give the hung system of the last episode the full wait once more; raises LabUnusable."""
+        if self._hung is None:
+            raise LabUnusable("No episode has hung.", ExitStatus.TESTBED_FAILED)
+        run, first = self._hung
+        self._hung = None
+        if problem := ask_again(run, self.hosts, self.user, first.reason):
+            reason = printable(f"{first.reason} It could not be asked again: {problem}", 500)
+            return first.model_copy(update={"reason": reason}), run.folder
+        outcome = outcome_of(*_judge(run, plant=False))
+        outcome.follows = first.follows
+        run_folder.remove_parts(run.folder)
         return outcome, run.folder
 
     def restore(self) -> None:
@@ -200,7 +219,7 @@ def _ask_for_objection(plan: Plan, _run: Run, host: Host) -> Answer:
 
 
 def _judge(run: Run, plant: bool) -> tuple[Results, RunRecords]:
-    run_folder.merge(run.folder, monitored=False)
+    run_folder.merge(run.folder, monitored=False, keep_parts=True)
     with run.editing() as state:
         state.begin_step(None)
         state.wall_s = round((time.time_ns() - state.began_wall_ns) / 1e9, 3)

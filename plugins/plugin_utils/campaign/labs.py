@@ -29,13 +29,12 @@ WORTH_A_LAB_S = 120.0
 
 @dataclass(frozen=True)
 class Job:
-    """An episode to run; `about` is the work's own. All other labs rest during one that runs `alone`."""
+    """An episode to run; `about` is the work's own."""
 
     name: str
     scenario: ScenarioData
     about: Any
     plant: bool = False
-    alone: bool = False
     chain: int = 1
     """The most episodes between two resets. Above 1, it continues its lab's chain if that is open."""
 
@@ -62,6 +61,14 @@ class _Slot:
     is_ready: bool = False
     job: Job | None = None
     broken: int = 0
+    hung: tuple[Outcome, Path | None] | None = None
+    """The result of its job, while the system waits to be asked again, and while it is asked."""
+    is_asking: bool = False
+
+    @property
+    def is_quiet(self) -> bool:
+        """Whether its lab exists, and nothing runs in it."""
+        return self.is_ready and not self.is_asking and (self.job is None or self.hung is not None)
 
     def start(self, job: Job) -> None:
         self.job = job
@@ -69,7 +76,11 @@ class _Slot:
 
 
 class Labs:
-    """Lab 1 is the user's own cluster. There are `first` labs, and up to `most` if there is room."""
+    """Runs the jobs of some work side by side, each in the process of a lab.
+
+    Lab 1 is the user's own cluster. There are `first` labs, and up to `most` if there is room. If a system
+    hangs, no further job starts. Once all labs are quiet, that system is asked again, before any reset.
+    """
 
     def __init__(
         self, open_lab: OpenLab, scenario: ScenarioData, first: int, most: int, warn: Callable[[str], None]
@@ -78,8 +89,6 @@ class Labs:
         self._wanted, self._most = first, most
         self._slots: dict[int, _Slot] = {}
         self._room: Room | None = None
-        self._held: Job | None = None
-        """A job that waits until it is alone."""
 
     def __enter__(self) -> Labs:
         return self
@@ -106,7 +115,14 @@ class Labs:
         """Run jobs until the work ends; raises LabUnusable if lab 1 is."""
         if self._wanted < self._most and work.left_s() > WORTH_A_LAB_S:
             self._wanted = min(labs_at_first(), self._most)
-        while work.left_s() > 0 and not interrupted():
+        try:
+            self._work(work, interrupted)
+        finally:
+            for slot in self._slots.values():
+                self._record_open_hang(slot, work)
+
+    def _work(self, work: Work, interrupted: Callable[[], bool]) -> None:
+        while (work.left_s() > 0 or self._is_resting()) and not interrupted():
             if self._is_resting():
                 self._room = None  # the idle time of resting labs is no room for more
             else:
@@ -121,6 +137,7 @@ class Labs:
                     if number == 1:
                         raise
                     self._warn(f"Going on without lab {number}: {error.reason}")
+                    self._record_open_hang(self._slots[number], work)
                     self._close(number)
                     self._most = len(self._slots)
 
@@ -128,20 +145,25 @@ class Labs:
         return [slot.job for slot in self._slots.values() if slot.job]
 
     def _is_resting(self) -> bool:
-        return bool(self._held) or any(job.alone for job in self._running())
+        return any(slot.hung for slot in self._slots.values())
 
     def _hand_out(self, work: Work, working: Sequence[_Slot]) -> None:
-        """Give jobs to idle labs; one that runs alone waits until no lab works or is being created."""
-        for slot in working:
-            if slot.job is None and not self._is_resting():
-                job = work.next_job(self._running())
-                if job and job.alone:
-                    self._held = job
-                elif job:
+        """Give jobs to idle labs; while a system hangs, ask it again as soon as all labs are quiet."""
+        if not self._is_resting():
+            for slot in working:
+                if slot.job is None and (job := work.next_job(self._running())):
                     slot.start(job)
-        if self._held and all(slot.is_ready and not slot.job for slot in self._slots.values()):
-            working[0].start(self._held)
-            self._held = None
+        elif all(slot.is_quiet for slot in self._slots.values()):
+            slot = next(slot for slot in self._slots.values() if slot.hung)
+            slot.is_asking = True
+            slot.process.call("ask_again")
+
+    @staticmethod
+    def _record_open_hang(slot: _Slot, work: Work) -> None:
+        """Record a hang that cannot be asked about any more."""
+        if slot.job and slot.hung:
+            work.record(slot.job, *slot.hung)
+            slot.job = slot.hung = None
 
     def _await_results(self) -> list[int]:
         """Wait a moment; returns the labs that have a result, or have hung."""
@@ -161,16 +183,21 @@ class Labs:
 
     def _take_result(self, number: int, work: Work) -> None:
         slot = self._slots[number]
-        job, slot.job = slot.job, None
         try:
             result = slot.process.result()
             slot.is_ready = True
         except LabCrashed as error:
             if not slot.is_ready:
                 raise LabUnusable(str(error), ExitStatus.TESTBED_FAILED) from None
-            result = Outcome(void=CRASHED, reason=printable(error, 1000)), None
+            result = slot.hung or (Outcome(void=CRASHED, reason=printable(error, 1000)), None)
             self._close(number)
             self._start(number, {}).broken = slot.broken
+        if slot.job and not slot.hung and result[0].hung:
+            slot.hung = result
+            return
+        job = slot.job
+        slot.job = slot.hung = None
+        slot.is_asking = False
         if job:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)

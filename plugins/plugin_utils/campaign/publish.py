@@ -105,7 +105,7 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     yield bullets([*words.progress(summary), *words.remarks(summary), *words.notes(summary)])
     if summary.hangs:
         yield "### Hangs"
-        yield bullets([f"{each.plan}: {each.words} {words.hang_advice(each)}" for each in summary.hangs])
+        yield bullets([f"{each.plan}: {each.reason} {each.advice}" for each in summary.hangs])
     for finding in summary.findings:
         yield f"### {finding.name}\n\n{plain(finding.sentence)}"
         yield bullets([f"{label}: {text}" for label, text in words.rows(finding, summary, folder)])

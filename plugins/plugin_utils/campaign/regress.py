@@ -10,18 +10,21 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.fault import ClusterView
 from ...module_utils.values import not_allowed, quoted
 from ..inputs.fields import share
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError
 from ..plan.compiler import compile_plan
+from ..records.judgement import CHECK, LOG_ERROR, log_error_kind
+from ..records.plan import Plan
 from ..records.run_records import write_text
 from ..report import junit
 from ..report.markdown import MARKS, table, write_summary
 from ..scenario.scenario import load_scenario
 from ..strategy.nearby_plans import nearby_plans
-from ..strategy.outcome import Outcome
+from ..strategy.outcome import Outcome, title_of
 from ..strategy.regression import Regression
 from ..strategy.statistics import Tally, runs_to_see
 from .beginning import require_reset
@@ -61,10 +64,24 @@ def choose(
             [f"{os.path.relpath(folder)}: has no finding for {systems}; `testbed search` writes them"]
         )
     for each in chosen:
-        compile_plan(each.name, each.parsed, cluster)
+        plan = Plan.model_validate(compile_plan(each.name, each.parsed, cluster))
+        each.missing_check = missing_check(each.kind, plan)
         require_reset(each.parsed.system)
         each.add_versions(nearby_plans(each.data, cluster))
     return chosen, [each.name for each in every if each not in chosen]
+
+
+def missing_check(kind: str, plan: Plan) -> str:
+    """Return the check or the pattern that a finding needs, if a plan does not have it; else nothing. Pure.
+
+    Only runs can tell whether an assertion or a test command of an image is still there.
+    """
+    if kind.startswith(CHECK) and not plan.checks.assertions:
+        names = [CHECK + check.name for check in plan.checks.named if check.rule != SOMETIMES]
+        return "" if kind in names else f'the check "{title_of(kind)}"'
+    if kind.startswith(LOG_ERROR) and kind not in (log_error_kind(pattern) for pattern in plan.logs.errors):
+        return f"{quoted(kind.removeprefix(LOG_ERROR).strip())} under log_errors"
+    return ""
 
 
 def _read(path: Path, miss: float) -> Regression:
@@ -101,7 +118,7 @@ class Regressions:
                 scenario = version.scenario | {"seed": each.parsed.seed + each.started}
                 each.started += 1
                 name = f"{slug(each.name)}-{each.started}"
-                return Job(name, scenario, (each, version), alone=version.needs_repeat)
+                return Job(name, scenario, (each, version))
         return None
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
@@ -112,14 +129,12 @@ class Regressions:
             version.hang,
             self._folder / RECORDS / regression.name,
         )
-        regression.record(outcome, version, job.alone)
+        regression.record(outcome, version)
         if had_failed:
             return
         if records and (regression.has_failed or (version.hang and not had_hung)):
             shutil.rmtree(kept, ignore_errors=True)
             shutil.copytree(records, kept)
-        elif not any(each.hang for each in regression.versions):
-            shutil.rmtree(kept, ignore_errors=True)
 
     def show(self, labs: int) -> None:
         """Show the runs of the findings that are not decided."""

@@ -10,8 +10,9 @@ import time
 from pathlib import Path
 
 from ...module_utils.linux.cpu_time import machine_cpu
-from ..strategy.outcome import STARVED_SHARE
 
+# A search runs as many labs as leave this share of the CPU time idle.
+MIN_IDLE_SHARE = 0.02
 # Seconds over which the machine's load is measured.
 WINDOW_S = 12.0
 # What one processor carries at most. A large lab is often idle, but starves the others when it is reset.
@@ -20,10 +21,10 @@ LABS_PER_CPU, HOSTS_PER_CPU = 3, 8
 
 def labs_for(idle_share: float, labs: int) -> int:
     """Return how many labs should run, if so many have left this share of the CPU time idle. Pure."""
-    if idle_share < STARVED_SHARE:
+    if idle_share < MIN_IDLE_SHARE:
         return max(1, labs - 1)
     share_of_one = max(1 - idle_share, 0.01) / labs
-    return labs + min(int((idle_share - STARVED_SHARE) / share_of_one + 0.65), 2 * labs)
+    return labs + min(int((idle_share - MIN_IDLE_SHARE) / share_of_one + 0.65), 2 * labs)
 
 
 def labs_on_processors(hosts: int, processors: int) -> int:

@@ -14,7 +14,7 @@ from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
-from ..strategy.outcome import Outcome, title_of
+from ..strategy.outcome import Outcome
 from ..strategy.scenes import Scenes
 from ..strategy.space import Space
 from . import compared_runs, journal, resuming, words
@@ -22,7 +22,7 @@ from .activity import activity
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
-from .summary import Summary, certificates, open_hangs, slug
+from .summary import Summary, certificates, finding_name, open_hangs
 
 # Violations are planted in the first passing episodes, and then in every so many.
 PLANT_FIRST, PLANT_EVERY = 2, 25
@@ -105,12 +105,12 @@ class Search:
         plant = not campaign.findings and (
             campaign.totals.passed < PLANT_FIRST or episode.number % PLANT_EVERY == 0
         )
-        name, alone = f"{self._summary.scenario}-{episode.number}", episode.trial.purpose == "repeat"
+        name = f"{self._summary.scenario}-{episode.number}"
         chain = draw_length(campaign.space, episode)
         self._doing[name] = (
             f"{episode.trial.purpose}: {campaign.space.plan_words(episode.plan) or 'no fault'}"
         )
-        return Job(name, campaign.scenario(episode), episode, plant and not alone, alone, chain)
+        return Job(name, campaign.scenario(episode), episode, plant, chain)
 
     def _show_measured(self) -> None:
         if (measured := self._campaign.measuring.words) != self._summary.measured:
@@ -142,7 +142,7 @@ class Search:
         lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {counted(labs, 'lab')}"]
         lines += words.progress(summary)
         lines += [
-            f"{slug(title_of(each.kind))}: {each.stage}, {counted(len(each.plan.faults), 'fault')}"
+            f"{finding_name(each.kind)}: {each.stage}, {counted(len(each.plan.faults), 'fault')}"
             for each in self._campaign.findings.values()
         ]
         lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)

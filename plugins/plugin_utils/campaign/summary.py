@@ -36,7 +36,7 @@ from ..strategy.sweep_results import SweepResults
 from ..strategy.timing import Timing
 from ..strategy.totals import Totals
 from ..version import VERSION
-from . import format_2
+from . import format_2, format_6
 
 NAME = "campaign.json"
 MOST_SHARDS, MOST_ITEMS, LONGEST_TEXT = 1000, 200, 2000
@@ -68,6 +68,12 @@ def slug(text: str) -> str:
     return re.sub(r"[^a-z0-9_]+", "-", text.lower())[:50].strip("-_") or "unnamed"
 
 
+def finding_name(kind: str) -> str:
+    """Return a kind of failure as a part of a file's name, in the letters of any language."""
+    words = re.sub(r"\W+", "-", title_of(kind).lower())
+    return words.encode()[:100].decode(errors="ignore")[:50].strip("-_") or "unnamed"
+
+
 def checksum(value: object) -> str:
     """Return a short checksum of plain data."""
     with_text_keys = json.loads(json.dumps(value, default=str))
@@ -85,7 +91,7 @@ def hang_records_name(plan: FaultPlan) -> str:
 
 
 class OpenHang(Hang):
-    """A hang that is neither confirmed nor explained; `plan` is in words."""
+    """A hang that a second wait has not decided; `plan` is in words."""
 
     plan: str
     records: Slug
@@ -106,6 +112,10 @@ class Certificate(BaseModel):
 
     kind: str
     sentence: str
+    headline: str = ""
+    """The first sentence of `sentence`."""
+    found: str = ""
+    """The output of the check that it violates."""
     first_s: Amount
     seen: Count
     retried: Runs
@@ -129,10 +139,16 @@ class Certificate(BaseModel):
     secrets: list[str] = []
     """What to do about each secret among the client options of its `file`."""
 
+    @model_validator(mode="after")
+    def _completed(self) -> Certificate:
+        if not self.headline:
+            self.headline, self.found = format_6.headline_and_output(self.kind, self.sentence)
+        return self
+
     @property
     def name(self) -> str:
         """Its kind, as a part of a file's name."""
-        return slug(title_of(self.kind))
+        return finding_name(self.kind)
 
     @property
     def is_done(self) -> bool:
@@ -295,8 +311,8 @@ def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> l
 def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[OpenHang]:
     """Return the hangs that prevent a pass."""
     own = (
-        OpenHang(**dict(each.hang), plan=campaign.space.plan_words(plan), records=hang_records_name(plan))
-        for plan, each in campaign.hangs.items()
+        OpenHang(**dict(hang), plan=campaign.space.plan_words(plan), records=hang_records_name(plan))
+        for plan, hang in campaign.hangs.items()
     )
     return [*inherited, *own][:MOST_ITEMS]
 
@@ -311,7 +327,7 @@ def _certificate(finding: Finding, space: Space) -> Certificate:
         for fault in plan.faults
     ]  # fmt: skip
     return Certificate(
-        kind=finding.kind, sentence=finding.sentences[plan], first_s=finding.first_s, seen=finding.seen,
+        kind=finding.kind, **finding.descriptions[plan]._asdict(), first_s=finding.first_s, seen=finding.seen,
         retried=finding.confirming.total, drawn_faults=len(origin.faults), chained=finding.chained,
         replayed=replayed, load=load_words(plan.load, space.subject),
         is_shrunk=finding.is_shrunk, is_complete=not any(finding.wanted()),

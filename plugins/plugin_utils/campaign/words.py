@@ -10,11 +10,10 @@ from collections.abc import Iterator
 
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted, listed
-from ..judge.named_checks import IT_FOUND, ONLY_CRASHES
+from ..judge.rules.named_checks import ONLY_CRASHES
 from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
-from ..strategy.outcome import CHECK
 from ..strategy.statistics import Tally, rate_ruled_out
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
@@ -53,8 +52,7 @@ def _targets_line(summary: Summary) -> str:
 
 def further_words(summary: Summary) -> str:
     """Return what the episodes were for that did not search."""
-    has_hung = summary.hangs or summary.explained_hangs
-    return "more for hangs" if has_hung and not summary.findings else "more for findings"
+    return "more for findings" if summary.findings else "more for hangs"  # up to release 0.15.0
 
 
 def inherited(summary: Summary) -> Iterator[str]:
@@ -87,7 +85,7 @@ def sentence(summary: Summary) -> str:
     if summary.ended_early:
         return summary.ended_early
     if summary.hangs:
-        return f"The system hung in {counted(len(summary.hangs), 'plan')}, neither confirmed nor explained."
+        return f"The system hung in {counted(len(summary.hangs), 'plan')}, and a second wait decided nothing."
     if not totals.searched:
         return "The budget ended before the first episode did."
     if summary.unseen and not (summary.is_mostly_void or summary.is_short):
@@ -130,19 +128,10 @@ def _budget_advice(summary: Summary) -> str:
     ) + " If a variant is always void, leave it out of search.faults." * was_forced
 
 
-def hang_advice(hang: OpenHang) -> str:
-    """Return what decides a hang."""
-    if hang.needs_repeat:
-        return "Go on with --resume and a larger --budget; with another release, search again."
-    if hang.starved:
-        return "Search again on a machine with CPU time to spare."
-    return "Read its logs; if the system is only slow, raise final_read_timeout or recovery_wait."
-
-
 def hang_text(hang: OpenHang, folder: str) -> str:
     """Return an open hang as lines of text."""
-    lines = [f"hang: {hang.words}", f"  plan      {hang.plan or 'no fault'}"]
-    lines += [f"  records   {folder}/{RECORDS}/{hang.records}", f"  to do     {hang_advice(hang)}"]
+    lines = [f"hang: {hang.reason}", f"  plan      {hang.plan or 'no fault'}"]
+    lines += [f"  records   {folder}/{RECORDS}/{hang.records}", f"  to do     {hang.advice}"]
     return "\n".join(lines)
 
 
@@ -151,6 +140,8 @@ def remarks(summary: Summary) -> Iterator[str]:
     totals = summary.totals
     if summary.unseen and sentence(summary) != _unseen_sentence(summary):
         yield _unseen_sentence(summary)
+    for topic, count in totals.remarks.most_common():
+        yield f"{topic} in {counted(count, 'episode')}, such as: {totals.remark_examples.get(topic, '')}"
     if summary.findings:
         yield from filter(None, [summary.ended_early])
         return
@@ -158,8 +149,8 @@ def remarks(summary: Summary) -> Iterator[str]:
         yield _budget_advice(summary)
     if summary.explained_hangs:
         yield (
-            f"{counted(summary.explained_hangs, 'episode')} hung on a busy machine, but not when "
-            "repeated alone."
+            f"{counted(summary.explained_hangs, 'episode')} hung on a busy machine, but answered while the "
+            "other labs were idle."
         )
     if totals.passed and not summary.hangs:
         percent = math.ceil(1000 * rate_ruled_out(totals.chains)) / 10
@@ -218,8 +209,8 @@ def plan_words(finding: Certificate) -> str:
 
 def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     """Yield what is known about a finding; `folder` is the campaign's."""
-    if finding.kind.startswith(CHECK):
-        yield "found", finding.sentence.partition(IT_FOUND)[2]
+    if finding.found:
+        yield "found", finding.found
     yield from proof_rows(finding, summary)
     if (leads := finding.leads) and leads.is_clear:
         without = ", which lack a fault" * (not leads.is_same_plan)
@@ -239,7 +230,7 @@ def finding_headline(finding: Certificate) -> str:
 
 
 def _what(finding: Certificate) -> str:
-    return finding.sentence.partition(". ")[0].rstrip(".")
+    return finding.headline.removesuffix(".")
 
 
 def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:

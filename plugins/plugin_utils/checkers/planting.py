@@ -14,7 +14,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable
 from dataclasses import replace
-from functools import partial
+from functools import partial, reduce
 from itertools import accumulate, chain, repeat
 from typing import Any, NamedTuple
 
@@ -42,6 +42,7 @@ class Replay:
 
     def __init__(self, workload: type[Workload], operations: History, clock_error_ns: int = 0) -> None:
         order = _in_order(workload, operations, clock_error_ns)
+        order += _further_final_reads(workload, order)
         self._serve = workload.serve
         self._places = {(one.generator, one.op): place for place, one in enumerate(order)}
         self.history, self.states = History(), [workload.initial]
@@ -82,6 +83,10 @@ class Replay:
         place = self._place(read)
         state = self.states[self._place_at(self._times[place] - age_ms * MS)]
         return self._changed(place, state, place + 1)
+
+    def took_effect(self, one: Operation) -> bool:
+        """Return whether an operation has a place in the order."""
+        return (one.generator, one.op) in self._places
 
     def _place(self, one: Operation) -> int:
         return self._places[one.generator, one.op]
@@ -126,6 +131,19 @@ def _in_order(workload: type[Workload], operations: History, clock_error_ns: int
                 return [entry.operation for entry in order]
         return sorted((one for one in operations if one.answered), key=ended_ns)
     return sorted((one for one in operations if one.outcome == "ok"), key=ended_ns)
+
+
+def _further_final_reads(workload: type[Workload], order: History) -> History:
+    """Return the reads that drain a key of what unanswered operations may have taken in the real run."""
+    if not (workload.drains and order and order[-1].f == workload.final_read):
+        return []
+    state = reduce(lambda held, one: workload.serve(held, one.f, one.value)[0], order[:-1], workload.initial)
+    last = order[-1]
+    end_ns = ended_ns(last)
+    return [
+        replace(last, op=-1 - number, invoke_ns=end_ns + 2 * number + 1, complete_ns=end_ns + 2 * number + 2)
+        for number in range(len(state))
+    ]
 
 
 class Violation(NamedTuple):
@@ -201,6 +219,18 @@ class Planter:
         if not checkers:
             return is_refuted(history, self._workload.model, self._clock_error_ns)
         return any(check(history, self._clock_error_ns).verdict == "fail" for check in checkers)
+
+    def shows_loss(self, history: History) -> bool:
+        """Return whether the checks notice a loss, and not only that a queue delivers messages again."""
+        checkers = self._workload.checkers().values()
+        if not (checkers and self._workload.drains):
+            return self.is_wrong(history)
+        return any(set(check(history, self._clock_error_ns).kinds) - {"duplicate"} for check in checkers)
+
+    def without_unanswered(self, history: History) -> History:
+        """Return the history of a key without the unanswered operations that had no effect."""
+        replay = self._replay(history[0].key)
+        return [one for one in history if one.outcome != "info" or replay.took_effect(one)]
 
     def _replay(self, key: str) -> Replay:
         if key not in self._replays:

@@ -18,8 +18,8 @@ from ...module_utils.linux.files import Lines
 from ...module_utils.words import listed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..judge.machine import STARVED_SHARE
-from ..judge.named_checks import is_stuck
+from ..judge.machine import BUSY_SHARE
+from ..judge.rules.named_checks import is_stuck
 from ..plan.programs import checks_part
 from ..plan.timeline import Placed, draw_timeline, having
 from ..records.plan import PlannedCheck
@@ -214,7 +214,7 @@ class _Asking:
 
 def _was_busy(before: Mapping[str, float]) -> bool:
     spent = {name: seconds - before[name] for name, seconds in machine_cpu().items()}
-    return spent["busy_s"] + spent["steal_s"] > (1 - STARVED_SHARE) * spent["total_s"]
+    return spent["busy_s"] + spent["steal_s"] > BUSY_SHARE * spent["total_s"]
 
 
 def _interrupted_within(seconds: float, interrupted: Callable[[], bool]) -> bool:

@@ -24,7 +24,7 @@ class HypervisorCpu:
         self._name = f"\0guest={domain_name(testbed_id, '')}".encode()
         self._ticks: dict[str, int] = {}  # also of processes that a power cut has ended
 
-    def record(self, now_s: float) -> None:
+    def record(self, now_s: float, **labels: bool) -> None:
         """Take one reading at this second of the run."""
         for process in self._proc.glob("[0-9]*"):
             with contextlib.suppress(OSError, ValueError):
@@ -35,4 +35,4 @@ class HypervisorCpu:
             used_s = sum(self._ticks.values()) / os.sysconf("SC_CLK_TCK")
             times = machine_cpu(self._proc / "stat")
             about = {"format": FORMAT, "node": HYPERVISOR, "t_s": round(now_s, 3)}
-            self._lines.append({**about, "used_s": used_s, **times})
+            self._lines.append({**about, **labels, "used_s": used_s, **times})

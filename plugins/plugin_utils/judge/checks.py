@@ -14,12 +14,17 @@ from ..checkers.explain import explain
 from ..checkers.findings import Checker
 from ..checkers.linearizable import Linearizability
 from ..checkers.totals import total_of
+from ..records.anomaly_kinds import UNNAMED
 from ..records.history import Operation
+from ..records.judgement import Judgement, of_part
 from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedLoad
 from ..records.results import JudgedCheck
 from ..records.run_records import RunRecords
 from .load_proof import altered, history_gaps
+
+SUFFIX = " of earlier episodes"
+"""With this, the name of a workload's check becomes that of the check of its earlier keys."""
 
 
 def checkers_of(workload: type[Workload]) -> Mapping[str, Checker]:
@@ -102,6 +107,19 @@ def full_reason(check: JudgedCheck) -> str:
     """Return the reason of a check as sentences; that of a failure starts with its total."""
     clauses = [total_of(check) if check.anomalies else "", check.reason]
     return " ".join(as_sentence(clause) for clause in clauses if clause)
+
+
+def judgement_of(check: JudgedCheck, is_one_of_several: bool = False) -> Judgement:
+    """Return the judgement of a checker; of several checkers, each has kinds of failures of its own."""
+    judgement = of_part(check, f"check {check.name}", subject=check.name)
+    if check.verdict == "fail":
+        ending = f" of {check.name.removesuffix(SUFFIX)}" if is_one_of_several else ""
+        judgement.kinds = [kind + ending for kind in check.kinds or [UNNAMED]]
+    if check.anomalies:
+        judgement.at_s = min(anomaly.at_s for anomaly in check.anomalies)
+        judgement.summary = as_sentence(total_of(check))
+        judgement.evidence = check.reason.removeprefix(judgement.summary).strip()
+    return judgement
 
 
 def as_sentence(text: str) -> str:

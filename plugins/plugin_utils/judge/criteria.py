@@ -20,6 +20,7 @@ from . import limit, measures
 from .measured import series_of_criterion
 from .measures import COMPARISONS, Evidence, Measurement
 
+NOTHING_ANSWERED = "No operation was answered."
 BOUNDS = {">=": "at least ", "<=": "", ">": "above ", "<": "below ", "==": "exactly "}
 
 
@@ -104,7 +105,7 @@ GENERAL: dict[str, Criterion] = {
         Criterion(
             "log_errors",
             "Lines in the system's own logs that match `log_errors` of its `system.yml`, such as a panic. "
-            "Nodes that a fault deprives of memory, tasks or files, or whose disk it attacks, are excused. "
+            "A node is excused while a fault deprives it of memory, tasks or files, or attacks its disk. "
             "0 unless the scenario sets it.",
             "lines", "<=", measures.log_errors, final=True,
         ),
@@ -142,14 +143,8 @@ def evaluate(wanted: PlannedCriterion, evidence: Evidence) -> JudgedCriterion:
     elif evidence.incomplete:
         measured = Measurement(None, f"{name} could not be measured: {evidence.incomplete}")
     judged = _judged(wanted, criterion.unit, measured)
-    if judged.verdict == "fail" and evidence.overloaded and not criterion.final:
-        judged.verdict = "unknown"
-        judged.reason += " The generator was overloaded and may be the cause."
     if judged.verdict == "fail" and not criterion.decisive:
         judged.verdict = "unknown"
-    if judged.verdict == "fail" and evidence.starvation and not criterion.final:
-        judged.verdict = "unknown"
-        judged.reason += f" {evidence.starvation}"
     return judged
 
 

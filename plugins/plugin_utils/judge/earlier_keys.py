@@ -5,73 +5,57 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.workload import EVENTUAL, Workload, workload_class
 from ..checkers.anomaly import ended_at, who
 from ..checkers.findings import Finding, concluded, result_of
-from ..inputs.printable import printable
 from ..records.earlier_keys import EarlierKeys, EarlierReads, Lacking
 from ..records.history import Operation
 from ..records.results import JudgedCheck
 from ..records.run_records import RunRecords
-from .checks import full_reason
-from .unsettled import STILL_ARRIVING
-
-SUFFIX = " of earlier episodes"
-"""With this, the name of a workload's check becomes that of the check of its earlier keys."""
+from .checks import SUFFIX, full_reason
 
 
-def earlier_checks(records: RunRecords, starvation: str) -> list[JudgedCheck]:
-    """Return a check for each workload with earlier keys; `starvation` says why writes may be late."""
+def earlier_checks(records: RunRecords) -> list[JudgedCheck]:
+    """Return a check for each workload with earlier keys."""
     by_workload: defaultdict[str, list[EarlierKeys]] = defaultdict(list)
     for source in records.earlier:
         by_workload[source.load.workload].append(source)
-    reads = next(
-        (EarlierReads.model_validate(own["earlier"]) for own in records.load if "earlier" in own), None
-    )
-    if reads and reads.reads != sum(len(source.keys) * _readers(source) for source in records.earlier):
-        reads = None
-    checks = [_check(sources, reads, starvation) for sources in by_workload.values()]
+    checks = [_check(sources, earlier_reads(records)) for sources in by_workload.values()]
     return [check.model_copy(update={"reason": full_reason(check)}) for check in checks]
 
 
-def chain_notes(run: Mapping[str, object]) -> list[str]:
-    """Return a sentence if a run did not start from a reset, so that its scenario alone may not repeat it."""
-    follows = printable(run.get("follows") or "", 200)
-    return [f"This episode followed {follows} without a reset."] if follows else []
+def earlier_reads(records: RunRecords) -> EarlierReads | None:
+    """Return what was read of the earlier keys; None unless every one of them was asked for."""
+    reads = next(
+        (EarlierReads.model_validate(own["earlier"]) for own in records.load if "earlier" in own), None
+    )
+    expected = sum(len(source.keys) * _readers(source) for source in records.earlier)
+    return reads if reads and reads.reads == expected else None
 
 
 def _readers(source: EarlierKeys) -> int:
     return len(source.load.replicas or ()) or 1
 
 
-def _check(sources: Sequence[EarlierKeys], reads: EarlierReads | None, starvation: str) -> JudgedCheck:
+def _check(sources: Sequence[EarlierKeys], reads: EarlierReads | None) -> JudgedCheck:
     load, keys = sources[0].load, sum(len(source.keys) for source in sources)
     workload = workload_class(load.workload, load.system)
     name = next(iter(workload.criteria)) + SUFFIX
     if reads is None:
         return concluded(name, keys, 0, [], keys, f"the keys{SUFFIX} were not read again")
     unread = {one.name for one in reads.unread if one.workload == load.workload}
-    doubt = STILL_ARRIVING if reads.still_arriving else starvation
-    findings, late = [], {}  # type: list[Finding], dict[str, str]
-    for source in sources:
-        for finding in _findings(source, workload, [one for one in reads.lacking if one.name not in unread]):
-            if doubt and source.load.promise == EVENTUAL:
-                late[finding.key] = f"writes were missing. {doubt}"
-            else:
-                findings.append(finding)
+    lacking = [one for one in reads.lacking if one.name not in unread]
+    findings = [finding for source in sources for finding in _findings(source, workload, lacking)]
     writes = sum(count for source in sources for count, _expected in source.keys.values())
     check = result_of(
         name, keys, sum(len(source.keys) * _readers(source) for source in sources), findings,
-        dict.fromkeys(unread, "") | late, "", lambda _read: "an earlier key",
+        dict.fromkeys(unread, "it was not read"), "", lambda _read: "an earlier key",
         acknowledged_writes_of_earlier_episodes=writes,
     )  # fmt: skip
-    if unread and not findings:
-        check.reason = (
-            f"The final read is incomplete: {len(unread)} of {keys} keys{SUFFIX} were not read, "
-            f"such as {min(unread)}."
-        )
+    if all(source.load.promise == EVENTUAL for source in sources):
+        check.promise = EVENTUAL
     return check
 
 

@@ -15,7 +15,6 @@ from dataclasses import replace
 
 from ...module_utils.fault import UNIT
 from ...module_utils.run_clock import iso
-from ..inputs.printable import printable
 from ..records.ledger_entry import Entry, number, since
 from ..records.plan import Plan, PlannedFault
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
@@ -136,16 +135,6 @@ def _is_disturbed(node: NodeActs, disturbing: Sequence[NodeActs]) -> bool:
     )
 
 
-def fault_notes(faults: Sequence[JudgedFault]) -> Iterator[str]:
-    """Yield the notes in the evidence, and the refusals that another fault excuses."""
-    for fault in faults:
-        for name, node in fault.evidence.nodes.items():
-            if note := node.figures.get("note"):
-                yield f"Fault {fault.id} on {name}: {printable(note)}."
-            if node.proved and (missed := node.figures.get("missed")):
-                yield f"Fault {fault.id} on {name}: {printable(missed)}. Another fault can explain that."
-
-
 def _ended_behind(node: NodeActs, alike: Sequence[NodeActs]) -> NodeActs:
     """Return the acts, ended by their removal if another fault still blocked a peer at the planned end."""
     masked = node.first("masked")
@@ -209,3 +198,9 @@ def _skew_ms(acts: Sequence[NodeActs], event: str) -> float | None:
     if len(_felt(acts, event)) != len(acts) or not felt_ns:
         return None
     return round((max(felt_ns) - min(felt_ns)) / 1e6, 3)
+
+
+def may_not_have_ended(fault: JudgedFault) -> bool:
+    """Return whether a fault was applied, but its end was not observed or it left traces."""
+    nodes = fault.evidence.nodes.values()
+    return bool(nodes) and (fault.reverted_s is None or any(node.traces for node in nodes))

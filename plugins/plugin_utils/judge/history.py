@@ -14,8 +14,9 @@ from ..checkers.findings import Checker
 from ..histories.file import History
 from ..histories.repetition import repetition
 from ..records.columns import columns_of
+from ..records.judgement import gravest
 from ..records.results import JudgedCheck, Latency, LoadResults, Results
-from .checks import checkers_of, full_reason
+from .checks import checkers_of, full_reason, judgement_of
 from .load_proof import summarized
 
 MAX_SECONDS = 120.0
@@ -31,9 +32,12 @@ IN_PAIRS = ("acquire", "new_id")
 def judge_history(name: str, run: str, history: History) -> Results:
     """Return the results of a history. A check that takes too much time or memory is unknown."""
     checks = [_checked(check, checker, history) for check, checker in checkers_of(history.workload).items()]
-    verdicts = {check.verdict for check in checks}
+    judgements = [
+        judgement_of(check).model_copy(update={"rule": "history", "part": None}) for check in checks
+    ]
     return Results(
-        run=run, scenario=name, verdict=next(one for one in ("fail", "unknown", "pass") if one in verdicts),
+        run=run, scenario=name, verdict=gravest(check.verdict for check in checks),
+        judgements=judgements,
         reasons=[check.reason for check in checks if check.verdict != "pass"], checks=checks,
         load=_load(history),
     )  # fmt: skip

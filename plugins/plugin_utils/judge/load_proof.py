@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Summarize the load, and check that it was enough to judge the run. Each problem is one sentence."""
+"""Summarize the load, and find where its records are incomplete or its generators were late."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..records.columns import OUTCOMES, Columns, Floats, quantile_ms
 from ..records.history import Operation
 from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedLoad
-from ..records.results import JudgedFault, Latency, LoadResults, OperationResults
+from ..records.results import Latency, LoadResults, OperationResults
 from ..records.run_records import RunRecords
 from .client_errors import errors_by_message, first_traceback
 
@@ -46,32 +46,14 @@ def summarized(operations: Iterable[Operation], columns: Columns, duration_s: fl
     )  # fmt: skip
 
 
-def load_problems(plan: Plan, records: RunRecords, columns: Columns) -> list[str]:
-    """Return why the load was not enough to judge the run; empty if it was."""
-    if not plan.active_load:
-        return ["The plan has no load, so the system was not tested."]
-    own = _by_generator(records)
-    if lost := [part for part in plan.active_load if part.generator not in own]:
-        return [
-            f"Generator {part.generator} left no record: it was killed, or {part.host} could not be reached."
-            for part in lost
-        ]
-    problems = [*_too_little(plan, columns), *history_gaps(plan, records)]
-    if plan.find_limit is None:  # a search for the limit judges each step
-        problems += overloaded(plan, records)
-    for part in plan.active_load:
-        problems += _generator_problems(part.generator, own[part.generator])
-    return problems
-
-
-def _by_generator(records: RunRecords) -> dict[str, Entry]:
+def by_generator(records: RunRecords) -> dict[str, Entry]:
     """Return each generator's own record from load.json, by name."""
     return {str(entry.get("generator")): entry for entry in records.load}
 
 
 def history_gaps(plan: Plan, records: RunRecords) -> list[str]:
     """Return one sentence for each generator whose history is incomplete, damaged or cannot be verified."""
-    own, problems = _by_generator(records), []
+    own, problems = by_generator(records), []
     for name in (part.generator for part in plan.active_load):
         wrote, holds = own.get(name, {}).get("history"), records.history_parts.get(name) or {"lines": 0}
         if not isinstance(wrote, Mapping):
@@ -86,7 +68,7 @@ def history_gaps(plan: Plan, records: RunRecords) -> list[str]:
 
 def altered(records: RunRecords) -> set[str]:
     """Return the generators whose history has all its lines but a wrong checksum: it cannot be trusted."""
-    wrote = {name: own.get("history") or {} for name, own in _by_generator(records).items()}
+    wrote = {name: own.get("history") or {} for name, own in by_generator(records).items()}
     return {
         name
         for name, part in records.history_parts.items()
@@ -96,7 +78,7 @@ def altered(records: RunRecords) -> set[str]:
 
 def overloaded(plan: Plan, records: RunRecords) -> list[str]:
     """Return one sentence for each generator that sent its operations too late to measure the system."""
-    own, problems = _by_generator(records), []
+    own, problems = by_generator(records), []
     for part in plan.load:
         lateness_ms = (own.get(part.generator, {}).get("lateness_ms") or {}).get("p99")
         latest_ms = _latest_ms(part)
@@ -116,7 +98,7 @@ def may_have_measured_itself(plan: Plan, records: RunRecords) -> bool:
 
 def late_seconds(plan: Plan, records: RunRecords) -> set[int]:
     """Return the seconds of the run in which a generator took up operations too late."""
-    own = _by_generator(records)
+    own = by_generator(records)
     return {
         int(at_s)
         for part in plan.load
@@ -131,7 +113,7 @@ def _latest_ms(part: PlannedLoad) -> float:
 
 def shortened(plan: Plan, records: RunRecords) -> str:
     """Return why the record of the load is incomplete; empty if it is complete."""
-    own = _by_generator(records)
+    own = by_generator(records)
     for name in (part.generator for part in plan.active_load):
         if name not in own:
             return f"generator {name} left no record."
@@ -139,58 +121,6 @@ def shortened(plan: Plan, records: RunRecords) -> str:
             return f"the load ended before the declared duration: generator {name} did not finish."
     gaps = history_gaps(plan, records)
     return f"{gaps[0][:1].lower()}{gaps[0][1:]}" if gaps else ""
-
-
-def fault_load_problems(faults: Iterable[JudgedFault], plan: Plan, columns: Columns) -> list[str]:
-    """Return one sentence for each fault during which the generators sent nothing.
-
-    Users who wait in vain for a node that is down send nothing until their timeout; that counts as load.
-    """
-    problems, timeout_s = [], max((part.operation_timeout_s for part in plan.load), default=0.0)
-    for fault in faults:
-        from_s, to_s = fault.window(plan.fault(fault.id))
-        waits_s = np.where(columns.answered, 0.0, timeout_s * plan.fault(fault.id).takes_down)
-        during = columns.sent & (columns.intended_s + waits_s >= from_s) & (columns.intended_s <= to_s)
-        if not during.any():
-            problems.append(f"No operation was sent while fault {fault.id} was active.")
-    return problems
-
-
-def _too_little(plan: Plan, columns: Columns) -> list[str]:
-    least, problems = plan.minimum_load, []
-    answered = int(columns.answered.sum())
-    share = 1.0 if plan.operations is None else len(columns) / plan.operations
-    if answered < least.operations:
-        problems.append(
-            f"Too little load: {answered} operations were answered, at least {least.operations} are needed."
-        )
-    if share < least.rate_share:
-        problems.append(
-            f"Too little load: {share:.1%} of the planned operations were due, "
-            f"{least.rate_share:.1%} are needed."
-        )
-    return problems
-
-
-def _generator_problems(name: str, own: Entry) -> list[str]:
-    """Return the problems in one generator's own record."""
-    problems = []
-    if own.get("finished") is not True:
-        problems.append(f"Generator {name} did not finish.")
-    if (own.get("lateness_ms") or {}).get("p99") is None:
-        problems.append(f"Generator {name} did not report how late it was.")
-    return problems + _final_read_problems(name, own.get("final_read"))
-
-
-def _final_read_problems(name: str, final: Any) -> list[str]:
-    if not isinstance(final, Mapping):
-        return [f"Generator {name} did not read every key at the end."]
-    keys, read = int(number(final.get("keys"), 0.0)), int(number(final.get("read"), 0.0))
-    unread = [str(key) for key in final.get("unread") or []]
-    if not unread and read >= keys:
-        return []
-    named = f"; not read: {', '.join(unread[:5])}{', …' if len(unread) > 5 else ''}" if unread else ""
-    return [f"The final read is incomplete: generator {name} read {read} of {keys} keys{named}."]
 
 
 def latency_of(latency_s: Floats) -> Latency:

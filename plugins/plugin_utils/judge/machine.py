@@ -13,12 +13,12 @@ from ..records.plan import Plan
 from ..records.results import MachineLoad
 
 HYPERVISOR = "_hypervisor"
-STARVED_SHARE = 0.25
-"""A machine is starved if others took more than this share of its CPU time, and less than this was idle.
+BUSY_SHARE = 0.75
+"""A machine is busy if more than this share of its CPU time is in use."""
+MAX_OUTSIDE_SHARE = 0.25
+"""A busy machine is starved if others than the lab took more than this share of its CPU time.
 
 Steal time of more than this share is enough by itself, as it counts only while the machine has work to do."""
-FULL_SHARE = 0.9
-WAS_STARVED = "The machine was starved and may be the cause"
 
 
 def machine_load(plan: Plan, provider: object, readings: Iterable[Entry]) -> MachineLoad | None:
@@ -53,28 +53,16 @@ def _growth(readings: Sequence[Entry], key: str) -> float:
     )
 
 
-def starvation(plan: Plan, load: MachineLoad | None) -> str:
-    """Return why the machine may be the cause of slow or missing answers; empty if it is not."""
-    if load is None or not plan.excuse_starvation:
-        return ""
-    crowded = load.outside + load.steal > STARVED_SHARE and load.idle < STARVED_SHARE
-    if not crowded and load.steal <= STARVED_SHARE:
-        return ""
-    return (
-        f"{WAS_STARVED}: other processes took {load.outside:.0%} of its CPU "
-        f"time and its hypervisor {load.steal:.0%}; the limit is {STARVED_SHARE:.0%} together."
-    )
+def is_busy(load: MachineLoad | None) -> bool:
+    """Return whether the machine had little CPU time to spare, whoever used it."""
+    return load is not None and (1 - load.idle > BUSY_SHARE or load.steal > MAX_OUTSIDE_SHARE)
 
 
-def severe_starvation(plan: Plan, load: MachineLoad | None) -> str:
-    """Return the `starvation` only if twice the time may not make up for it."""
-    is_severe = load and (load.steal > STARVED_SHARE or load.outside + load.steal > 1 - STARVED_SHARE)
-    return starvation(plan, load) if is_severe else ""
+def is_starved(load: MachineLoad | None) -> bool:
+    """Return whether others took CPU time that the lab may have needed."""
+    return load is not None and is_busy(load) and load.outside + load.steal > MAX_OUTSIDE_SHARE
 
 
-def full_processors(load: MachineLoad | None) -> list[str]:
-    """Return a sentence if the machine had no CPU time to spare."""
-    if load is None or load.idle > 1 - FULL_SHARE:
-        return []
-    others = load.outside + load.steal
-    return [f"The machine's processors were full: the lab used {load.lab:.0%} of them, others {others:.0%}."]
+def is_starved_severely(load: MachineLoad) -> bool:
+    """Return whether twice the time may not make up for what others took."""
+    return load.steal > MAX_OUTSIDE_SHARE or load.outside + load.steal > BUSY_SHARE

@@ -45,10 +45,6 @@ class Evidence:
     """The members that each fault leaves without a majority."""
     incomplete: str = ""
     """Why the record of the load is incomplete; empty if it is complete."""
-    overloaded: bool = False
-    """Whether a generator was too late or too short of threads to measure the system."""
-    starvation: str = ""
-    """Why the machine may be the cause of slow or missing answers; empty if it is not."""
 
 
 @dataclass(frozen=True, slots=True)

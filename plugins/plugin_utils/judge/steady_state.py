@@ -9,8 +9,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.agent.states import holds
-from ..records.plan import Plan, PlannedSteadyState, value_words
-from ..records.results import JudgedSteadyState, SteadyStates, Verdict
+from ..records.plan import PlannedSteadyState, value_words
+from ..records.results import JudgedSteadyState
 
 Answers = Mapping[str, Mapping[str, Any]]
 """The result of `foundation.testbed.ask_state` by host; anything else is no answer."""
@@ -30,23 +30,6 @@ def judged(
     return [
         _query(condition, answers) if condition.promql else _state(condition, nodes, answers)
         for condition in conditions
-    ]
-
-
-def after_verdicts(plan: Plan, steady: SteadyStates, starvation: str = "") -> list[tuple[Verdict, str]]:
-    """Return verdict and reason of each condition after the run; a `starvation` may explain a late one."""
-    if plan.steady_state and not steady.after:
-        return [("unknown", "The steady state was not checked after the run.")]
-    within = f"within {plan.recovery_wait_s:g} s of the end"
-    missed: Verdict = "unknown" if starvation else "fail"
-    excuse = starvation and f" {starvation}"
-    return [
-        ("pass", "")
-        if entry.held
-        else ("unknown", f"The steady state could not be checked {within}: {entry.reason}.")
-        if entry.held is None
-        else (missed, f"The system did not return to its steady state {within}: {entry.reason}.{excuse}")
-        for entry in steady.after
     ]
 
 

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.agent.comeback import time_for_step_s
-from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_allowed
 from ..cluster.monitoring import at_interval, monitor_program
@@ -36,7 +36,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     problems = [*_misfits(scenario, cluster), *wrong]
     if problems:
         raise scenario.source(scenario_id).refused(problems)
-    logs = _judged_logs(scenario.system, cluster, faults)
+    logs = _judged_logs(scenario.system, cluster)
     load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
     for client in (client for part in load for client in part["clients"]):
         client["options"] = planned_options(client["options"], scenario.system, cluster)
@@ -115,18 +115,10 @@ def _with_default_clients(scenario: Scenario, cluster: ClusterView) -> Scenario:
     return scenario.model_copy(update={"workload": workload})
 
 
-def _judged_logs(
-    system: str, cluster: ClusterView, faults: Sequence[Mapping[str, Any]]
-) -> dict[str, list[str]]:
-    """Return the nodes, units and errors of the log check, without nodes that a fault may cause to panic."""
-    excused = {
-        node
-        for fault in faults
-        if fault_class(fault["type"]).excuses_log_errors(fault["params"])
-        for node in fault["targets"]
-    }
+def _judged_logs(system: str, cluster: ClusterView) -> dict[str, list[str]]:
+    """Return the nodes, units and errors of the log check."""
     return {
-        "nodes": [node for node in cluster.members(system) if node not in excused | cluster.jobs],
+        "nodes": [node for node in cluster.members(system) if node not in cluster.jobs],
         "units": list(cluster.units.get(system, ())),
         "errors": list(cluster.log_errors.get(system, ())),
     }

@@ -221,6 +221,12 @@ class PlannedSteadyState(Bounded):
     promql: Query = None
     nodes: Literal["any", "all"] | None = None
 
+    @property
+    def words(self) -> str:
+        """The condition in words, such as `healthy is true on all nodes` or `up{...} above 3`."""
+        where = f" on {self.nodes} nodes" if self.nodes else ""
+        return f"{self.state or self.promql} {self.bound_words}{where}"
+
 
 class PlannedAbort(Bounded):
     """A measure that ends the run early if it stays above or below a bound for `for_s`."""
@@ -310,7 +316,11 @@ class Plan(Strict):
     steady_state: list[PlannedSteadyState]
     recovery_wait_s: Seconds
     recovery_step_in_run: bool = False
-    """Whether the faults include an outage, after which the final read waits for the operator's step."""
+    """Whether the system may need the operator's step, so that the final read waits for it."""
+    expected_steps: dict[str, str] = Field(default={})
+    """By system, the cause for which it may need its `recovery_step`, such as `an outage`."""
+    replica_groups: list[list[Name]] = Field(default=[])
+    """The system works only while a majority of each group does; by default, the members are one group."""
     recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S
     excuse_starvation: bool = True
     expect: str = ""

@@ -8,7 +8,7 @@ import json
 import math
 from collections import Counter
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any
 
 from pydantic import (
     AliasChoices,
@@ -23,11 +23,12 @@ from pydantic import (
 from ...module_utils.record_format import FORMAT, require_known_format
 from .anomaly_kinds import UNNAMED, gravest_first, rank
 from .detection import Detection
+from .judgement import Judgement
+from .judgement import Verdict as Verdict
 from .plan import PlannedFault, PlannedSteadyState
 from .run_records import write_json
 
 NAME = "results.json"
-Verdict = Literal["pass", "unknown", "fail"]
 
 
 class Part(BaseModel):
@@ -374,6 +375,8 @@ class Results(Part):
     scenario: str
     seed: int | None = None
     verdict: Verdict
+    judgements: list[Judgement] = []
+    """What each rule concluded. The verdict, `reasons` and `notes` follow from this list."""
     reasons: list[str] = []
     criteria: list[JudgedCriterion] = []
     checks: list[JudgedCheck] = []

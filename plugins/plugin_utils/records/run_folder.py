@@ -118,8 +118,8 @@ def read(folder: Path) -> dict[str, Any]:
     return dict(json.loads((folder / "run.json").read_text(encoding="utf-8")))
 
 
-def merge(folder: Path, monitored: bool = True) -> None:
-    """Merge the records collected in `nodes/<host>/`, then remove `nodes/`.
+def merge(folder: Path, monitored: bool = True, keep_parts: bool = False) -> None:
+    """Merge the records collected in `nodes/<host>/`, then remove `nodes/`, unless `keep_parts`.
 
     Writes history.jsonl.gz, load.json, ledger.jsonl, samples.jsonl, cpu.jsonl, logs/<host>/ and, if the run
     was monitored, probes.jsonl and metrics.json. If records of a host are missing, `nodes/` stays for the
@@ -141,8 +141,21 @@ def merge(folder: Path, monitored: bool = True) -> None:
         if (part / "logs").is_dir() and not logs.exists():
             logs.parent.mkdir(exist_ok=True)
             shutil.move(part / "logs", logs)
+    if not keep_parts:
+        remove_parts(folder)
+
+
+def remove_parts(folder: Path) -> None:
+    """Remove `nodes/` after a merge, unless the records of a host are still missing."""
     if not missing_hosts(folder):
         shutil.rmtree(folder / "nodes", ignore_errors=True)
+
+
+def forget_collected(folder: Path) -> None:
+    """Make the records of all hosts count as missing again; `nodes/` must have been kept."""
+    shutil.rmtree(folder / "logs", ignore_errors=True)
+    for mark in folder.glob(f"nodes/*/{COLLECTED}"):
+        mark.unlink()
 
 
 def missing_hosts(folder: Path) -> list[str]:

@@ -127,7 +127,7 @@ def read_run(folder: Path) -> RunRecords:
             records.sightings = read_sightings(folder, records.plan, entries, records.problems)
         down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
         records.last_lines = {
-            node: last_lines(folder / "logs" / node) for node in records.plan.members if node in down
+            node: last_lines(folder / "logs" / node) for node in records.plan.hosts if node in down
         }
     return records
 

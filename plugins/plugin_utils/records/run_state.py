@@ -45,6 +45,13 @@ class Stopped(_Record):
     reason: str
 
 
+class AskedAgain(_Record):
+    """From which of its seconds a hung episode got a second wait, and what it had not answered."""
+
+    at_s: float
+    reason: str
+
+
 class RunState(_Record):
     """The file has only the fields that were set."""
 
@@ -88,6 +95,7 @@ class RunState(_Record):
     declined: list[str] = []
     """Hosts that refused their part, and so have no records."""
     stopped: Stopped | None = None
+    asked_again: AskedAgain | None = None
     wall_s: float | None = None
     """The duration of the whole run, once it is judged."""
 

@@ -13,7 +13,7 @@ from ..records.plan import Plan, PlannedFault, PlannedHost, PlannedLoad
 from ..records.results import MachineLoad
 from .fault_words import detail, on_state
 from .timeline import abort_words, command_words, load_words, scale_words, timeout_words
-from .words import amount, condition, plainly, settings_words
+from .words import amount, plainly, settings_words
 
 Entry = Mapping[str, Any]
 Pair = tuple[str, str]
@@ -34,7 +34,7 @@ def configuration(plan: Plan, run: Entry) -> list[Pair]:
         *((f"Load {part.workload}", _load(part, hosts)) for part, hosts in plan.workloads()),
         ("Client settings", "; ".join(settings_words(settings))),
         *((f"Fault {fault.id}", fault_text(fault)) for fault in plan.faults),
-        ("Steady state", "; ".join(map(condition, plan.steady_state))),
+        ("Steady state", "; ".join(state.words for state in plan.steady_state)),
         ("Aborted when", "; ".join(map(abort_words, plan.abort_conditions))),
     ]
     return [(name, text) for name, text in pairs if text]

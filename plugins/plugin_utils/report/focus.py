@@ -11,11 +11,11 @@ from functools import cached_property
 from itertools import islice
 
 from ..inputs.secrets import text_without_secrets
+from ..records import judgement
 from ..records.history import Operation
 from ..records.log_lines import journal_line
 from ..records.log_message import ERROR, INFO
 from ..records.results import Anomaly, NamedCheck, ProofOperation
-from ..strategy import outcome
 from .events import CHECK, EXIT, OPERATION, Course, Event
 from .requests import question_of
 from .spacetime import label
@@ -53,7 +53,7 @@ def focus_of(course: Course, kind: str = "") -> Focus:
     """Return the failure of a finding's kind, or else the gravest one of the run."""
     results, name = course.results, kind.partition(" of ")[0]
     violated = [one for one in results.named_checks if one.verdict == "fail"]
-    for check in (one for one in violated if outcome.CHECK + one.name == kind):
+    for check in (one for one in violated if judgement.CHECK + one.name == kind):
         return _of_check(course, check)
     troubles = dict(reversed(list(_troubles(course))))
     if kind not in troubles and results.anomalies:
@@ -76,19 +76,19 @@ def _troubles(course: Course) -> Iterator[tuple[str, Event]]:
     results, end_s = course.results, course.plan.duration_s
     for one in (each for each in results.exits if each.verdict == "fail"):
         yield (
-            outcome.SERVER_CRASHED,
+            judgement.SERVER_CRASHED,
             Event(one.at_s, (one.node,), EXIT, ERROR, text_without_secrets(one.reason)),
         )
     for down in (each for each in results.down if each.verdict == "fail"):
         reason = text_without_secrets(down.reason)
-        yield outcome.SERVER_DOWN, Event(end_s + down.waited_s, (down.node,), EXIT, ERROR, reason)
+        yield judgement.SERVER_DOWN, Event(end_s + down.waited_s, (down.node,), EXIT, ERROR, reason)
     for recovery in (each for each in results.recovery if each.verdict == "fail"):
         yield recovery.kind, Event(end_s, (), CHECK, ERROR, recovery.reason)
     for pattern in course.plan.logs.errors:
         errors = (each for each in course.records.log_errors if re.search(pattern, each["text"]))
         lines = (journal_line(course.records.run, each["node"], each["text"]) for each in errors)
         if line := min(filter(None, islice(lines, 1000)), default=None):
-            yield f"{outcome.LOG_ERROR} {pattern}", Event.of(line)
+            yield f"{judgement.LOG_ERROR} {pattern}", Event.of(line)
 
 
 def _of_check(course: Course, check: NamedCheck) -> Focus:

@@ -14,8 +14,8 @@ from datetime import datetime
 from typing import Any, Literal
 from xml.etree import ElementTree
 
-from ..records.results import JudgedSteadyState, Results, Verdict
-from .words import condition
+from ..records.judgement import Doubt, Judgement, gravest
+from ..records.results import Results, Verdict
 
 _NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
@@ -28,7 +28,8 @@ def junit_xml(results: Results, run: Mapping[str, Any]) -> str:
     """Return the JUnit document of one run as text; `run` is run.json, for its time and command."""
     properties = {"run": results.run, "seed": results.seed, "verdict": results.verdict}
     name, wall_s = results.scenario or "run", run.get("wall_s", 0.0)
-    return document([suite(name, _cases(results), results.run, wall_s, properties, run.get("command", ""))])
+    output = "\n".join(filter(None, [run.get("command", ""), *results.notes]))
+    return document([suite(name, _cases(results), results.run, wall_s, properties, output)])
 
 
 def document(suites: Sequence[ElementTree.Element]) -> str:
@@ -69,28 +70,16 @@ def suite(
 
 
 def _cases(results: Results) -> list[Case]:
-    """Return all cases; the case ``run`` has the reasons that belong to no other."""
-    cases: list[Case] = [(f"criterion {one.name}", one.verdict, one.reason) for one in results.criteria]
-    cases += [(f"check {one.name}", one.verdict, one.reason) for one in results.checks]
-    cases += [
-        (f"{one.rule}: {one.name}", "skipped" if one.result == "not seen" else one.verdict, one.reason)
-        for one in results.named_checks
-    ]
-    cases += [(f"{one.server} on {one.node} comes back", one.verdict, one.reason) for one in results.down]
-    cases += [(f"{one.server} on {one.node} keeps running", one.verdict, one.reason) for one in results.exits]
-    cases += [(f"recovery: {one.kind}", one.verdict, one.reason) for one in results.not_recovered]
-    cases += [(f"fault {one.id}", "pass" if one.proved else "unknown", one.reason) for one in results.faults]
-    cases += [_steady("before", item, "unknown") for item in results.steady_state.before]
-    missed: Verdict = "fail" if results.verdict == "fail" else "unknown"  # a starved machine may excuse it
-    cases += [_steady("after", item, missed) for item in results.steady_state.after]
-    reasons = [reason for _, _, reason in cases if reason]
-    rest = [reason for reason in results.reasons if not any(own in reason for own in reasons)]
-    return [*cases, ("run", "unknown" if rest else "pass", " ".join(rest))]
+    """Return a case for each judgement with a title; the case `run` has the reasons of the others."""
+    cases = [_case(judgement) for judgement in results.judgements if judgement.title]
+    others = [judgement for judgement in results.judgements if not judgement.title]
+    reasons = dict.fromkeys(judgement.reason for judgement in others if judgement.verdict != "pass")
+    return [*cases, ("run", gravest(judgement.verdict for judgement in others), " ".join(reasons))]
 
 
-def _steady(phase: str, item: JudgedSteadyState, missed: Verdict) -> Case:
-    verdicts: dict[bool | None, Verdict] = {True: "pass", False: missed, None: "unknown"}
-    return f"steady state {phase}: {condition(item)}", verdicts[item.held], item.reason
+def _case(judgement: Judgement) -> Case:
+    is_skipped = judgement.verdict == "pass" and judgement.doubt == Doubt.NOT_CHECKED
+    return judgement.title, "skipped" if is_skipped else judgement.verdict, judgement.reason
 
 
 def _timestamp(run: str) -> str:

@@ -13,7 +13,7 @@ from typing import Any
 from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
 from ..records.run_records import write_text
-from .fault_words import as_applied, detail, lateness, swapped
+from .fault_words import as_applied, detail, lateness
 from .sentence import further_reasons, sentence
 from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
 
@@ -31,7 +31,8 @@ def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
     parts = [
         f"## {MARKS[results.verdict].split()[0]} {VERDICT_WORDS[results.verdict]}: {plain(title)}",
         f"**{plain(sentence(results, plan))}**",
-        bullets([*further_reasons(results), *results.notes, *swapped(results.faults)]),
+        bullets(further_reasons(results)),
+        bullets(results.notes),
         f"**Aborted.** {plain(results.aborted)}" if results.aborted else "",
         table(("criterion", "required", "measured", "verdict"), _criteria(results)),
         table(("fault", "from, s", "to, s", "recovery", "proof"), _faults(results, plan)),

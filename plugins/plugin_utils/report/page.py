@@ -93,11 +93,12 @@ def render(
     ledger = ledger_rows(records.ledger)
     described = {check.reason for check in results.checks if check.anomalies}
     described |= {one.reason for one in results.down if one.verdict == "fail" and not results.anomalies}
+    warnings = map(str, records.run.get("warnings") or ())  # the results of earlier releases lack them
     context = {
         "results": results, "run": records.run, "plan": records.plan, "scenario_text": scenario,
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
         "reasons": [reason for reason in further_reasons(results) if reason not in described],
-        "notes": [*results.notes, *swapped(results.faults), *notes, *(records.run.get("warnings") or ())],
+        "notes": list(dict.fromkeys([*results.notes, *swapped(results.faults), *notes, *warnings])),
         "stories": stories(results, records), **explained,
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
         "generators": records.load, "versions": [*versions(records.run), *machine_pairs(results.machine)],

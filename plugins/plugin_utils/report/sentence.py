@@ -9,6 +9,7 @@ from collections.abc import Sequence
 
 from ...module_utils.words import counted, listed
 from ..checkers.totals import total_of
+from ..records.judgement import NO_ANSWER
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
 from .fault_words import as_applied, happened, type_words
@@ -41,6 +42,10 @@ def sentence(results: Results, plan: Plan | None) -> str:
         return f"{system} violated {listed(violated[:3])}{_in_run(faults)}."
     if not results.anomalies and any(one.verdict == "fail" for one in results.recovery):
         return f"{system} did not recover{_in_run(faults)}."
+    if not results.anomalies and any(
+        NO_ANSWER in one.kinds for one in results.judgements if one.verdict == "fail"
+    ):
+        return f"{system} stopped answering{_in_run(faults)}."
     if results.verdict == "unknown":
         return _inconclusive(results.reasons)
     if results.verdict == "fail":

@@ -12,27 +12,28 @@ from ...module_utils.tracing.points import MOST_POINTS
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
-from .fault_words import lateness, swapped
+from .fault_words import lateness
 from .words import amount, caught, promised
 
 MAX_LINES = 30
+MIN_ROWS = 5
 WIDTH = 80
 REASONS = 4
 ERRORS = 4
 TRACEBACK_LINES = 6
 DETECTIONS = 3
-NOTES = 2
+NOTES = 4
 
 
 def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results), *_order(results)]
+    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results)]
     reasons += _points(results)
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
-    room = MAX_LINES - len(reasons) - 2
+    room = max(MAX_LINES - len(reasons) - 2, MIN_ROWS)
     if len(rows) > room:
         rows = [*rows[: room - 1], (f"… and {len(rows) - room + 1} more", "", "", "", "")]
     table = _aligned([("name", "threshold", "actual", "unit", "verdict"), *rows])
@@ -117,11 +118,10 @@ def _points(results: Results) -> list[str]:
 
 
 def _notes(results: Results) -> list[str]:
-    return [f"note    {printable(note, 200)}" for note in results.notes[:NOTES]]
-
-
-def _order(results: Results) -> list[str]:
-    return [f"order   {printable(line, 200)}" for line in swapped(results.faults)[:NOTES]]
+    lines = [f"note    {printable(note, 300)}" for note in results.notes[:NOTES]]
+    if more := results.notes[NOTES:]:
+        lines.append(f"note    … and {len(more)} more in the report.")
+    return lines
 
 
 def _promises(results: Results) -> list[str]:

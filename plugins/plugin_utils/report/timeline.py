@@ -12,7 +12,7 @@ from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
 from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
 from .fault_words import detail, on_state
-from .words import Settings, condition, settings_words
+from .words import Settings, settings_words
 
 WIDTH = 100
 # The most rows that a table or a chart shows.
@@ -114,9 +114,7 @@ def _promises(plan: Plan) -> Iterator[str]:
     for check in plan.checks.named:
         yield f"check     {check.rule}: {printable(check.name)}"
     for state in plan.steady_state:
-        yield (
-            f"steady    {printable(condition(state))}, again at most {plan.recovery_wait_s:g} s after the end"
-        )
+        yield (f"steady    {printable(state.words)}, again at most {plan.recovery_wait_s:g} s after the end")
     for item in plan.abort_conditions:
         yield f"abort     when {abort_words(item)}"
 

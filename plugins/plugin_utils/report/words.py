@@ -10,7 +10,6 @@ from typing import Any
 from ...module_utils.words import DECIMAL, duration, listed, rounded, size
 from ..records.anomaly_kinds import counted
 from ..records.detection import Detection
-from ..records.plan import PlannedSteadyState
 from ..records.results import JudgedCheck, JudgedCriterion, JudgedSteadyState, SteadyStates
 
 NOTHING = "\N{EN DASH}"
@@ -54,18 +53,12 @@ def margin(criterion: JudgedCriterion) -> str:
     return words.strip().replace("-", "\N{MINUS SIGN}")
 
 
-def condition(item: PlannedSteadyState) -> str:
-    """Describe a steady-state condition, such as ``healthy is true on all nodes`` or ``up{...} above 3``."""
-    where = f" on {item.nodes} nodes" if item.nodes else ""
-    return f"{item.state or item.promql} {item.bound_words}{where}"
-
-
 def steady_rows(
     steady: SteadyStates,
 ) -> list[tuple[str, JudgedSteadyState | None, JudgedSteadyState | None]]:
     """Return each steady-state condition as text, with its results before and after the run."""
-    before = {condition(item): item for item in steady.before}
-    after = {condition(item): item for item in steady.after}
+    before = {item.words: item for item in steady.before}
+    after = {item.words: item for item in steady.after}
     return [(words, before.get(words), after.get(words)) for words in before | after]
 
 

@@ -9,9 +9,9 @@ from collections.abc import Collection, Sequence
 from statistics import median_low
 
 from ..records.anomaly_kinds import rank
+from ..records.judgement import LOG_ERROR
 from .fault_plan import FaultPlan
 from .finding import Finding
-from .outcome import LOG_ERROR
 from .trial import Episode, Trial
 
 MEASURING = 0.3

@@ -15,6 +15,7 @@ from functools import cached_property
 from typing import Any
 
 from ..inputs.seeds import sub_seed
+from ..records.judgement import Doubt
 from ..scenario.search import SWEEPING
 from .budget import Budget
 from .chains import Chains, replays
@@ -23,10 +24,9 @@ from .coverage import FREE_EPISODES, MOST_ATTEMPTS
 from .draw import draw_plan
 from .fault_plan import FaultPlan
 from .finding import Finding
-from .hangs import MOST_REPLAYED, Hang, HungPlan
+from .hangs import Hang
 from .measuring import Measuring
 from .opening import on_each_service, opening_name, opening_plans
-from .outcome import NO_ANSWER, STARVED, UNREACHED
 from .space import Space
 from .sweep import Sweep
 from .totals import Totals
@@ -45,19 +45,17 @@ class Campaign:
         """By kind, the failures that need no work, as another release has `certified` them."""
         self._unfinished: Mapping[str, FaultPlan] = {}
         self._retried = Counter[Trial]()
-        self.hangs: dict[FaultPlan, HungPlan] = {}
-        """Those that are neither confirmed nor explained."""
+        self.hangs: dict[FaultPlan, Hang] = {}
+        """The plans that hung for a reason that is not known."""
         self.explained_hangs = 0
         self._attempts, self._singles = Counter[str](), set[object]()
-        self._starved_singles = set[object]()
 
     def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
         """Return the episode of the first stage that wants one; the labs have `left_s` together."""
         self._number += 1
         trials = Counter(each.trial for each in running)
         return (
-            self._repeat_a_hang(trials)
-            or self._retry_inherited(trials)
+            self._retry_inherited(trials)
             or self._measure(trials, left_s)
             or self._survey_the_services(trials, left_s)
             or self._work_on_findings(trials, left_s)
@@ -65,13 +63,6 @@ class Campaign:
             or self._sweep(trials)
             or self._search(running)
         )
-
-    def _repeat_a_hang(self, running: Counter[Trial]) -> Episode | None:
-        due = [each for each in self.hangs.values() if each.hang.needs_repeat]
-        if not due or any(trial.purpose == "repeat" for trial in running):
-            return None
-        hung = max(due, key=lambda each: each.hang.again)
-        return Episode(number=self._number, trial=Trial("repeat", hung.repeated), seed=hung.seed)
 
     def _measure(self, running: Counter[Trial], left_s: float) -> Episode | None:
         plans = (plan for plan in self.measuring.wanted() if self._budget.can_measure(plan, left_s))
@@ -172,65 +163,34 @@ class Campaign:
         if trial.purpose == "measure":
             self.measuring.record(trial.plan, outcome)
         if trial.purpose == "single":
-            self._note_single(opening_name(trial.plan, self.space), outcome.void == STARVED)
+            self._singles.add(opening_name(trial.plan, self.space))
         if trial.purpose == "sweep":
             self.sweep.record(trial.plan, outcome)
         if trial.purpose == "retry":
             self._retried[trial] += 1
         if trial.searches and trial.purpose != "sweep":
             self._attempts.update({fault.variant for fault in episode.plan.faults})
-        self._follow_hang(chain)
+        if outcome.hung:
+            self.hangs.setdefault(episode.plan, Hang.of(outcome))
+        elif outcome.was_asked_again and not outcome.failures:
+            self.explained_hangs += 1
         if trial.kind:
             failed = outcome.shows(trial.kind)
-            if outcome.void == UNREACHED and trial.purpose != "timers":
+            if outcome.void == Doubt.UNREACHED and trial.purpose != "timers":
                 failed = bool(failed)  # or nothing could show that an action is needed to reach a point
             self.findings[trial.kind].record(trial, failed)
         for kind in outcome.failures:
             self._note_failure(kind, chain)
-        for kind, sentence in (outcome.also | outcome.failures).items():
+        for kind in outcome.also | outcome.failures:
             if kind in self.findings and episode.plan in self.findings[kind].candidates:
-                self.findings[kind].sentences.setdefault(episode.plan, sentence)
-
-    def _note_single(self, name: object, was_starved: bool) -> None:
-        """Give a starved single fault a second try, as its hang is not repeated once there are findings."""
-        is_open = was_starved and self.findings and name not in self._starved_singles
-        (self._starved_singles if is_open else self._singles).add(name)
+                self.findings[kind].descriptions.setdefault(episode.plan, outcome.describe(kind))
 
     def _note_failure(self, kind: str, chain: list[Episode]) -> None:
         episode = chain[-1]
         if kind in self.seen_again:
             self.seen_again[kind] += 1
-        elif kind != NO_ANSWER or (kind in self.findings and episode.trial.purpose != "repeat"):
+        else:
             if kind not in self.findings:
                 self.findings[kind] = Finding(kind, episode.at_s, self.space, len(chain))
             if kind != episode.trial.kind:
                 self.findings[kind].witness(episode.plan, replays(chain, self.space))
-
-    def _follow_hang(self, chain: list[Episode]) -> None:
-        """Note a new hang or the repeat of one; the first that is confirmed becomes the finding."""
-        episode, outcome = chain[-1], chain[-1].outcome
-        hung = next(
-            (each for each in self.hangs.values() if episode.plan in (each.plan, each.repeated)), None
-        )
-        if NO_ANSWER in self.findings or NO_ANSWER in self.seen_again:
-            return
-        if hung is None:
-            is_decided = self.findings or self.seen_again  # their work goes before a doubtful hang
-            if NO_ANSWER in outcome.failures or (outcome.hung and not is_decided):
-                plans = episode.plan, *replays(chain[-MOST_REPLAYED:], self.space)
-                *_shorter, repeated = (each for each in plans if each.load == episode.plan.load)
-                self.hangs[episode.plan] = HungPlan(episode.plan, repeated, episode.seed, Hang.of(outcome))
-        elif episode.trial.purpose == "repeat" or NO_ANSWER in outcome.failures:
-            hung.hang.add(outcome)
-            if hung.hang.is_explained:
-                del self.hangs[hung.plan]
-                self.explained_hangs += 1
-            elif hung.hang.is_confirmed:
-                self._confirm(hung.hang, episode)
-
-    def _confirm(self, hang: Hang, episode: Episode) -> None:
-        finding = self.findings[NO_ANSWER] = Finding(NO_ANSWER, episode.at_s, self.space)
-        finding.witness(episode.plan)
-        for failed in [False] * hang.answered + [True] * hang.again:
-            finding.record(Trial("confirm", episode.plan, NO_ANSWER), failed)
-        self.hangs.clear()

@@ -9,7 +9,8 @@ from collections.abc import Iterator, Sequence
 
 from ...module_utils.words import counted
 from ..records.results import Verdict
-from .outcome import NO_ANSWER, Outcome, title_of
+from .hangs import Hang
+from .outcome import Outcome, title_of
 from .regression import Regression, Version
 from .statistics import ALPHA, chance_of_gap
 
@@ -35,7 +36,7 @@ class Comparison(Regression):
     @property
     def is_open(self) -> bool:
         """Whether the comparison needs more runs."""
-        is_hopeless = any(each.tally.is_mostly_void and not each.needs_repeat for each in self.versions)
+        is_hopeless = any(each.tally.is_mostly_void for each in self.versions)
         return not is_hopeless and any(each.is_open for each in self.versions)
 
     @property
@@ -58,13 +59,12 @@ class Comparison(Regression):
         self._last = version or self._last
         return version
 
-    def record(self, outcome: Outcome, version: Version | None = None, alone: bool = False) -> None:
+    def record(self, outcome: Outcome, version: Version | None = None) -> None:
         """Count a run, by default one after the change."""
         version = version or self.after
-        if version is self.after:
-            self._follow_hang(outcome, version, alone)
-        excused = (self.kind,) if version.hang and version.hang.is_confirmed else (self.kind, NO_ANSWER)
-        self._others[version].update(kind for kind in outcome.failures if kind not in excused)
+        if outcome.hung:
+            version.hang = version.hang or Hang.of(outcome)
+        self._others[version].update(kind for kind in outcome.failures if kind != self.kind)
         failed = outcome.shows(self.kind)
         version.tally.add(failed)
         if failed is None:
@@ -107,5 +107,5 @@ class Comparison(Regression):
                 )
                 yield f"Other failures {self._side(side)}: {counts}."
         if self.after.hang and not self.has_failed:
-            yield f"After the change, a run hung. {self.after.hang.words}"
+            yield f"After the change, a run hung. {self.after.hang.reason}"
         yield from self._void()

@@ -50,6 +50,8 @@ class Load(NamedTuple):
     operations_per_key: int = 0
     value_size: int = 0
     without_reads: bool = False
+    whole_mix: bool = False
+    """Whether a workload that has a mix for losses sends its default mix instead."""
 
     @property
     def given(self) -> dict[str, Any]:

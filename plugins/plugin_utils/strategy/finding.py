@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from .confirming import Confirming
 from .fault_plan import FaultPlan
+from .outcome import Description
 from .shrink import Shrinker
 from .space import Space
 from .statistics import Tally
@@ -42,7 +43,7 @@ class Finding:
         self.chained = chained
         """The episodes since the last reset when it was first seen."""
         self.seen = 0
-        self.sentences: dict[FaultPlan, str] = {}
+        self.descriptions: dict[FaultPlan, Description] = {}
         """What went wrong in the first failing run of each of its `candidates`, whose records are kept."""
         self.confirming = Confirming(space)
         self.shrinker: Shrinker | None = None

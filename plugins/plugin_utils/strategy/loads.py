@@ -24,6 +24,8 @@ SHAPES = {
     Load(value_size=1024): 0.1,
     Load(rate=40, value_size=65536): 0.1,
 }
+# The share of the plans that send a workload's default mix, if another one is needed to show losses.
+WHOLE_MIX_SHARE = 0.2
 THINK_TIME = "2ms"
 # The values of one episode take at most so many bytes, as a chain of episodes has to fit on a small disk.
 MOST_BYTES = 16 * 2**20
@@ -33,10 +35,13 @@ BURST_FACTOR, BURST_MS = 5, 12_000
 
 def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Load:
     """Return the load of one episode."""
-    if not subject.draws_load:
-        return USUAL
-    loads = loads_of(dice.choice(subject.workloads), subject, cluster)
-    return dice.choices(list(loads), list(loads.values()))[0]
+    load = USUAL
+    if subject.draws_load:
+        loads = loads_of(dice.choice(subject.workloads), subject, cluster)
+        load = dice.choices(list(loads), list(loads.values()))[0]
+    if subject.mix_for_losses(load.type) and dice.random() < WHOLE_MIX_SHARE:
+        return load._replace(whole_mix=True)
+    return load
 
 
 def loads_of(name: str, subject: Subject, cluster: ClusterView) -> dict[Load, float]:
@@ -74,6 +79,8 @@ def workload_of(plan: FaultPlan, subject: Subject, cluster: ClusterView) -> dict
         if promise := cluster.promises.get(subject.parsed.system, {}).get(load.type):
             workload["promise"] = promise
     workload |= load.given
+    if not workload.pop("whole_mix", False) and (mix := subject.mix_for_losses(load.type)):
+        workload["mix"] = mix
     if workload.pop("without_reads", False):
         own = all_workloads()[load.type or subject.parsed.workload.type]
         workload["mix"] = {f: share for f, share in own.mix.items() if f not in own.read_only}
@@ -104,6 +111,7 @@ def load_words(load: Load, subject: Subject) -> str:
         f"{load.operations_per_key} operations for each key": load.operations_per_key,
         f"values of {size(load.value_size)}": load.value_size,
         "no reads before the final one": load.without_reads,
+        "all of its operations": load.whole_mix,
     }
     details = listed([text for text, value in parts.items() if value])
     name = load.type or "".join(subject.workloads[:1])

@@ -4,39 +4,39 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from pydantic import BaseModel
 
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..judge.checks import as_sentence
-from ..judge.comeback import may_not_have_ended
-from ..judge.earlier_keys import SUFFIX
-from ..judge.load_proof import overloaded
-from ..judge.machine import WAS_STARVED, starvation
-from ..records.anomaly_kinds import KINDS, UNNAMED
+from ..judge.faults import may_not_have_ended
+from ..records.anomaly_kinds import KINDS
 from ..records.detection import Detection
-from ..records.results import JudgedCheck, JudgedFault, Results
+from ..records.judgement import CHECK, HANGS, NO_ANSWER, SERVER_DOWN, Doubt, Judgement
+from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .timing import Timing, observe
 from .traced import Traced, traced_in
 
-SERVER_CRASHED, SERVER_DOWN, NO_ANSWER, LOG_ERROR = "crashed", "server down", "no answer", "log error"
-"""Kinds of failures besides those of anomalies. `NO_ANSWER` is void, and a failure only if it recurs."""
-CHECK = "check: "
-"""The start of the kind of a violated check, before its name."""
 UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the testbed"
-"""Causes of void episodes that have nothing to do with their plans."""
-STARVED = "starved machine"
-"""The cause of an episode that hung while the machine had no CPU time left."""
-UNREACHED = "crash point not reached"
-"""The cause of an episode that has nothing else wrong with it."""
-# A machine is starved with less than this share of idle CPU time.
-STARVED_SHARE = 0.02
+"""Causes of void episodes that have nothing to do with their plans; the others are doubts of the judge."""
+MISSED_CRITERION = "missed criterion"
+"""The kind of any other failure: a finding's file may have been given further criteria."""
+OF_THE_PLAN = (Doubt.NO_TARGET, Doubt.UNPROVED_FAULT, Doubt.OUT_OF_ORDER, Doubt.UNREACHED)
+"""The doubts that make even a failed episode void, as it did not run its plan."""
 MOST_VIOLATED = 10
+LONGEST_SENTENCE = 400
+
+
+class Description(NamedTuple):
+    """A failure in words: all of it, its first sentence, and what a named check has found."""
+
+    sentence: str
+    headline: str
+    found: str = ""
 
 
 class Outcome(BaseModel):
@@ -46,17 +46,23 @@ class Outcome(BaseModel):
     """The gravest kind that each check found, with its sentence."""
     also: dict[str, str] = {}
     """The other kinds; a lost write, for one, also causes stale reads."""
+    headlines: dict[str, str] = {}
+    found: dict[str, str] = {}
+    """By kind, the first sentence of each failure, and the output of a violated check."""
     void: str = ""
     reason: str = ""
     caught: list[Detection] = []
     busy: float = 0.0
     """The share of the machine's CPU time that was in use."""
+    was_asked_again: bool = False
+    """Whether the system hung, and got a second wait while the other labs were idle."""
+    remarks: dict[str, str] = {}
+    """By topic, what was excused or could not be checked."""
     timing: Timing | None = None
     """How fast the system reacted, if the episode was run to measure that."""
     unanswered: bool = False
-    """Whether the system gave no answer at the end, even if a fault that did not end explains that."""
     unchecked: bool = False
-    """Whether a part of the recovery, such as a replica's reads, could not be checked."""
+    """Only releases up to 0.15.0 set these two; `void` and `remarks` have taken their place."""
     exits: int = 0
     """How often servers exited without a fault as the cause, and without failing the episode."""
     follows: str = ""
@@ -72,12 +78,12 @@ class Outcome(BaseModel):
     @property
     def hung(self) -> bool:
         """Whether the system had answered, but did not after all faults had ended."""
-        return NO_ANSWER in self.failures or self.void == STARVED
+        return self.void in HANGS
 
-    @property
-    def was_answered(self) -> bool:
-        """Whether the plan was carried out, and the system answered at the end."""
-        return not (self.void or self.hung or self.unanswered)
+    def describe(self, kind: str) -> Description:
+        """Return one of its failures in words."""
+        sentence = (self.also | self.failures)[kind]
+        return Description(sentence, self.headlines.get(kind, sentence), self.found.get(kind, ""))
 
     def shows(self, kind: str) -> bool | None:
         """Return whether it failed in this way; None if it did not, but was void."""
@@ -102,26 +108,28 @@ def unstarted(state: RunState) -> Outcome | None:
 
 def outcome_of(results: Results, records: RunRecords) -> Outcome:
     """Return the outcome of a judged episode."""
-    failures, also = dict[str, str](), dict[str, str]()
-    named = sum(not check.name.endswith(SUFFIX) for check in results.checks) > 1
-    groups = [_anomalies(check, named) for check in results.checks]
-    violated = [one for one in results.named_checks if one.verdict == "fail"]
-    groups += [[(CHECK + one.name, one.reason)] for one in violated[:MOST_VIOLATED]]
-    for (gravest, sentence), *others in filter(None, [*groups, list(_crashes(results, records))]):
-        failures.setdefault(gravest, printable(sentence, 400))
-        also |= {
-            kind: printable(f"Seen together with {title_of(gravest)}. {own}", 400) for kind, own in others
-        }
-    if results.verdict == "fail" and not failures:  # a finding's file may have been given further criteria
-        failures["missed criterion"] = printable(results.reasons[0], 400)
-    void, reason = ("", "") if SERVER_DOWN in failures else next(_causes(results, records), ("", ""))
-    if void == NO_ANSWER:
-        failures[NO_ANSWER] = printable(f"The system stopped answering. {reason}", 400)
+    failures: dict[str, str] = {}
+    also: dict[str, str] = {}
+    headlines: dict[str, str] = {}
+    for (gravest, first), *others in _failures_by_source(results.judgements):
+        failures.setdefault(gravest, printable(first.reason, LONGEST_SENTENCE))
+        headlines.setdefault(gravest, printable(first.summary, LONGEST_SENTENCE))
+        for kind, judgement in (other for other in others if other[0] != gravest):
+            together = f"Seen together with {title_of(gravest)}. {judgement.reason}"
+            also.setdefault(kind, printable(together, LONGEST_SENTENCE))
+            headlines.setdefault(kind, printable(judgement.summary, LONGEST_SENTENCE))
+    if results.verdict == "fail" and not failures:
+        failures[MISSED_CRITERION] = printable(results.reasons[0], LONGEST_SENTENCE)
+    void, reason = ("", "") if SERVER_DOWN in failures else _void_cause(results)
     return Outcome(
-        failures=failures, also=also, void=void, reason=printable(reason, 300),
+        failures=failures, also=also, headlines=headlines, void=void, reason=printable(reason, 300),
+        found={
+            CHECK + check.name: printable(" / ".join(filter(None, check.output.splitlines())), 200)
+            for check in results.named_checks if CHECK + check.name in failures
+        },
         timing=observe(results, records), caught=results.would_have_caught,
         busy=round(1 - results.machine.idle, 2) if results.machine else 0.0,
-        unanswered=any(_silences(results)), unchecked=any(one.verdict == "pass" for one in results.recovery),
+        was_asked_again=bool(records.run.get("asked_again")), remarks=_remarks(results.judgements),
         exits=sum(one.count for one in results.exits if one.verdict == "pass"),
         traced=traced_in(results, records), connections=_connections(records),
         seen={f"{one.rule}: {one.name}": one.is_seen for one in results.named_checks},
@@ -143,63 +151,41 @@ def _connections(records: RunRecords) -> list[tuple[str, str]]:
     return sorted({(min(pair), max(pair)) for pair in known})
 
 
-def _anomalies(check: JudgedCheck, named: bool) -> list[tuple[str, str]]:
-    kinds = (check.kinds or [UNNAMED]) if check.verdict == "fail" else []
-    return [
-        (f"{kind} of {check.name.removesuffix(SUFFIX)}" if named else kind, check.reason) for kind in kinds
-    ]
+def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[str, Judgement]]]:
+    """Yield the kinds of failures of each check, and then those of the servers, the gravest first."""
+    failed = [judgement for judgement in judgements if judgement.verdict == "fail" and judgement.kinds]
+    of_histories = [judgement for judgement in failed if judgement.rule == "history"]
+    violated = [judgement for judgement in failed if judgement.kinds[0].startswith(CHECK)]
+    of_servers = [judgement for judgement in failed if judgement not in (*of_histories, *violated)]
+    # Whatever else went wrong is the likelier cause of missing answers.
+    of_servers.sort(key=lambda judgement: NO_ANSWER in judgement.kinds)
+    groups = [[judgement] for judgement in (*of_histories, *violated[:MOST_VIOLATED])]
+    for group in filter(None, [*groups, of_servers]):
+        yield [(kind, judgement) for judgement in group for kind in judgement.kinds]
 
 
-def _crashes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
-    yield from ((SERVER_DOWN, server.reason) for server in results.down if server.verdict == "fail")
-    yield from ((SERVER_CRASHED, one.reason) for one in results.exits if one.verdict == "fail")
-    if records.plan and any(one.name == "log_errors" and one.verdict == "fail" for one in results.criteria):
-        for pattern in records.plan.logs.errors:
-            if line := next((each for each in records.log_errors if re.search(pattern, each["text"])), None):
-                kind = printable(f"{LOG_ERROR} {pattern}", 2000)
-                yield kind, as_sentence(f"the log of {line['node']} has: {line['text']}")
-    yield from ((one.kind, one.reason) for one in results.recovery if one.verdict == "fail")
+def _void_cause(results: Results) -> tuple[str, str]:
+    """Return the root cause for which an episode says nothing about its plan, and its reason; or nothing."""
+    can_hang = results.load.ok and not any(map(may_not_have_ended, results.faults))
+    doubts = []
+    for judgement in results.judgements:
+        doubt = judgement.doubt
+        if doubt in HANGS and not can_hang:
+            doubt = Doubt.UNDECIDED
+        if doubt in OF_THE_PLAN or results.verdict == judgement.verdict == "unknown":
+            doubts.append((doubt or Doubt.UNDECIDED, judgement.reason))
+    if doubts:
+        doubt, reason = min(doubts, key=lambda pair: list(Doubt).index(pair[0]))
+        return doubt.value, reason
+    return (Doubt.UNDECIDED.value, " ".join(results.reasons)) if results.verdict == "unknown" else ("", "")
 
 
-def _silences(results: Results) -> Iterator[str]:
-    """Yield each sign that an episode hung. Whatever is yielded here is repeated, and prevents a pass."""
-    yield from (each for each in results.reasons if each.startswith("The final read is"))
-    yield from (
-        each.reason for each in results.checks if each.verdict == "unknown" and WAS_STARVED in each.reason
-    )
-    yield from (each.reason for each in results.named_checks if each.verdict == "unknown" and each.is_own)
-    yield from (each.reason for each in results.down if each.verdict == "unknown")
-    yield from (each.reason for each in results.recovery if each.verdict == "unknown")
-
-
-def _causes(results: Results, records: RunRecords) -> Iterator[tuple[str, str]]:
-    """Yield why an episode says nothing about its plan, the root causes first."""
-    if results.verdict == "unknown" and results.load.ok and not any(map(may_not_have_ended, results.faults)):
-        is_full = results.machine and results.machine.idle < STARVED_SHARE
-        cause = (
-            STARVED if is_full or (records.plan and starvation(records.plan, results.machine)) else NO_ANSWER
-        )
-        yield from ((cause, each) for each in _silences(results))
-    unreached = [fault.reason for fault in results.faults if _is_unreached(fault)]
-    for fault in results.faults:
-        if not fault.proved and fault.reason not in unreached:
-            idle = fault.evidence.idle and not fault.evidence.nodes
-            yield "no leader to hit" if idle else "unproved fault", fault.reason
-    if results.verdict == "unknown":
-        yield from (("incomplete records", each) for each in records.problems)
-        if records.plan:
-            yield from (("overloaded generator", each) for each in overloaded(records.plan, records))
-        little = re.compile("Too little load|No operation was|Nothing was written|none succeeded")
-        yield from (("too little load", each) for each in results.reasons if little.search(each))
-        yield from (("host out of memory", one.reason) for one in results.exits if one.verdict == "unknown")
-        yield from (("undecided", each) for each in results.reasons if each not in unreached)
-    yield from (("faults out of order", fault.out_of_order) for fault in results.faults if fault.out_of_order)
-    yield from ((UNREACHED, each) for each in unreached)
-
-
-def _is_unreached(fault: JudgedFault) -> bool:
-    """Return whether the proof of a crash point lacks only the point."""
-    nodes = [each for each in fault.evidence.nodes.values() if each.lacks]
-    return bool(nodes) and all(
-        "occurred" in each.figures and each.lacks == [each.figures.get("missed")] for each in nodes
-    )
+def _remarks(judgements: Sequence[Judgement]) -> dict[str, str]:
+    """Return, by topic, the notes on what was excused or not checked."""
+    notes: dict[str, list[str]] = {}
+    for judgement in (judgement for judgement in judgements if judgement.is_note):
+        if judgement.excuse:
+            notes.setdefault(f"Excused by {judgement.excuse.name} ({judgement.symptom})", [judgement.summary])
+        elif judgement.doubt == Doubt.NOT_CHECKED:
+            notes.setdefault(f"Not checked ({judgement.rule.replace('_', ' ')})", []).append(judgement.reason)
+    return {topic: printable(" ".join(sentences), LONGEST_SENTENCE) for topic, sentences in notes.items()}

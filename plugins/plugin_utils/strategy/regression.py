@@ -10,12 +10,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils.checks.sighting import ALWAYS, EVENTUALLY
 from ...module_utils.words import counted, listed
-from ..records.results import Verdict
+from ..records.judgement import CHECK, Verdict
 from ..scenario.scenario import Scenario
 from .hangs import Hang
 from .nearby_plans import Nearby
-from .outcome import NO_ANSWER, Outcome, title_of
+from .outcome import Outcome, title_of
 from .statistics import Tally
 
 # Each version of a plan gets this share of the runs of the exact one, within these limits.
@@ -32,7 +33,7 @@ class Version:
     is_longer: bool = False
     tally: Tally = field(default_factory=Tally)
     hang: Hang | None = None
-    """The latest one that is not explained."""
+    """The first one that a second wait has not decided."""
 
     @property
     def is_done(self) -> bool:
@@ -40,14 +41,9 @@ class Version:
         return self.tally.runs >= self.runs
 
     @property
-    def needs_repeat(self) -> bool:
-        """Whether it must run alone, as it has hung."""
-        return bool(self.hang and self.hang.needs_repeat)
-
-    @property
     def is_open(self) -> bool:
         """Whether it needs more runs."""
-        return self.needs_repeat or not (self.is_done or self.tally.is_mostly_void)
+        return not (self.is_done or self.tally.is_mostly_void)
 
 
 class Regression:
@@ -61,6 +57,10 @@ class Regression:
         self.exact = Version(data, runs)
         self.versions, self.refused = [self.exact], list[Nearby]()
         self.started, self.reason, self.void_causes = 0, "", Counter[str]()
+        self.missing_check = ""
+        """What the finding needs, if `system.yml` no longer has that."""
+        self._was_checked = not kind.startswith(CHECK)
+        self._excused: dict[str, str] = {}
 
     def add_versions(self, nearby: Sequence[Nearby]) -> None:
         """Also run the versions of the plan that were not refused."""
@@ -78,7 +78,7 @@ class Regression:
     @property
     def is_open(self) -> bool:
         """Whether it needs more runs."""
-        is_hopeless = self.exact.tally.is_mostly_void and not any(each.needs_repeat for each in self.versions)
+        is_hopeless = self.exact.tally.is_mostly_void or bool(self.missing_check)
         return not (self.has_failed or is_hopeless) and any(each.is_open for each in self.versions)
 
     @property
@@ -88,22 +88,27 @@ class Regression:
             return "fail"
         longer = [each.is_done for each in self.versions if each.is_longer]
         is_enough = self.exact.is_done and any(longer or [True]) and not self.is_open
-        return "pass" if is_enough and not any(each.hang for each in self.versions) else "unknown"
+        has_hung = any(version.hang for version in self.versions)
+        return "pass" if is_enough and self._was_checked and not has_hung else "unknown"
 
     def next_version(self, running: Sequence[Version]) -> Version | None:
-        """Return one that has hung, or else the one with the fewest runs, so that a moved bug shows early."""
+        """Return the version with the fewest runs, so that a moved bug shows early."""
         started = {each: each.tally.runs + running.count(each) for each in self.versions if each.is_open}
-        wanted = [each for each in started if each.needs_repeat or started[each] < each.runs]
-        return min(wanted, key=lambda each: (not each.needs_repeat, started[each]), default=None)
+        wanted = [each for each in started if started[each] < each.runs]
+        return min(wanted, key=started.__getitem__, default=None)
 
-    def record(self, outcome: Outcome, version: Version | None = None, alone: bool = False) -> None:
+    def record(self, outcome: Outcome, version: Version | None = None) -> None:
         """Count a run, by default of the exact plan."""
         if self.has_failed:  # in another lab
             return
         version = version or self.exact
-        self._follow_hang(outcome, version, alone)
-        is_stuck = self.kind == NO_ANSWER or bool(version.hang and version.hang.is_confirmed)
-        kinds = [kind for kind in outcome.failures if kind != NO_ANSWER or is_stuck]
+        if outcome.hung:
+            version.hang = version.hang or Hang.of(outcome)
+        self._was_checked |= any(
+            is_seen and self._is_its_check(name) for name, is_seen in outcome.seen.items()
+        )
+        self._excused = outcome.remarks | self._excused
+        kinds = list(outcome.failures)
         version.tally.add(True if kinds else None if outcome.void else False)
         if kinds:
             what = "seen again" if self.kind in (*kinds, *outcome.also) else f"{title_of(kinds[0])} instead"
@@ -112,15 +117,9 @@ class Regression:
             self.reason = outcome.reason
             self.void_causes[outcome.void] += 1
 
-    def _follow_hang(self, outcome: Outcome, version: Version, alone: bool) -> None:
-        """Treat a hang as a search does; but nothing explains it if the finding itself is a hang."""
-        if version.hang is None:
-            if outcome.hung or (self.kind == NO_ANSWER and outcome.unanswered):
-                version.hang = Hang.of(outcome)
-        elif alone or NO_ANSWER in outcome.failures:
-            version.hang.add(outcome)
-            if version.hang.is_explained and self.kind != NO_ANSWER:
-                version.hang = None
+    def _is_its_check(self, seen: str) -> bool:
+        """Return whether a key of `Outcome.seen` is the check that the finding violated."""
+        return seen in (f"{rule}: {title_of(self.kind)}" for rule in (ALWAYS, EVENTUALLY))
 
     @property
     def planned_words(self) -> str:
@@ -150,9 +149,15 @@ class Regression:
             yield f"Nor in {count} with {listed([each.words for each in others])}."
 
     def _undecided(self) -> Iterator[str]:
+        if self.missing_check:
+            yield f"system.yml no longer has {self.missing_check}, so no run can show this finding."
+            return
+        if self.exact.tally.runs and not self._was_checked:
+            yield f'no run had an answer of the check "{title_of(self.kind)}"; it may be gone or renamed.'
         hung = [(each, each.hang) for each in self.versions if each.hang]
         for version, hang in hung:
-            yield f"a run{_with(version)} hung, and that is neither confirmed nor explained. {hang.words}"
+            yield f"a run{_with(version)} hung, and a second wait decided nothing."
+            yield f"{hang.reason} {hang.advice}"
         if not hung:
             only = "only " * (not self.exact.is_done)
             yield f"{only}{self.exact.tally.runs} of {counted(self.runs, 'run')}."
@@ -165,10 +170,11 @@ class Regression:
             yield f"{self.void_causes.total()} more were void ({causes})."
 
     def _rest(self) -> Iterator[str]:
-        """Yield what was void, incomplete or refused."""
+        """Yield what was void, incomplete, excused or refused."""
         yield from self._void()
         for each in (each for each in self.versions[1:] if not each.is_done):
             yield f"Only {each.tally.runs} of {each.runs} runs{_with(each)} were judged."
+        yield from (f"{topic}: {sentence}" for topic, sentence in self._excused.items())
         yield from (f"Not run with {each.words}: {each.refusal}." for each in self.refused)
 
 

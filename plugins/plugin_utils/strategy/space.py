@@ -211,7 +211,8 @@ class Space:
 
     def is_outage(self, plan: FaultPlan) -> bool:
         """Return whether a plan has more nodes down at once than the cluster tolerates."""
-        return "max_down" in self._problem(plan, False)
+        problem = self._problem(plan, False)
+        return bool(problem) and problem != self._problem(plan, True)
 
     def fits(self, plan: FaultPlan) -> bool:
         """Return whether every fault of a plan can be proved, and the compiler accepts them together."""

@@ -68,6 +68,13 @@ class Subject:
             return COMMAND_RATE
         return workload.rate or (workload.users or 1) / (workload.think_time + ANSWER_S)
 
+    def mix_for_losses(self, name: str = "") -> dict[str, float]:
+        """Return the mix with which a workload shows losses; empty if it needs none, or the user set one."""
+        workload = self.parsed.workload
+        if workload.runs_commands or workload.types or "mix" in self.keys["workload"]:
+            return {}
+        return dict(all_workloads()[name or workload.type].mix_for_losses)
+
     def scenario(
         self,
         duration_ms: int,
@@ -83,6 +90,11 @@ class Subject:
         workload = {**workload, **({} if runs_commands else {"minimum_operations": enough})}
         own = {"seed": seed, "duration": f"{duration_ms / 1000:.12g}s", "conditions": conditions}
         keys = {**self.keys, "workload": workload}
+        mix = self.mix_for_losses(workload.get("type", ""))
+        if mix and workload.get("mix") == mix:  # the final read then has to take all that the load has left
+            workload.setdefault(
+                "final_read_timeout", f"{max(patience_s, PATIENCE_S) + 2 * duration_ms // 1000}s"
+            )
         if patience_s > PATIENCE_S:
             keys.setdefault("recovery_wait", f"{patience_s}s")
             if not runs_commands and (
@@ -128,7 +140,11 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
         notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
-    return Subject(name, keys, parsed, source, notes, warnings, workloads)
+    subject = Subject(name, keys, parsed, source, notes, warnings, workloads)
+    for kind in workloads or [parsed.workload.type]:
+        if mix := subject.mix_for_losses(kind):
+            notes.append(f"Most episodes of {kind} send only {listed(list(mix))}, so that losses show.")
+    return subject
 
 
 def _leaves_load_open(workload: object) -> bool:
@@ -189,7 +205,9 @@ def _unfit_words(system: str, cluster: ClusterView) -> str:
 def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:
     checks = {name for workload in all_workloads().values() for name in workload.criteria}
     return {
-        name: value for name, value in given.items() if name in {"data_consistency", "log_errors", *checks}
+        name: value
+        for name, value in given.items()
+        if name in {"data_consistency", "detection_power", "log_errors", *checks}
     }
 
 

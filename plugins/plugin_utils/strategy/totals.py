@@ -10,8 +10,8 @@ from itertools import combinations
 
 from pydantic import BaseModel, model_validator
 
+from ..records.judgement import Doubt
 from .limits import MOST, Amount, Count
-from .outcome import UNREACHED
 from .space import Space
 from .trial import Episode
 
@@ -31,7 +31,11 @@ class Totals(BaseModel):
     """The episodes in which faults of two variants were proved, by `a b`."""
     planted: Counter[str] = Counter()
     caught: Counter[str] = Counter()
+    remarks: Counter[str] = Counter()
+    remark_examples: dict[str, str] = {}
+    """By topic, the episodes in which something was excused or not checked, and the first such sentence."""
     unchecked: Count = 0
+    """What releases up to 0.15.0 counted instead."""
     exits: Count = 0
     unreached: Count = 0
     """The episodes of the sweep that did not reach their points; they do not count as searched."""
@@ -60,7 +64,7 @@ class Totals(BaseModel):
         self._count_targets(episode, space)
         if not episode.trial.searches:
             return
-        if outcome.void == UNREACHED and episode.trial.purpose == "sweep":
+        if outcome.void == Doubt.UNREACHED and episode.trial.purpose == "sweep":
             self.unreached += 1
             return
         self.searched += 1
@@ -73,7 +77,8 @@ class Totals(BaseModel):
         self.continued += not outcome.failures and any(not each.outcome.void for each in earlier)
         if subject.draws_load:
             self.workloads[episode.plan.load.type or subject.workloads[0]] += 1
-        self.unchecked += outcome.unchecked
+        self.remarks.update(outcome.remarks.keys())
+        self.remark_examples = outcome.remarks | self.remark_examples
         names = sorted(
             fault.variant
             for fault in episode.plan.faults
@@ -113,7 +118,10 @@ class Totals(BaseModel):
         return self
 
     def __add__(self, other: Totals) -> Totals:
-        sums = {name: value + getattr(other, name) for name, value in self if name != "void_reasons"}
+        texts = {
+            name: getattr(other, name) | getattr(self, name) for name in ("void_reasons", "remark_examples")
+        }
+        sums = {name: value + getattr(other, name) for name, value in self if name not in texts}
         for name in ("seen", "services", "connections"):  # a sum of counters drops their zeros
             sums[name].update(dict.fromkeys([*getattr(self, name), *getattr(other, name)], 0))
-        return Totals.model_construct(**sums, void_reasons=other.void_reasons | self.void_reasons)
+        return Totals.model_construct(**sums, **texts)

@@ -14,7 +14,10 @@ from .outcome import Outcome
 Purpose = Literal[
     "measure", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"
 ]
-"""`single` tries one common fault alone. `retry` is for another release's finding, `repeat` for a hang."""
+"""`single` tries one common fault alone. `retry` is for another release's finding.
+
+Only releases up to 0.15.0 had `repeat`, for a hang.
+"""
 
 
 class Trial(NamedTuple):

@@ -62,18 +62,3 @@ def test_merged_shards_remember_what_none_of_them_has_seen():
 def test_the_connections_of_the_only_service_that_faults_may_hit_are_cut():
     _campaign, plans = searched(30, no_faults_on=["app", "main_db", "tester"])
     assert {fault.nodes for each in plans for fault in each} == {("queue",), ("app-1", "queue")}
-
-
-def test_a_single_fault_that_was_starved_beside_a_finding_gets_a_second_try():
-    def system(episode):
-        outcomes = {
-            ("main-db",): Outcome(failures={"check: a": "A."}),
-            ("queue",): Outcome(void="starved machine"),
-        }
-        hit = tuple(node for each in episode.plan.faults for node in each.nodes)
-        return outcomes.get(hit, Outcome(timing=Timing(restart_s=0.3)))
-
-    cluster = application()
-    campaign = Campaign(Space(read_subject("own", cluster, None), cluster))
-    hit = [each.plan.faults[0].nodes[0] for each in simulate(campaign, system, 60, labs=1)[:6]]
-    assert hit[2:] == ["main-db", "queue", "queue", "tester"]

@@ -40,7 +40,7 @@ def test_a_chain_has_the_length_that_its_first_episode_gave_it(folder):
 
 SPOILERS = {
     "a failure": lambda outcome, _results, _records: outcome.failures.update(lost=""),
-    "a hang": lambda outcome, _results, _records: setattr(outcome, "unanswered", True),
+    "a hang": lambda outcome, _results, _records: setattr(outcome, "was_asked_again", True),
     "a fault without an end": lambda _outcome, results, _records: setattr(
         results.faults[0], "reverted_s", None
     ),
@@ -140,6 +140,6 @@ def test_a_damaged_report_is_no_pass(folder, report):
 
 
 def test_an_episode_passes_only_with_the_file_of_its_earlier_keys(folder):
-    assert follow(folder).was_answered
+    assert not follow(folder).void
     (folder / "earlier.json").unlink()
     assert outcome_of(*judge(folder, plant=False)).void == "incomplete records"

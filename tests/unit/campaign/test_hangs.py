@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A hang is repeated alone, and prevents a pass until it is confirmed or explained."""
+"""A hang prevents a pass, unless a second wait has decided it."""
 
 from __future__ import annotations
 
@@ -16,8 +16,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
-    NO_ANSWER,
-    STARVED,
     UNHEALTHY,
     Outcome,
 )
@@ -32,8 +30,10 @@ from hypothesis import strategies as st
 
 SPACE = space_of(search={"max_faults": 2, "faults": ["isolate", "kill"]})
 PASS, BROKEN = Outcome(), Outcome(void=UNHEALTHY, reason="Why.")
-QUIET = Outcome(failures={NO_ANSWER: "Hung."}, void=NO_ANSWER, reason="<script>Unread.", busy=0.3)
-BUSY, FULL = QUIET.model_copy(update={"busy": 0.9}), Outcome(void=STARVED, reason="Unread.", busy=1.0)
+QUIET = Outcome(void="no answer", reason="<script>Unread.", was_asked_again=True)
+FULL = Outcome(void="starved machine", reason="Unread.", was_asked_again=True)
+ANSWERED = Outcome(was_asked_again=True)
+STUCK = Outcome(failures={"no answer": "Hung."}, was_asked_again=True)
 
 
 def system_that(*outcomes, at=1):
@@ -50,44 +50,32 @@ def search(folder, system, episodes, shard=(1, 1)):
 
 
 @pytest.mark.parametrize(
-    ("outcomes", "verdict", "repeats"),
-    [
-        ([FULL], "pass", 3),
-        ([BUSY], "pass", 3),
-        ([BUSY, BROKEN, Outcome(void="unproved fault")], "pass", 5),
-        ([QUIET], "unknown", 10),
-        ([FULL, PASS, BUSY], "unknown", 10),
-        ([FULL] * 5, "unknown", 4),
-        ([FULL, *[BROKEN] * 4], "unknown", 4),
-        ([FULL, QUIET, PASS, BUSY], "fail", 3),
-        ([QUIET] * 3, "fail", 2),
-    ],
+    ("outcome", "verdict"), [(ANSWERED, "pass"), (QUIET, "unknown"), (FULL, "unknown"), (STUCK, "fail")]
 )
-def test_only_a_busy_machine_explains_a_hang_and_only_two_more_confirm_it(outcomes, verdict, repeats):
+def test_no_number_of_later_passes_explains_a_hang(outcome, verdict):
     campaign = Campaign(SPACE)
-    first, *later = simulate(campaign, system_that(*outcomes), 35, labs=1)
-    repeated = [(each.plan, each.seed) for each in later if each.trial.purpose == "repeat"]
-    assert (summary_of(campaign).verdict, repeated) == (verdict, [(first.plan, first.seed)] * repeats)
+    simulate(campaign, system_that(outcome), 60, labs=1)
+    assert summary_of(campaign).verdict == verdict
 
 
-def test_a_hang_at_the_end_of_the_budget_is_unknown_and_keeps_its_records(tmp_path):
-    summary = search(tmp_path, system_that(QUIET, QUIET, at=25), 26)
+@pytest.mark.parametrize(
+    ("outcome", "advice"), [(QUIET, "raise final_read_timeout"), (FULL, "CPU time to spare")]
+)
+def test_an_open_hang_is_unknown_with_its_records_and_advice(tmp_path, outcome, advice):
+    summary = search(tmp_path, system_that(outcome, at=25), 26)
     (hang,) = summary.hangs
     assert summary.status == 11 and (tmp_path / "records" / hang.records / "scenario.yml").exists()
-    assert "Repeats: 1 hung." in words.terminal_text(summary, "f")
-    assert "--resume" in publish.markdown(summary, "f") and "<script" not in publish.page(summary, tmp_path)
+    assert advice in words.terminal_text(summary, "f") and advice in publish.markdown(summary, "f")
+    assert "<script" not in publish.page(summary, tmp_path)
 
 
-def test_a_resumed_search_confirms_an_open_hang(tmp_path):
-    search(tmp_path, system_that(QUIET, QUIET), 2)
-    summary = search(tmp_path, lambda _episode: QUIET, 1)
-    (finding,) = summary.findings
-    assert (finding.name, summary.hangs) == ("no-answer", [])
-    assert (tmp_path / "records" / finding.records).exists()
+def test_a_resumed_search_keeps_an_open_hang(tmp_path):
+    search(tmp_path, system_that(QUIET), 2)
+    assert search(tmp_path, system_that(), 25).status == 11
 
 
 def test_a_pass_states_its_explained_hangs_and_drops_their_records(tmp_path):
-    summary = search(tmp_path, system_that(FULL), 25)
+    summary = search(tmp_path, system_that(ANSWERED), 25)
     assert summary.status == 0 and "1 episode hung on a busy machine" in words.terminal_text(summary, "f")
     assert not list(tmp_path.glob("records/hang-*"))
 
@@ -119,11 +107,24 @@ def test_the_records_of_a_hang_cannot_be_outside_its_shard(tmp_path):
 
 @settings(max_examples=15, derandomize=True, deadline=None)
 @given(
-    st.lists(st.sampled_from([PASS, PASS, PASS, QUIET, BUSY, FULL, BROKEN]), max_size=12), st.integers(1, 3)
+    st.lists(st.sampled_from([PASS, PASS, PASS, QUIET, ANSWERED, FULL, BROKEN]), max_size=12),
+    st.integers(1, 3),
 )
-def test_a_pass_has_no_hang_on_a_quiet_machine_and_a_replay_ends_in_the_same_state(outcomes, labs):
+def test_a_pass_has_no_open_hang_and_a_replay_ends_in_the_same_state(outcomes, labs):
     campaign, replayed = Campaign(SPACE), Campaign(SPACE)
     for episode in simulate(campaign, system_that(*outcomes), 40, labs):
         replayed.record(episode)
     assert replayed.hangs == campaign.hangs and list(replayed.findings) == list(campaign.findings)
-    assert summary_of(campaign).verdict != "pass" or QUIET not in outcomes
+    assert summary_of(campaign).verdict != "pass" or not (QUIET in outcomes or FULL in outcomes)
+
+
+def test_a_search_shows_what_was_excused_or_not_checked_even_beside_a_finding(tmp_path):
+    excused = Outcome(remarks={"Excused by damaged data (not recovered)": "db on n1 did not come back."})
+    summary = search(tmp_path, system_that(excused, excused, STUCK), 3)
+    line = "Excused by damaged data (not recovered) in 2 episodes, such as: db on n1 did not come back."
+    for text in (
+        words.terminal_text(summary, "f"),
+        publish.markdown(summary, "f"),
+        publish.page(summary, tmp_path),
+    ):
+        assert line in text

@@ -37,6 +37,8 @@ EPISODES = {
     "passes": Outcome,
     "is unhealthy": lambda: Outcome(void=UNHEALTHY),
     "is unhealthy in a chain": lambda: Outcome(void=UNHEALTHY, follows="passes"),
+    "hangs": lambda: Outcome(void="starved machine"),
+    "is asked again": Outcome,
     "raises": lambda: 1 / 0,
     "is killed": lambda: os.kill(os.getpid(), signal.SIGKILL),
     "freezes": lambda: os.kill(os.getpid(), signal.SIGSTOP),
@@ -55,7 +57,11 @@ class Script:
     def open_lab(self, number, _user):
         if number in self.unusable:
             raise LabUnusable("no room")
-        yield SimpleNamespace(check=lambda *_: {}, run=lambda name, *_: (EPISODES[name](), number))
+        yield SimpleNamespace(
+            check=lambda *_: {},
+            run=lambda name, *_: (EPISODES[name](), number),
+            ask_again=lambda: (EPISODES["is asked again"](), number),
+        )
         (self.folder / str(number)).touch()
 
     def run(self, count=1):
@@ -83,21 +89,53 @@ def test_all_labs_get_episodes_and_are_closed(tmp_path):
     assert sorted(path.name for path in tmp_path.iterdir()) == ["1", "2", "3"]
 
 
-def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
-    def timed():
+def test_no_lab_works_while_a_hung_system_is_asked_again(tmp_path, monkeypatch):
+    def timed(was_asked_again=False):
         began_s = time.monotonic()
         time.sleep(0.03)
-        return Outcome(reason=f"{began_s} {time.monotonic()}")
+        return Outcome(reason=f"{began_s} {time.monotonic()}", was_asked_again=was_asked_again)
 
     monkeypatch.setitem(EPISODES, "is timed", timed)
-    script, spans, alone = Script(tmp_path), [], iter([False, False, True] * 100)
+    monkeypatch.setitem(EPISODES, "is asked again", lambda: timed(was_asked_again=True))
+    script = Script(tmp_path)
+    spans = []
+    names = itertools.cycle(["is timed", "is timed", "hangs"])
     script.is_done = lambda _script: len(spans) >= 12
-    script.next_job = lambda _running: Job("is timed", {}, None, alone=next(alone))
-    script.record = lambda job, outcome, _lab: spans.append((*map(float, outcome.reason.split()), job.alone))
+    script.next_job = lambda _running: Job(next(names), {}, None)
+    script.record = lambda _job, one, _lab: spans.append(
+        (*map(float, one.reason.split()), one.was_asked_again)
+    )
     script.run(3)
     assert sum(span[2] for span in spans) >= 3
     for one, other in itertools.pairwise(sorted(spans)):
         assert one[1] <= other[0] or not (one[2] or other[2])
+
+
+def test_a_hung_system_is_asked_again_even_after_the_budget(tmp_path):
+    script = Script(tmp_path, "hangs")
+    script.left_s = lambda: len(script.names) or sum(slot.hung is None for slot in busy())
+
+    def busy():
+        return (slot for slot in labs._slots.values() if slot.job)
+
+    with Labs(script.open_lab, {}, 1, 1, print) as labs:
+        labs.check({})
+        labs.carry_out(script, lambda: False)
+    assert script.causes == [""]
+
+
+@pytest.mark.parametrize("second_wait", ["hangs", "raises", "is killed"])
+def test_a_hang_stays_open_if_the_second_wait_hangs_or_crashes(tmp_path, monkeypatch, second_wait):
+    monkeypatch.setitem(EPISODES, "is asked again", EPISODES[second_wait])
+    assert Script(tmp_path, "hangs", "passes").run().causes == ["starved machine", ""]
+
+
+def test_a_hang_is_recorded_if_its_lab_is_given_up_in_the_second_wait(tmp_path, monkeypatch):
+    monkeypatch.setitem(EPISODES, "is asked again", give_up)
+    script = Script(tmp_path, "hangs")
+    with pytest.raises(LabUnusable):
+        script.run()
+    assert script.causes == ["starved machine"]
 
 
 @pytest.mark.parametrize("crash", ["raises", "is killed"])

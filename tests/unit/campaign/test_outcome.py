@@ -4,22 +4,23 @@
 
 from __future__ import annotations
 
-import json
-
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.machine import starvation
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.unsettled import without_late_writes
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
-    JudgedRecovery,
-    MachineLoad,
-    ServerExit,
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import finding_name
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks import judgement_of, run_checks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide, judge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
+    Doubt,
+    Judgement,
+    note,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
-    NO_ANSWER,
-    outcome_of,
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import ServerExit
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import (
+    RunRecords,
+    read_run,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import outcome_of
 from ansible_collections.foundation.testbed.tests.support import small_run
+from ansible_collections.foundation.testbed.tests.support.machine_load import FULL, IDLE, STARVED, readings
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given
 from hypothesis import strategies as st
@@ -32,40 +33,61 @@ def test_an_unproved_fault_makes_an_episode_void_but_hides_no_failure(tmp_path):
     assert outcome.void == "unproved fault" and outcome.shows("stale") and outcome.shows("lost") is None
 
 
-def test_keys_that_cannot_be_read_at_the_end_mean_that_the_system_stopped_answering(tmp_path):
-    path = write_run(tmp_path, Shape(**SHORT)) / "load.json"
-    (load,) = json.loads(path.read_text())
-    path.write_text(json.dumps([load | {"final_read": {"keys": 2, "read": 1, "unread": ["k"]}}]))
-    results, records = judge(tmp_path, plant=False)
-    assert outcome_of(results.model_copy(update={"verdict": "unknown"}), records).shows(NO_ANSWER)
+UNREAD = {"final_read": {"keys": 2, "read": 1, "unread": ["k"]}}
+NO_WRITES = {"recovery": {"waited_s": 30, "write": {"accepted": False}, "nodes": {}}}
 
 
-def test_an_unanswered_final_read_on_a_full_machine_is_a_hang_but_no_failure(tmp_path):
-    results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
-    full = {"machine": MachineLoad(lab=0.2, outside=0.8, steal=0), "verdict": "unknown"}
-    outcome = outcome_of(
-        results.model_copy(update=full | {"reasons": ["The final read is incomplete."]}), records
-    )
-    assert outcome.hung and not outcome.failures and not outcome.was_answered
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    return write_run(tmp_path_factory.mktemp("run"), Shape(**SHORT))
 
 
-def test_a_system_that_does_not_recover_is_a_finding_and_on_a_starved_machine_a_hang(tmp_path):
-    results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
-    results.machine = MachineLoad(lab=0.2, outside=0.7, steal=0)
+def outcome_with(folder, report, first, second=None):
+    """Return the outcome for a generator's report, and the machine's load in each wait."""
+    records = read_run(folder)
+    records.plan.criteria = [small_run.criterion("data_consistency", 1.0)]
+    records.load = [records.load[0] | report]
+    records.cpu = readings(records.plan.hosts, *first)
+    if second:
+        records.run["asked_again"] = {"at_s": 70.0, "reason": "Unread."}
+        records.cpu += [reading | {"asked_again": True} for reading in readings(records.plan.hosts, *second)]
+    return outcome_of(decide(records, run_checks(records.plan, records)), records)
 
-    def outcome(verdict):
-        recovery = [JudgedRecovery(kind="no writes", verdict=verdict, reason="No.")]
-        changes = {"verdict": verdict, "reasons": ["No."], "recovery": recovery}
-        return outcome_of(results.model_copy(update=changes), records)
 
-    assert outcome("fail").failures == {"no writes": "No."}
-    assert outcome("unknown").void == "starved machine" and outcome("pass").unchecked
+@pytest.mark.parametrize(
+    ("report", "first", "second", "failures", "void"),
+    [
+        (UNREAD, IDLE, None, [], "no answer"),
+        (UNREAD, STARVED, None, [], "starved machine"),
+        (UNREAD, STARVED, IDLE, ["no answer"], ""),
+        (UNREAD, STARVED, FULL, ["no answer"], ""),
+        (UNREAD, IDLE, STARVED, [], "starved machine"),
+        (NO_WRITES, IDLE, None, ["no writes"], ""),
+        (NO_WRITES, STARVED, None, [], "starved machine"),
+        (NO_WRITES, STARVED, IDLE, ["no writes"], ""),
+        (NO_WRITES, STARVED, STARVED, [], "starved machine"),
+        ({}, STARVED, IDLE, [], ""),
+        ({}, FULL, IDLE, [], ""),
+        ({}, IDLE, IDLE, [], "no answer"),
+    ],
+)
+def test_the_second_wait_decides_a_hang_unless_the_machine_is_starved_in_it(
+    folder, report, first, second, failures, void
+):
+    outcome = outcome_with(folder, report, first, second)
+    assert (list(outcome.failures), outcome.void, outcome.hung) == (failures, void, bool(void))
 
 
-def test_faults_in_another_order_make_an_episode_void_and_other_exits_are_counted(tmp_path):
-    results, records = judge(write_run(tmp_path, Shape(**SHORT)), plant=False)
+def test_what_was_not_checked_is_a_remark_of_the_episode(folder):
+    unread = {"recovery": {"waited_s": 30, "write": {"accepted": True}, "nodes": {"n2": {"state": "unread"}}}}
+    outcome = outcome_with(folder, unread, IDLE)
+    assert not outcome.void and "Reads on n2 were not checked" in outcome.remarks["Not checked (recovery)"]
+
+
+def test_faults_in_another_order_make_an_episode_void_and_other_exits_are_counted(folder):
+    results, records = judge(folder, plant=False)
     assert not outcome_of(results, records).void
-    results.faults[0].out_of_order = "Fault a began after fault b."
+    results.judgements.append(note("Fault a began after fault b.", Doubt.OUT_OF_ORDER))
     results.exits = [ServerExit(node="n1", server="db", count=3, verdict="pass", reason="It exited.")]
     outcome = outcome_of(results, records)
     assert (outcome.void, outcome.exits, outcome.failures) == ("faults out of order", 3, {})
@@ -79,25 +101,44 @@ def test_whatever_the_reason_a_run_that_did_not_pass_is_no_passing_episode(verdi
 
 def test_each_check_and_the_servers_name_their_gravest_failure():
     check = small_run.check("fail", anomalies=[small_run.anomaly(kinds={"stale": 9, "lost": 1})])
-    down = {"node": "n1", "server": "s", "exited": True, "waited_s": 1, "verdict": "fail", "reason": ""}
-    errors = {"name": "log_errors", "threshold": 0, "comparison": "<=", "verdict": "fail"}
-    plan = small_run.plan(logs={"nodes": [], "units": [], "errors": ["fatal", "pan.c"]})
-    outcome = outcome_of(
-        small_run.results("fail", checks=[check], down=[down], criteria=[errors]),
-        RunRecords(plan, log_errors=[{"node": "n1", "text": "panic"}]),
-    )
+    judgements = [
+        Judgement(rule="final_read", verdict="fail", kinds=["no answer"]),
+        Judgement(rule="comeback", verdict="fail", kinds=["server down"]),
+        judgement_of(check).model_copy(update={"rule": "history"}),
+        Judgement(rule="log_errors", verdict="fail", kinds=["log error pan.c"]),
+    ]
+    outcome = outcome_of(small_run.results("fail", judgements=judgements), RunRecords())
     assert (list(outcome.failures), list(outcome.also)) == (
         ["lost", "server down"],
-        ["stale", "log error pan.c"],
+        ["stale", "log error pan.c", "no answer"],
     )
 
 
-def test_eventual_writes_that_are_missing_on_a_starved_machine_are_a_hang_and_so_are_repeated_alone(tmp_path):
-    results, records = judge(write_run(tmp_path, Shape(**SHORT, stale=True)), plant=False)
-    results.machine, (check,) = MachineLoad(lab=0.2, outside=0.7, steal=0), results.checks
+def test_eventual_writes_that_are_missing_on_a_starved_machine_are_a_hang(tmp_path):
+    records = read_run(write_run(tmp_path, Shape(**SHORT, stale=True)))
+    records.plan.criteria = [small_run.criterion("data_consistency", 1.0)]
+    records.cpu = readings(records.plan.hosts, *STARVED)
+    (check,) = run_checks(records.plan, records)
     check.promise = "eventual"
     for anomaly in check.anomalies:
         anomaly.kind, anomaly.kinds = "lost", {"lost": 1}
-    checks = without_late_writes([check], records, starvation(records.plan, results.machine))
-    outcome = outcome_of(results.model_copy(update={"verdict": "unknown", "checks": checks}), records)
+    outcome = outcome_of(decide(records, [check]), records)
     assert outcome.hung and not outcome.failures
+
+
+def test_a_full_stop_in_the_name_of_a_check_does_not_end_its_headline():
+    kind = "check: max. one charge per order"
+    summary = 'The check "max. one charge per order" was violated on db at 3.0 s.'
+    violated = Judgement(verdict="fail", kinds=[kind], summary=summary, evidence="It found: 7")
+    assert (
+        outcome_of(small_run.results("fail", judgements=[violated]), RunRecords()).describe(kind).headline
+        == summary
+    )
+
+
+@pytest.mark.parametrize(
+    ("kind", "name"),
+    [("check: Заказ не потерян", "заказ-не-потерян"), ("check: ../a b", "a-b"), ("lost", "data-loss")],
+)
+def test_a_finding_is_named_in_the_letters_of_its_check(kind, name):
+    assert finding_name(kind) == name

@@ -27,7 +27,7 @@ from ansible_collections.foundation.testbed.tests.support.simulated_campaign imp
 )
 
 PASS, VOID = Outcome(), Outcome(void="unproved fault", reason="Why.")
-STARVED = Outcome(void="starved machine", reason="Unread.", unanswered=True)
+STARVED = Outcome(void="starved machine", reason="Unread.")
 HANG = {"kind": "no answer", "failed": 17, "runs": 20}
 
 
@@ -128,27 +128,40 @@ def test_no_version_has_a_fault_beyond_the_longest_that_the_finding_allows():
     assert refusals == ["", "a fault of 4 s exceeds search.longest_fault", ""]
 
 
-def test_a_hang_on_a_starved_machine_is_repeated_alone_until_it_is_explained(choose, tmp_path):
+def test_a_hang_that_a_second_wait_has_not_decided_prevents_a_pass(choose, tmp_path):
     regression = choose()
-    jobs = carry_out(regression, first(STARVED), tmp_path)
-    assert [job.alone for job in jobs[:5]] == [False, True, True, True, False]
-    assert regression.verdict == "pass" and not list(tmp_path.glob("records/*"))
-
-
-@pytest.mark.parametrize("hang", [STARVED, VOID.model_copy(update={"unanswered": True})])
-def test_a_finding_of_no_answer_never_passes_after_a_run_that_hung(choose, tmp_path, hang):
-    regression = choose(finding=HANG)
-    carry_out(regression, first(hang), tmp_path)
+    carry_out(regression, first(STARVED), tmp_path)
     assert regression.verdict == "unknown" and "a run hung" in regression.words
     assert (tmp_path / "records/f").exists()
 
 
-def test_a_finding_of_no_answer_fails_if_it_hangs_alone(choose, tmp_path):
+def test_a_finding_of_no_answer_fails_if_a_second_wait_gets_none(choose, tmp_path):
     regression = choose(finding=HANG)
-    carry_out(
-        regression, first(STARVED, Outcome(failures={"no answer": "Hung."}, void="no answer")), tmp_path
-    )
+    carry_out(regression, first(STARVED, Outcome(failures={"no answer": "Hung."})), tmp_path)
     assert regression.words == "seen again in run 1: Hung."
+
+
+@pytest.mark.parametrize(
+    ("kind", "missing"),
+    [
+        ("check: no order is lost", 'the check "no order is lost"'),
+        ("log error boom", "'boom' under log_errors"),
+    ],
+)
+def test_a_finding_whose_check_is_gone_is_unknown_without_a_run(choose, tmp_path, kind, missing):
+    regression = choose(finding=HANG | {"kind": kind})
+    assert carry_out(regression, first(), tmp_path) == []
+    assert regression.verdict == "unknown" and f"no longer has {missing}" in regression.words
+
+
+@pytest.mark.parametrize(
+    ("seen", "verdict"), [({"always: a": True}, "pass"), ({"always: b": True}, "unknown")]
+)
+def test_a_finding_of_an_assertion_passes_only_if_a_run_has_seen_that(choose, tmp_path, seen, verdict):
+    regression = choose(finding=HANG | {"kind": "check: a"})
+    regression.missing_check = ""  # as for an image with assertions
+    carry_out(regression, lambda _job: Outcome(seen=seen), tmp_path)
+    assert regression.verdict == verdict
 
 
 @pytest.mark.parametrize(("kind", "start"), [("lost", "seen again"), ("stale", "stale reads instead")])
@@ -174,7 +187,7 @@ def test_nothing_to_run_is_an_error_and_no_pass(choose, keys, message):
 
 def test_a_system_that_keeps_hanging_fails_it(choose):
     regression = choose()
-    for outcome in [Outcome(), Outcome(failures={"no answer": "Hung."}, void="no answer")] * 3:
+    for outcome in [Outcome(), Outcome(failures={"no answer": "Hung."})] * 3:
         regression.record(outcome)
     assert regression.verdict == "fail"
 
@@ -212,7 +225,7 @@ def test_a_comparison_alternates_and_states_the_exact_test(choose, tmp_path):
         ([LOST] * 10, [LOST], "fail", "1 of 10 after"),
         ([LOST] * 10, [LOST] * 9, "fail", "The failure is still there."),
         ([LOST] * 10, [Outcome(failures={"stale": "Old."})], "fail", "after: stale reads in 1 run"),
-        ([LOST] * 10, [Outcome(failures={"no answer": "Hung."}, void="no answer")] * 99, "fail", "no answer"),
+        ([LOST] * 10, [Outcome(failures={"no answer": "Hung."})] * 99, "fail", "no answer"),
         ([LOST] * 10, [STARVED] * 99, "unknown", "a run hung"),
         ([LOST] * 10, [VOID] * 99, "unknown", "Each side needs 10 judged runs."),
         ([LOST] * 3, [], "unknown", "too rarely before the change"),

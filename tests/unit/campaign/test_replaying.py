@@ -11,9 +11,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     Drawn,
     FaultPlan,
-    Load,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import STARVED, Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     space_of,
@@ -73,23 +72,6 @@ def test_a_plan_that_fails_alone_is_not_replayed():
 def test_a_failure_that_never_returns_names_its_chain():
     campaign = chain_of(Campaign(SPACE), ("kill", PASSED), ("pause", PASSED), ("isolate", LOST))
     assert worked_out(campaign, system_with())[1]["chain"] == "it failed after 2 episodes without a reset"
-
-
-def test_a_hang_is_repeated_with_the_episodes_before_it():
-    campaign = chain_of(Campaign(SPACE), ("kill", PASSED), ("pause", Outcome(void=STARVED)))
-    for _repeat in range(3):
-        episode = campaign.next_episode([], 600)
-        assert [each.variant for each in episode.plan.faults] == ["kill", "pause"]
-        campaign.record(episode)
-    assert (campaign.hangs, campaign.explained_hangs) == ({}, 1)
-
-
-def test_a_hang_is_repeated_under_its_own_load_even_if_its_chain_cannot_be():
-    campaign = chain_of(Campaign(SPACE), ("kill", PASSED))
-    plan = FaultPlan(3000, (Drawn(500, 1500, "pause", 0, ("n1",), 1),), load=Load(users=8))
-    hung = Episode(number=2, trial=Trial("search", plan), seed=1, follows=1, outcome=Outcome(void=STARVED))
-    campaign.record(hung)
-    assert campaign.next_episode([], 600).trial == Trial("repeat", plan)
 
 
 def test_the_bound_of_a_pass_counts_chains():

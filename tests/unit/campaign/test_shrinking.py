@@ -130,9 +130,8 @@ def test_void_runs_count_for_nothing_and_do_not_go_on_forever():
     assert (finding.retried, finding.rate, len(episodes)) == (Tally(), Tally(), 4 + 2 * (1 + 7 + 5))
 
 
-def test_a_system_that_stops_answering_is_a_finding_only_if_it_does_so_again():
-    stuck = Outcome(failures={NO_ANSWER: ""}, void=NO_ANSWER)
-    assert worked_out(system_with(), kind=NO_ANSWER)[0] is None
+def test_a_system_that_stops_answering_is_a_finding_like_any_other():
+    stuck = Outcome(failures={NO_ANSWER: ""})
     finding, _episodes = worked_out(
         lambda each: stuck if cut_then_kill(each.plan) else Outcome(), kind=NO_ANSWER
     )

@@ -120,6 +120,7 @@ def test_a_search_says_what_it_replaces_and_leaves_out():
     assert subject.notes == [
         "The search replaces the scenario's duration and stages.",
         "Episodes are too short for recovery_time: left out.",
+        "Most episodes of queue send only enqueue, so that losses show.",
     ]
     assert subject.keys["workload"] == {"type": "queue", "promise": "at least once", "rate": 80}
     assert subject.keys["success_criteria"] == {"data_consistency": 1.0, "log_errors": 2}

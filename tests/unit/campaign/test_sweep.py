@@ -8,10 +8,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publish import page
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import UNREACHED
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.scenes import Scenes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import ANY_POINT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep_results import SweepResults
@@ -42,7 +42,7 @@ def server(bug=None):
             outcome.traced[fault.id] = Traced(
                 points=listed, reached=reached, led=fault.nodes in ((), ("n3",))
             )
-            outcome.void = "" if reached else UNREACHED
+            outcome.void = "" if reached else Doubt.UNREACHED
             outcome.failures = {"lost": "It was lost."} if reached and tuple(own.values()) == bug else {}
         return outcome
 

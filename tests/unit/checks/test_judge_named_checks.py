@@ -7,19 +7,24 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.command_load import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import named_checks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.command_load import (
     command_problems,
     judge_rerun,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.named_checks import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.named_checks import (
     ONLY_CRASHES,
     check_notes,
-    named_checks,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedFault
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
+    JudgedFault,
+    NamedCheck,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.sightings import Seen, read_sightings
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
+from ansible_collections.foundation.testbed.tests.support.machine_load import IDLE, readings
+from ansible_collections.foundation.testbed.tests.support.small_run import by_rule
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -27,7 +32,7 @@ pytestmark = pytest.mark.usefixtures("project")
 KILLED = [JudgedFault(id="kill", type="process", targets=["queue"], proved=True)]
 
 
-def judged(rule, *results, starvation="", plan=None):
+def judged(rule, *results, machine=IDLE, plan=None):
     """Judge a check with one result every ten seconds; a number is the size of what it found."""
     sightings = [
         Seen(
@@ -36,9 +41,13 @@ def judged(rule, *results, starvation="", plan=None):
         )
         for place, each in enumerate(results) if each
     ]  # fmt: skip
-    (check,) = named_checks(
-        plan or plan_for(application(**{rule: {"c": "x"}})), sightings, KILLED, starvation
-    )
+    plan = (plan or plan_for(application(**{rule: {"c": "x"}}))).model_copy(update={"faults": []})
+    records = {
+        "sightings": sightings,
+        "cpu": readings(plan.hosts, *machine),
+        "run": {"provider": "container"},
+    }
+    (check,) = by_rule(named_checks, plan, **records).parts(NamedCheck)
     return check
 
 
@@ -64,8 +73,8 @@ def test_the_result_follows_from_the_rule(rule, results, expected):
 
 
 def test_a_starved_machine_excuses_only_what_is_late():
-    assert judged("eventually", None, 5, 5, 5, 5, starvation="Starved.").verdict == "unknown"
-    assert judged("always", 5, starvation="Starved.").reason.endswith("It found: order 7")
+    assert judged("eventually", None, 5, 5, 5, 5, machine=(0.1, 0.9, 0.0)).verdict == "unknown"
+    assert judged("always", 5, machine=(0.1, 0.9, 0.0)).reason.endswith("It found: order 7")
 
 
 def test_a_check_fails_just_if_it_found_something_and_passes_only_with_a_last_answer():
@@ -90,7 +99,7 @@ def test_missing_or_damaged_records_of_checks_are_problems(tmp_path):
 
 
 def test_a_pass_without_a_check_says_what_was_judged():
-    assert list(check_notes(plan_for(application()), [], [])) == [ONLY_CRASHES]
+    assert [note.summary for note in check_notes(plan_for(application()), [], [])] == [ONLY_CRASHES]
 
 
 @pytest.mark.parametrize(
@@ -118,7 +127,6 @@ def test_a_command_must_work_again_after_the_faults(rerun, expected):
         plan_for(application()),
         RunRecords(operations=[SimpleNamespace(answered=True)], load=[{"rerun": rerun}]),
         KILLED,
-        "",
     )
     assert [each.verdict for each in results] == expected
 

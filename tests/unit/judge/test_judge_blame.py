@@ -27,12 +27,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.junit im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import render
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary import verdict_table
+from ansible_collections.foundation.testbed.tests.support.machine_load import FULL, IDLE, STARVED, readings
 from ansible_collections.foundation.testbed.tests.support.small_run import check, criterion, plan
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given
 from hypothesis import strategies as st
-
-STARVED, FULL, IDLE = (0.2, 0.75, 0.0), (0.95, 0.05, 0.0), (0.2, 0.05, 0.0)
 
 
 @pytest.fixture(scope="module")
@@ -51,18 +50,6 @@ def run(passed):
     records, checks = passed
     own = dataclasses.replace(records, plan=copy.deepcopy(records.plan), ledger=list(records.ledger))
     return own, lambda checks=checks: decide(own, copy.deepcopy(checks))
-
-
-def readings(hosts, lab, outside, steal):
-    """Return the readings of containers on two processors, which share `lab` evenly."""
-    return [
-        {
-            "node": host, "t_s": at_s, "used_s": 5 + 2 * at_s * lab / len(hosts), "total_s": 900 + 2 * at_s,
-            "busy_s": 400 + 2 * at_s * (lab + outside), "steal_s": 2 * at_s * steal,
-        }
-        for at_s in (0, 30, 60)
-        for host in hosts
-    ]  # fmt: skip
 
 
 def slow(records, load):
@@ -93,7 +80,7 @@ def test_a_lab_that_fills_the_machine_fails_and_is_told_so(run):
     slow(records, FULL)
     results = judged()
     assert results.verdict == "fail"
-    assert "processors were full: the lab used 95%" in render(results, records, None)
+    assert "processors were busy: the lab used 95%" in render(results, records, None)
 
 
 def test_a_scenario_can_switch_the_excuse_off(run):
@@ -308,13 +295,6 @@ def test_a_pass_names_the_nodes_whose_recovery_was_not_checked(run):
     results = judged()
     assert results.verdict == "pass"
     assert "Reads on n2 were not checked" in results.notes[0] and "whether n3 caught up" in results.notes[1]
-
-
-def test_probes_before_a_recovery_step_fail_nothing(run):
-    records, judged = run
-    probed(records, accepted=False)
-    records.ledger.append({"event": "recovery_step", "node": "n1"})
-    assert judged().verdict == "pass"
 
 
 @pytest.mark.parametrize(

@@ -9,11 +9,13 @@ import random
 from datetime import UTC, datetime
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.crashes import killer_of, server_exits
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.exit_causes import killer_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import crashes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exit_rules import ExitRules
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import NodeExits, OomKills
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedFault
-from ansible_collections.foundation.testbed.tests.support.small_run import judge
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import ServerExit
+from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, judge
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from pydantic import ValidationError
 
@@ -44,7 +46,10 @@ def judged(*exits, faults=(), ledger=(), kills=(), **rules):
     plan = PLAN.model_copy(update={"faults": list(faults), "exits": ExitRules(**rules)})
     record = NodeExits(exits=list(exits), oom_kills=list(kills), unrecorded=[])
     entries = [{"node": "n1", "fault": "one", **entry} for entry in ledger]
-    return server_exits(plan, {"n1": record}, entries, "container")
+    records = {"exits": {"n1": record}, "ledger": entries, "run": {"provider": "container"}}
+    evidence = by_rule(crashes, plan, **records)
+    assert not any(one.doubt == "incomplete records" for one in evidence.judged), evidence.judged
+    return evidence.parts(ServerExit)
 
 
 def verdicts(*exits, **keys):
@@ -93,8 +98,8 @@ def test_exits_that_are_alike_are_counted():
     ],
 )
 def test_only_some_faults_excuse_a_crash_and_only_on_their_node(kind, program, excused):
-    assert verdicts(ended(**SEGFAULT), faults=[fault(kind, program)]) == ["fail"] * (not excused)
-    assert verdicts(ended(**SEGFAULT), faults=[fault(kind, program, "n2")]) == ["fail"]
+    assert verdicts(ended(**KILLED), faults=[fault(kind, program)]) == ["fail"] * (not excused)
+    assert verdicts(ended(**KILLED), faults=[fault(kind, program, "n2")]) == ["fail"]
 
 
 def test_a_fault_excuses_from_its_start_until_shortly_after_the_node_has_recovered():
@@ -102,7 +107,7 @@ def test_a_fault_excuses_from_its_start_until_shortly_after_the_node_has_recover
     for _ in range(200):
         at_s, gone_s = draw.uniform(8, 22), draw.uniform(12, 18)
         ledger = [{"event": "revert", "t_s": 12.0}, {"event": "gone", "t_s": gone_s}]
-        found = verdicts(ended(at_s, **SEGFAULT), faults=[fault("process", KILL)], ledger=ledger)
+        found = verdicts(ended(at_s, **KILLED), faults=[fault("process", KILL)], ledger=ledger)
         assert (not found) == (9.95 <= at_s <= gone_s + 2)
 
 
@@ -119,6 +124,12 @@ def test_a_stop_and_the_operators_step_are_no_crash():
     step = [{"event": "recovery_step", "fault": None, "began_s": 30, "t_s": 31}]
     assert not judged(ended(**KILLED, asked=True), ended(30.5, **KILLED), ledger=step, never_exits=True)
     assert verdicts(ended(29, **KILLED), ledger=step) == ["fail"]
+
+
+def test_a_segfault_is_a_crash_even_during_a_stop_or_the_operators_step():
+    step = [{"event": "recovery_step", "fault": None, "began_s": 30, "t_s": 31}]
+    assert verdicts(ended(**SEGFAULT, asked=True)) == ["fail"]
+    assert verdicts(ended(30.5, **SEGFAULT), ledger=step) == ["fail"]
 
 
 @pytest.mark.parametrize(

@@ -8,13 +8,23 @@ import json
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.expectation import with_expectation
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import expectation, history
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import apply_rule
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
 from ansible_collections.foundation.testbed.tests.support.own_files import compile_scenario
-from ansible_collections.foundation.testbed.tests.support.small_run import anomaly, check, judge
+from ansible_collections.foundation.testbed.tests.support.small_run import (
+    anomaly,
+    by_rule,
+    check,
+    judge,
+    plan,
+)
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given
 from hypothesis import strategies as st
+
+ANSWERED = Operation("g", 0, 0, "failover", "read", "k", None, 0, 1, 0, "n1", "ok", None, "main")
 
 
 @pytest.mark.parametrize(
@@ -34,13 +44,14 @@ def test_only_a_complete_run_with_the_expected_kind_passes(tmp_path, kind, shape
     assert results.verdict == verdict and words in sentence(results, None)
 
 
-@given(st.lists(st.lists(st.sampled_from(["lost", "stale", "G2"])), min_size=1), st.booleans())
-def test_every_check_with_anomalies_must_have_the_expected_kind(kinds, is_complete):
+@given(st.lists(st.lists(st.sampled_from(["lost", "stale", "G2"])), min_size=1))
+def test_every_check_with_anomalies_must_have_the_expected_kind(kinds):
     checks = [
         check("fail" if own else "pass", f"c{place}", anomalies=[anomaly(kind=kind) for kind in own])
         for place, own in enumerate(kinds)
     ]
-    verdicts = {each.verdict for part in with_expectation("lost", checks, [], is_complete) for each in part}
+    evidence = by_rule(history, plan(expect="lost"), checks, operations=[ANSWERED])
+    verdicts = {one.verdict for one in (*evidence.judged, *apply_rule(expectation, evidence))}
     assert (verdicts == {"pass"}) == (any(kinds) and all("lost" in own for own in kinds if own))
 
 

@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.faults import fault_results
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import fault_proof
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.markdown import summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary import verdict_table
 from ansible_collections.foundation.testbed.tests.support.small_run import judge, plan
@@ -112,6 +115,7 @@ def test_faults_that_the_agent_begins_on_time_are_in_order(times_ms):
 def test_the_terminal_and_the_summary_show_lateness_and_order(tmp_path):
     write_run(tmp_path, Shape())
     faults = judged(by_agent("a", 1, 4, took_s=0.6, prepared_s=0.5), by_kernel("b", 1.1, 3))
-    results = judge(tmp_path).model_copy(update={"faults": faults})
+    notes = [one.reason for one in fault_proof.judge(SimpleNamespace(faults=faults)) if one.is_note]
+    results = judge(tmp_path).model_copy(update={"faults": faults, "notes": notes})
     for text in (verdict_table(results), summary(results, None, {})):
         assert text.count(" s late") == 1 and "0.60 s late" in text and "after b started" in text

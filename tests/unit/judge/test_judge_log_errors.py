@@ -46,7 +46,7 @@ def test_a_panic_fails_the_run_and_is_quoted(run):
     assert results.reasons == [f"log_errors 1 lines, allowed 0 lines. n2 logged: {PANIC.strip()}"]
 
 
-def test_the_log_of_a_node_that_is_excused_is_not_judged(run):
+def test_the_log_of_a_node_that_the_plan_leaves_out_is_not_judged(run):
     write_log(run, "n3", PANIC)
     assert judge(run).verdict == "pass"
 
@@ -93,20 +93,8 @@ def test_every_run_of_a_system_that_names_errors_is_judged_by_them():
     assert [item["threshold"] for item in lenient["criteria"]] == [3]
 
 
-def test_where_every_node_may_panic_the_logs_are_no_criterion():
+def test_the_logs_of_nodes_that_a_fault_hits_are_judged_too():
     everywhere = {"type": "pressure", "resource": "memory", "target": 80, "at": "10s", "for": "5s"}
-    assert "log_errors" not in [item["name"] for item in planned(conditions=[everywhere])["criteria"]]
-
-
-def test_a_node_may_panic_when_its_disk_is_damaged():
-    damage = {
-        "type": "storage",
-        "action": "read_only",
-        "path": "/var/lib/etcd",
-        "nodes": "n2",
-        "at": "10s",
-        "for": "5s",
-    }
-    slow = {"type": "link", "delay": "50ms", "nodes": "n3", "at": "10s", "for": "5s"}
-    busy = {"type": "pressure", "resource": "cpu", "nodes": "n4", "at": "10s", "for": "5s"}
-    assert planned(conditions=[damage, slow, busy])["logs"]["nodes"] == ["n1", "n3", "n4", "n5"]
+    plan = planned(conditions=[everywhere])
+    assert "log_errors" in [item["name"] for item in plan["criteria"]]
+    assert plan["logs"]["nodes"] == ["n1", "n2", "n3", "n4", "n5"]

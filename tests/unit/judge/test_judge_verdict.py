@@ -334,9 +334,9 @@ def test_a_run_never_passes_with_anything_else_than_pass(checks, thresholds):
 
 def test_junit_has_a_case_for_each_criterion_check_and_fault(run):
     results = judge(run, checkers=ACCEPT)
-    first, second, *_ = results.criteria
-    first.verdict, first.reason = "fail", "low & <bad>\x00"
-    second.verdict, second.reason = "unknown", "no data"
+    first, second, *_ = (one for one in results.judgements if one.rule == "criteria")
+    first.verdict, first.summary = "fail", "low & <bad>\x00"
+    second.verdict, second.summary = "unknown", "no data"
     suite = ElementTree.fromstring(junit_xml(results, {})).find("testsuite")
     cases = {case.get("name"): case for case in suite.iter("testcase")}
     assert len(cases) == len(results.criteria) + 1 + 1 + 1  # one check, one fault, and the run itself
@@ -352,7 +352,7 @@ def test_all_criteria_have_a_definition_and_a_unit():
 
 def test_records_of_an_unforeseen_shape_are_unknown(run):
     change(run, "run.json", lambda record: record.update(wall_s="long"))
-    unknown(run, "The records cannot be judged: ")
+    unknown(run, "The records cannot be judged by the rule ")
 
 
 def test_a_plan_that_is_none_is_named_with_its_mistake(run):
@@ -364,3 +364,11 @@ def test_a_plan_that_is_none_is_named_with_its_mistake(run):
 def test_a_plan_of_another_version_is_read(run):
     change(run, "plan.json", lambda plan: plan.update(later=1) or plan["faults"][0].update(earlier=2))
     assert judge(run, checkers=ACCEPT).verdict == "pass"
+
+
+def test_a_damaged_side_record_does_not_erase_a_proved_anomaly(tmp_path):
+    run = write_run(tmp_path / "bad", replace(QUICK, stale=True))
+    change(run, "load.json", lambda load: load[0].update(recovery={"nodes": 7}))
+    results = judge(run)
+    assert results.verdict == "fail" and results.anomalies
+    assert [one.rule for one in results.judgements if one.verdict == "unknown"] == ["recovery"]

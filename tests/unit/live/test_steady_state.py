@@ -12,15 +12,20 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admissio
     refuse_unsteady,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import steady_state
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.steady_state import (
-    after_verdicts,
     judged,
     not_awaited,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import SteadyStates
-from ansible_collections.foundation.testbed.tests.support.small_run import plan
+from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, plan
 
 NODES = ["n1", "n2", "n3"]
+
+
+def after_verdicts(planned, steady):
+    evidence = by_rule(steady_state, planned, run={"steady_state": steady.model_dump(by_alias=True)})
+    return [(judgement.verdict, judgement.reason) for judgement in evidence.judged]
 
 
 def answers(state, *values):

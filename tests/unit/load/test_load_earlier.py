@@ -8,10 +8,11 @@ from collections import Counter
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.load import earlier
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.earlier_keys import earlier_checks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import history
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.earlier_keys import EarlierKeys
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
-from ansible_collections.foundation.testbed.tests.support.small_run import plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import JudgedCheck
+from ansible_collections.foundation.testbed.tests.support.machine_load import IDLE, STARVED, readings
+from ansible_collections.foundation.testbed.tests.support.small_run import PLAN, by_rule, plan
 from load_fake_client import Client, Completion
 from load_support import ENDPOINTS
 
@@ -23,7 +24,7 @@ def judged(run, monkeypatch):
     """A function that runs a load after a set; `answer(node, attempt)` is the set, or None for an error."""
     monkeypatch.setattr(earlier, "PAUSE_S", 0.01)
 
-    def call(answer, promise=None, timeout_s=0.3, starvation=""):
+    def call(answer, promise=None, timeout_s=0.3, machine=IDLE):
         terms = {"promise": promise, "replicas": ENDPOINTS} if promise else {}
         (load,) = plan(load=[{"workload": "set", "clients": [{"endpoints": ENDPOINTS}], **terms}]).load
         source = EarlierKeys(episode="e0", namespace="old/", load=load, keys={"k": (3, {"": ALL})})
@@ -39,7 +40,11 @@ def judged(run, monkeypatch):
 
         sources = [source.model_dump(exclude_unset=True)]
         summary = run(Old, duration_s=0.05, final_read_timeout_s=timeout_s, earlier=sources).summary
-        (check,) = earlier_checks(RunRecords(load=[summary], earlier=[source]), starvation)
+        planned = plan(load=[{"workload": "set"}], monitor={**PLAN["monitor"], "endpoints": {"n1": ""}})
+        records = {"load": [summary], "earlier": [source], "cpu": readings(planned.hosts, *machine)}
+        records["run"] = {"provider": "container"}
+        own = JudgedCheck(name="linearizable-set", verdict="unknown")
+        _own, check = by_rule(history, planned, [own], **records).parts(JudgedCheck)
         return check
 
     return call
@@ -69,7 +74,7 @@ def test_a_key_that_one_node_lacks_has_diverged(judged):
 
 
 def test_a_starved_machine_may_be_why_writes_are_missing_under_a_weak_promise(judged):
-    assert judged(lambda *_: [], "eventual", starvation="The machine was starved.").verdict == "unknown"
+    assert judged(lambda *_: [], "eventual", machine=STARVED).verdict == "unknown"
 
 
 def test_writes_that_are_still_arriving_are_not_lost(judged):
@@ -78,9 +83,9 @@ def test_writes_that_are_still_arriving_are_not_lost(judged):
 
 
 @pytest.mark.parametrize("answer", [None, 7])
-def test_a_key_without_a_usable_answer_is_an_incomplete_final_read(judged, answer):
+def test_a_key_without_a_usable_answer_is_undecided(judged, answer):
     check = judged(lambda *_: answer)
-    assert check.verdict == "unknown" and check.reason.startswith("The final read is incomplete: 1 of 1 keys")
+    assert check.verdict == "unknown" and check.reason.startswith("1 of 1 keys undecided")
 
 
 def test_a_read_is_repeated_until_it_is_answered(judged):

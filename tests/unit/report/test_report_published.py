@@ -11,6 +11,7 @@ from dataclasses import replace
 from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import steady_state
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.index import (
     MAX_POINTS,
@@ -27,7 +28,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.probes i
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run import conclude
 from ansible_collections.foundation.testbed.tests.support import synthetic_metrics
-from ansible_collections.foundation.testbed.tests.support.small_run import plan, results
+from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, plan, results
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given
 from hypothesis import strategies as st
@@ -110,9 +111,9 @@ def test_junit_keeps_the_schemas_in_use(judged):
 def test_the_steady_state_is_a_case_of_its_own_and_told_once():
     before = {"state": "healthy", "is": True, "held": True, "reason": ""}
     after = {**before, "held": False, "reason": "healthy was false on n1"}
-    reasons = ["The system did not return to its steady state within 30 s: healthy was false on n1."]
     steady = {"before": [before], "after": [after], "after_s": 4.9}
-    failed = results("fail", reasons=reasons, steady_state=steady)
+    judgements = by_rule(steady_state, plan(), run={"steady_state": steady}).judged
+    failed = results("fail", judgements=judgements, steady_state=steady)
     suite = ElementTree.fromstring(junit_xml(failed, {})).find("testsuite")
     assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("3", "1", "0")
     assert "| healthy is true | ✅ held | ❌ did not hold |" in summary(failed, plan(), {})

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Judge a load of commands: did it reach the system during each fault, and does it work afterwards? Pure."""
+"""A load of commands reaches the system during each fault, and works afterwards."""
 
 from __future__ import annotations
 
@@ -8,16 +8,22 @@ from collections.abc import Iterator, Sequence
 
 from pydantic import BaseModel
 
-from ...module_utils.agent.comeback import LONGEST_WAIT_S
-from ...module_utils.checks.command_load import LOOK_S
-from ...module_utils.checks.executing import STOPPED
-from ...module_utils.load.schedule import NS
-from ...module_utils.words import duration
-from ..inputs.printable import printable
-from ..records.plan import Plan
-from ..records.results import JudgedFault, JudgedRecovery
-from ..records.run_records import RunRecords
-from .recovery import UNCHECKED, blame_after
+from ....module_utils.agent.comeback import LONGEST_WAIT_S
+from ....module_utils.checks.command_load import LOOK_S
+from ....module_utils.checks.executing import STOPPED
+from ....module_utils.load.schedule import NS
+from ....module_utils.words import duration
+from ...inputs.printable import printable
+from ...records.judgement import (
+    Doubt,
+    Judgement,
+    undecided,
+)
+from ...records.plan import Plan
+from ...records.results import JudgedFault
+from ...records.run_records import RunRecords
+from ..evidence import RunEvidence
+from ..recovered import is_worth_probing, not_recovered, unchecked
 
 LOAD_FAILS = "load fails"
 # A command may be waiting for the answer to what it sent so many seconds before a fault.
@@ -33,6 +39,17 @@ class _Rerun(BaseModel):
 class _Report(BaseModel):
     sent_s: list[float] = []
     rerun: _Rerun | None = None
+
+
+def judge(evidence: RunEvidence) -> Iterator[Judgement]:
+    """Yield why the commands did not test the system, and whether they work again after the faults."""
+    plan = evidence.plan
+    if not (plan.runs_commands and evidence.is_whole):
+        return
+    for problem in command_problems(plan, evidence.records, evidence.faults):
+        yield undecided(problem, Doubt.LITTLE_LOAD)
+    if is_worth_probing(evidence):
+        yield from judge_rerun(plan, evidence.records, evidence.faults)
 
 
 def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[str]:
@@ -53,21 +70,16 @@ def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFau
             yield f"No operation was sent while fault {name} was active."
 
 
-def judge_rerun(
-    plan: Plan, records: RunRecords, faults: Sequence[JudgedFault], starvation: str
-) -> Iterator[JudgedRecovery]:
-    """Yield a result unless the load's command has succeeded after the faults."""
+def judge_rerun(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[Judgement]:
+    """Yield a judgement unless the load's command has succeeded after the faults."""
     reruns = [_Report.model_validate(own).rerun for own in records.load if "rerun" in own]
-    if error := next((each.error for each in reruns if each and each.error), ""):
-        waited_s = min(plan.recovery_wait_s, LONGEST_WAIT_S)
-        verdict, excuse = blame_after(plan, records, faults, waited_s, starvation)
-        reason = (
-            f"The load's command still failed {duration(waited_s)} after the end ({printable(error, 200)})."
-        )
-        yield JudgedRecovery(kind=LOAD_FAILS, verdict=verdict, reason=reason + excuse)
+    if error := next((rerun.error for rerun in reruns if rerun and rerun.error), ""):
+        waited = duration(min(plan.recovery_wait_s, LONGEST_WAIT_S))
+        summary = f"The load's command still failed {waited} after the end ({printable(error, 200)})."
+        yield not_recovered(LOAD_FAILS, summary, plan.members, plan)
     elif None in reruns and plan.load[0].endless:
-        reason = "The load is endless, so only a check can tell whether its requests have succeeded."
-        yield JudgedRecovery(kind=UNCHECKED, verdict="pass", reason=reason)
-    elif faults and None in reruns and any(each.answered for each in records.operations):
-        reason = "The load's command was not tried after the faults: it needs over a third of recovery_wait."
-        yield JudgedRecovery(kind=UNCHECKED, verdict="pass", reason=reason)
+        yield unchecked("The load is endless, so only a check can tell whether its requests have succeeded.")
+    elif faults and None in reruns and any(one.answered for one in records.operations):
+        yield unchecked(
+            "The load's command was not tried after the faults: it needs over a third of recovery_wait."
+        )

@@ -1,0 +1,47 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Data that was damaged on purpose explains that its node stays down.
+
+It explains the failures of other nodes only if too few intact ones remain.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ....module_utils.words import listed
+from ...records.judgement import Doubt, Excuse, Symptom
+from ...records.plan import Plan
+from ..evidence import RunEvidence
+
+NAME = "damaged data"
+DOWN = [Symptom.STAYS_DOWN, Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP]
+
+
+def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield an excuse for the nodes of each fault, and one for the others if they cannot do without them."""
+    plan = evidence.plan
+    damaged: list[str] = []
+    for fault in evidence.faults:
+        planned = plan.fault(fault.id)
+        nodes = list(fault.evidence.nodes)
+        if nodes and planned.kind.corrupts_data(planned.params):
+            damaged += [node for node in nodes if node not in damaged]
+            sentence = f"That is excused, as fault {fault.id} damaged data on purpose."
+            yield Excuse(name=NAME, sentence=sentence, covers=DOWN, nodes=nodes, from_s=planned.start_s)
+    if not damaged:
+        return
+    needs_damaged_nodes = _is_too_few_without(damaged, plan)
+    if needs_damaged_nodes:
+        sentence = f"That is excused, as too few intact nodes remain after the damage to {listed(damaged)}."
+        yield Excuse(name=NAME, sentence=sentence, covers=DOWN, nodes=plan.members)
+    if needs_damaged_nodes or any(part.replicas for part in plan.load):  # the final read asks every replica
+        yield Excuse(
+            name=NAME, sentence=f"The damage to {listed(damaged)} may be the cause.",
+            covers=[Symptom.UNANSWERED], nodes=plan.members, verdict="unknown", doubt=Doubt.UNDECIDED,
+        )  # fmt: skip
+
+
+def _is_too_few_without(damaged: Collection[str], plan: Plan) -> bool:
+    groups = plan.replica_groups or [plan.members]
+    return any(2 * len(set(group) - set(damaged)) <= len(group) for group in groups)

@@ -1,0 +1,86 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Circumstances under which the testbed or its machine may be the cause. They never lead to a pass."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ....module_utils.agent.comeback import LONGEST_WAIT_S
+from ...records.judgement import Doubt, Excuse, Symptom
+from ...records.results import MachineLoad
+from ..checks import SUFFIX
+from ..evidence import RunEvidence
+from ..faults import may_not_have_ended
+from ..load_proof import may_have_measured_itself
+from ..machine import MAX_OUTSIDE_SHARE, is_starved, is_starved_severely
+
+LATE = [Symptom.NOT_RECOVERED, Symptom.UNANSWERED]
+STILL_ARRIVING = "Writes were still arriving at final_read_timeout; give the system more time."
+
+
+def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield the circumstances of a run; each applies to all of its hosts."""
+    plan = evidence.plan
+
+    def maybe(name: str, sentence: str, covers: Sequence[Symptom], doubt: Doubt) -> Excuse:
+        return Excuse(
+            name=name,
+            sentence=sentence,
+            covers=list(covers),
+            nodes=plan.hosts,
+            verdict="unknown",
+            doubt=doubt,
+        )
+
+    for fault in filter(may_not_have_ended, evidence.faults):
+        covers = [*LATE, Symptom.STAYS_DOWN, Symptom.NEEDED_STEP, Symptom.UNSETTLED]
+        yield maybe(
+            "a fault left over", f"Fault {fault.id} may not have ended.", covers, Doubt.UNPROVED_FAULT
+        )
+    if plan.recovery_wait_s > LONGEST_WAIT_S:
+        sentence = f"The testbed waits no longer, although recovery_wait is {plan.recovery_wait_s:g} s."
+        excuse = maybe("a short wait", sentence, [Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP], Doubt.HANG)
+        yield excuse.model_copy(update={"subjects": _systems(evidence)})
+    if checks := _checks_with_arriving_writes(evidence):
+        excuse = maybe("arriving writes", STILL_ARRIVING, [Symptom.MISSING_WRITES], Doubt.UNDECIDED)
+        yield excuse.model_copy(update={"subjects": checks})
+    if may_have_measured_itself(plan, evidence.records):
+        sentence = "The generator was overloaded and may be the cause."
+        yield maybe("an overloaded generator", sentence, [Symptom.SLOW], Doubt.OVERLOADED)
+    for load, covers, doubt in _starvations(evidence):
+        sentence = (
+            f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its "
+            f"CPU time and its hypervisor {load.steal:.0%}; the limit is {MAX_OUTSIDE_SHARE:.0%} together."
+        )
+        yield maybe("a starved machine", sentence, covers, doubt)
+    if evidence.asked_again is None:
+        yield maybe("a single wait", "", [Symptom.UNANSWERED], Doubt.HANG)
+
+
+def _starvations(evidence: RunEvidence) -> Iterator[tuple[MachineLoad, list[Symptom], Doubt]]:
+    """Yield each starved phase, with the symptoms that it may have caused."""
+    if not evidence.plan.excuse_starvation:
+        return
+    if (load := evidence.machine) and is_starved(load):
+        yield load, [Symptom.SLOW], Doubt.UNDECIDED
+        yield load, [Symptom.NEEDED_STEP], Doubt.STARVED  # no second wait can take the step back
+    if (load := evidence.machine_at_end) and is_starved(load):
+        yield load, [*LATE, Symptom.MISSING_WRITES], Doubt.STARVED
+        if is_starved_severely(load):  # a check has already had twice its time on a busy machine
+            yield load, [Symptom.UNSETTLED], Doubt.STARVED
+
+
+def _systems(evidence: RunEvidence) -> list[str]:
+    named = (entry.get("system") for entry in evidence.records.ledger)
+    return sorted({evidence.plan.scenario.system, *map(str, filter(None, named))})
+
+
+def _checks_with_arriving_writes(evidence: RunEvidence) -> list[str]:
+    def is_arriving(read: str) -> bool:
+        return any((own.get(read) or {}).get("still_arriving") for own in evidence.records.load)
+
+    names = [check.name for check in evidence.checks]
+    own = names if is_arriving("final_read") else []
+    earlier = [name + SUFFIX for name in names] if is_arriving("earlier") else []
+    return [*own, *earlier]

@@ -1,0 +1,72 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Build the results of a run from its judgements. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from ..records.judgement import Doubt, Judgement, gravest, undecided
+from ..records.results import (
+    DownServer,
+    JudgedCheck,
+    JudgedCriterion,
+    JudgedRecovery,
+    NamedCheck,
+    Results,
+    ServerExit,
+)
+from ..records.run_records import RunRecords
+from .evidence import RunEvidence
+
+EXPLAIN_AN_EARLY_END = ("ending", "agent_reports")
+"""The rules that say why a run was cut short; the doubts of the others only follow from that."""
+
+
+def results_of(name: str, evidence: RunEvidence, figures: Mapping[str, Any]) -> Results:
+    """Return the judgements, the lists that follow from them, and the `figures`."""
+    plan = evidence.plan
+    judgements = evidence.judged
+    failures = [judgement for judgement in judgements if judgement.verdict == "fail"]
+    doubts = [judgement for judgement in judgements if judgement.verdict == "unknown"]
+    if evidence.refusals or figures.get("aborted"):
+        doubts = [judgement for judgement in doubts if judgement.rule in EXPLAIN_AN_EARLY_END]
+    notes = sorted((judgement for judgement in judgements if judgement.is_note), key=_importance)
+    order = [f"expect {plan.expect}", *(criterion.name for criterion in plan.criteria)]
+    return Results(
+        run=name,
+        scenario=plan.scenario.name,
+        seed=plan.seed,
+        verdict=gravest(judgement.verdict for judgement in judgements),
+        judgements=[judgement.model_copy(update={"part": None}) for judgement in judgements],
+        reasons=_sentences([*failures, *doubts]),
+        notes=_sentences(notes),
+        criteria=sorted(evidence.parts(JudgedCriterion), key=lambda criterion: order.index(criterion.name)),
+        checks=evidence.parts(JudgedCheck),
+        named_checks=evidence.parts(NamedCheck),
+        recovery=list({part.reason: part for part in evidence.parts(JudgedRecovery)}.values()),
+        down=evidence.parts(DownServer),
+        exits=evidence.parts(ServerExit),
+        would_have_caught=evidence.records.would_have_caught or [],
+        **figures,
+    )
+
+
+def without_plan(name: str, records: RunRecords, refusals: Sequence[str]) -> Results:
+    """Return the results of a run whose plan cannot be read."""
+    reasons = [*refusals, *records.problems]
+    judgements = [
+        undecided(reason, Doubt.BAD_RECORD).model_copy(update={"rule": "records"}) for reason in reasons
+    ]
+    scenario = str(records.run.get("scenario", ""))
+    return Results(run=name, scenario=scenario, verdict="unknown", judgements=judgements, reasons=reasons)
+
+
+def _importance(note: Judgement) -> tuple[bool, bool]:
+    """Return the sort key that puts first what was not checked, and last the exits that a fault caused."""
+    return note.rule == "crashes" and note.excuse is not None, note.doubt is None
+
+
+def _sentences(judgements: Iterable[Judgement]) -> list[str]:
+    return list(dict.fromkeys(judgement.reason for judgement in judgements))

@@ -1,0 +1,58 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The rules of the judge (docs/criteria.md).
+
+A rule is a module with one function, `judge(evidence)`, that yields judgements. It reports what it sees, and
+leaves excuses to `judge/excuses`. It may read the judgements of the rules before it. Reasons are shown in
+this order, after the failures.
+"""
+
+from __future__ import annotations
+
+from . import (
+    agent_reports,
+    circumstances,
+    comeback,
+    command_load,
+    crashes,
+    criteria,
+    detection_power,
+    ending,
+    expectation,
+    fault_proof,
+    final_read,
+    history,
+    load,
+    log_errors,
+    named_checks,
+    records,
+    recovery,
+    recovery_step,
+    second_wait,
+    steady_state,
+    visible_losses,
+)
+
+RULES = (
+    ending,
+    records,
+    load,
+    final_read,
+    agent_reports,
+    fault_proof,
+    comeback,
+    crashes,
+    history,
+    named_checks,
+    log_errors,
+    recovery_step,
+    recovery,
+    command_load,
+    expectation,
+    criteria,
+    steady_state,
+    second_wait,
+    visible_losses,
+    detection_power,
+    circumstances,
+)

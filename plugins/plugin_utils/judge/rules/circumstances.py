@@ -1,0 +1,30 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a reader needs to know about how the run came about; none of it changes the verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...inputs.printable import printable
+from ...records.judgement import (
+    Judgement,
+    note,
+)
+from ..evidence import RunEvidence
+from ..machine import is_busy
+
+
+def judge(evidence: RunEvidence) -> Iterator[Judgement]:
+    """Yield the warnings of the start, the episode before, and a busy machine beside a failure."""
+    run = evidence.records.run
+    for warning in run.get("warnings") or ():
+        yield note(printable(warning, 1000))
+    if follows := printable(run.get("follows") or "", 200):
+        yield note(f"This episode followed {follows} without a reset.")
+    has_failed = any(judgement.verdict == "fail" for judgement in evidence.judged)
+    if has_failed and (load := evidence.machine) and is_busy(load):
+        others = load.outside + load.steal
+        yield note(
+            f"The machine's processors were busy: the lab used {load.lab:.0%} of them, others {others:.0%}."
+        )

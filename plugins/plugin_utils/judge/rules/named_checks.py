@@ -1,0 +1,118 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The named checks, test commands and assertions hold."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE
+from ....module_utils.words import duration, listed
+from ...records.judgement import (
+    CHECK,
+    NO_ANSWER,
+    Doubt,
+    Judgement,
+    Symptom,
+    note,
+    undecided,
+)
+from ...records.plan import Plan, PlannedCheck
+from ...records.results import NamedCheck
+from ...records.sightings import AFTER, BEFORE, DURING, Seen
+from ..evidence import RunEvidence
+
+ONLY_CRASHES = "Only crashes and recovery were judged: system.yml has no check under always or eventually."
+# A system is still catching up if a check found less within this last share of its time.
+LAST_SHARE = 1 / 3
+
+
+def judge(evidence: RunEvidence) -> Iterator[Judgement]:
+    """Yield the checks of the plan, then those that only the nodes know of, and what a pass leaves open."""
+    if evidence.refusals:
+        return
+    plan = evidence.plan
+    sightings = evidence.records.sightings
+    planned = {(check.name, str(check.rule)): check for check in plan.checks.named}
+    by_check: dict[tuple[str, str], list[Seen]] = {key: [] for key in planned}
+    for seen in sorted(sightings, key=lambda seen: seen.t_s):
+        if seen.phase != BEFORE or (seen.name, seen.rule) not in planned:
+            by_check.setdefault((seen.name, seen.rule), []).append(seen)
+    judgements = [_judge_check(*key, planned.get(key), own, plan) for key, own in by_check.items()]
+    yield from judgements
+    if evidence.is_whole:
+        yield from check_notes(plan, [judgement.part for judgement in judgements], sightings)
+
+
+def _judge_check(
+    name: str, rule: str, planned: PlannedCheck | None, own: list[Seen], plan: Plan
+) -> Judgement:
+    last = {seen.node: seen for seen in own if seen.phase == AFTER}
+    decisive = list(last.values()) if rule == EVENTUALLY else own
+    found = next((seen for seen in decisive if seen.result == FOUND), None)
+    unable = next((seen for seen in (last.values() if planned else own) if seen.result == UNABLE), None)
+    is_seen = bool(found) or (rule != SOMETIMES and any(seen.result == NOTHING for seen in own))
+    check = NamedCheck(name=name, rule=rule, verdict="pass", is_seen=is_seen, is_own=bool(planned))
+    if found:
+        check.node = found.node
+        check.at_s = found.t_s
+        check.output = found.output
+    start = f'The check "{name}"'
+    if rule == SOMETIMES:
+        judgement = Judgement(verdict="pass")
+    elif found and planned and rule == EVENTUALLY:
+        judgement = _still_violated(start, found, own, planned)
+    elif found:
+        judgement = _violated(f"{start} was violated on {found.node} at {found.t_s:.1f} s.", found)
+    elif unable and planned:  # it had an answer before the load
+        judgement = Judgement(
+            verdict="fail", summary=f"{start} could not ask on {unable.node}: {unable.start}",
+            kinds=[NO_ANSWER], symptom=Symptom.UNANSWERED, nodes=plan.members, at_s=unable.t_s,
+        )  # fmt: skip
+    elif unable:
+        judgement = undecided(f"{start} could not ask on {unable.node}: {unable.start}")
+    elif planned and any(node not in last or last[node].result != NOTHING for node in planned.nodes):
+        judgement = undecided(f"{start} was not asked after the recovery.", Doubt.HANG)
+    else:
+        judgement = Judgement(verdict="pass")
+    if judgement.verdict != "pass":
+        check.verdict = "fail" if found else "unknown"
+    elif not is_seen:
+        judgement.doubt = Doubt.NOT_CHECKED
+    return judgement.model_copy(update={"title": f"{rule}: {name}", "subject": name, "part": check})
+
+
+def _violated(summary: str, found: Seen) -> Judgement:
+    return Judgement(
+        verdict="fail", summary=summary, evidence=f"It found: {found.start}", kinds=[CHECK + found.name],
+        nodes=[found.node], at_s=found.t_s,
+    )  # fmt: skip
+
+
+def _still_violated(start: str, found: Seen, own: Sequence[Seen], planned: PlannedCheck) -> Judgement:
+    summary = f"{start} was still violated {duration(round(found.t_s - own[0].t_s))} after the recovery."
+    if not is_stuck(own, found, planned):
+        return undecided(f"{summary} It may not have settled yet; raise `within`.", Doubt.HANG)
+    return _violated(summary, found).model_copy(update={"symptom": Symptom.UNSETTLED})
+
+
+def is_stuck(own: Sequence[Seen], last: Seen, planned: PlannedCheck) -> bool:
+    """Return whether an `eventually` check has had its time, and finds no less than it did well before."""
+    before_s = last.t_s - LAST_SHARE * planned.within_s
+    earlier = (
+        each for each in own if (each.node, each.result) == (last.node, FOUND) and each.t_s <= before_s
+    )
+    return last.t_s - own[0].t_s >= planned.within_s and any(each.size <= last.size for each in earlier)
+
+
+def check_notes(plan: Plan, checks: Sequence[NamedCheck], sightings: Sequence[Seen]) -> Iterator[Judgement]:
+    """Yield what a pass leaves open."""
+    if plan.runs_commands and all(each.rule == SOMETIMES for each in checks):
+        yield note(ONLY_CRASHES)
+    answered = {each.name for each in sightings if each.phase == DURING and each.result != UNABLE}
+    if late := [
+        f'"{each.name}"' for each in plan.checks.named if each.rule == ALWAYS and each.name not in answered
+    ]:
+        yield note(f"Without any answer during the load: {listed(late)}.", Doubt.NOT_CHECKED)
+    if unseen := [f'"{each.name}"' for each in checks if each.verdict == "pass" and not each.is_seen]:
+        yield note(f"Not seen in this run: {listed(unseen[:10])}{' and more' * (len(unseen) > 10)}.")

@@ -1,0 +1,146 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a rule of the judge concludes, and what may excuse it (docs/criteria.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import StrEnum
+from typing import Any, Literal
+
+from pydantic import BaseModel, Field
+
+from ..inputs.printable import printable
+
+Verdict = Literal["pass", "unknown", "fail"]
+GRAVEST_FIRST: tuple[Verdict, ...] = ("fail", "unknown", "pass")
+
+# The kinds of failures besides those of anomalies. Findings store these names.
+SERVER_CRASHED = "crashed"
+SERVER_DOWN = "server down"
+NO_ANSWER = "no answer"
+LOG_ERROR = "log error"
+"""The start of a kind, before the pattern that a line has matched."""
+CHECK = "check: "
+"""The start of a kind, before the name of the violated check."""
+
+
+class Doubt(StrEnum):
+    """Why a rule cannot vouch for the system, the root causes first; also the causes of void episodes."""
+
+    STARVED = "starved machine"
+    HANG = "no answer"
+    NO_TARGET = "no leader to hit"
+    UNPROVED_FAULT = "unproved fault"
+    BAD_RECORD = "incomplete records"
+    OVERLOADED = "overloaded generator"
+    LITTLE_LOAD = "too little load"
+    HOST_MEMORY = "host out of memory"
+    BLIND_LOAD = "load cannot show a loss"
+    UNDECIDED = "undecided"
+    OUT_OF_ORDER = "faults out of order"
+    UNREACHED = "crash point not reached"
+    NOT_CHECKED = "not checked"
+
+
+HANGS = (Doubt.STARVED, Doubt.HANG)
+"""The doubts that asking the same system again may resolve."""
+
+
+class Symptom(StrEnum):
+    """What an excuse can cover. A judgement without a symptom, such as lost data, is never excused."""
+
+    EXIT = "exit"
+    LOG_LINE = "error in a log"
+    STAYS_DOWN = "exits again and again"
+    NOT_RECOVERED = "not recovered"
+    NEEDED_STEP = "needed the recovery_step"
+    UNANSWERED = "no answer at the end"
+    UNSETTLED = "check still violated"
+    MISSING_WRITES = "writes not arrived"
+    SLOW = "slow or failed requests"
+
+
+class Excuse(BaseModel):
+    """A cause that explains some symptoms, on some nodes, for some time."""
+
+    name: str
+    """The cause in general words, by which a search counts it."""
+    sentence: str
+    covers: list[Symptom]
+    nodes: list[str]
+    from_s: float = 0.0
+    to_s: float | None = None
+    """Null if the excuse lasts until the records are collected."""
+    subjects: list[str] | None = None
+    """The only units, systems or checks that it covers; null for all."""
+    except_signals: list[str] = []
+    verdict: Verdict = "pass"
+    """What a failure becomes: `pass` if the cause explains it, `unknown` if the cause only may."""
+    doubt: Doubt | None = None
+
+
+class Judgement(BaseModel):
+    """One conclusion of one rule. The verdict of a run is the gravest of its judgements."""
+
+    rule: str = ""
+    """The name of the rule's module; the judge fills it in."""
+    verdict: Verdict
+    summary: str = ""
+    """One sentence. That of a `pass` is shown as a note, so a plain pass has none."""
+    evidence: str = ""
+    title: str = ""
+    """The name of its test case in JUnit; empty if it belongs to the case of the whole run."""
+    subject: str = ""
+    """The unit, system or check that it is about."""
+    nodes: list[str] = []
+    at_s: float | None = None
+    count: int = 1
+    kinds: list[str] = []
+    """What a search calls the failure, the gravest kind first."""
+    doubt: Doubt | None = None
+    symptom: Symptom | None = None
+    signal: str | None = None
+    excuse: Excuse | None = None
+    part: Any = Field(default=None, exclude=True)
+    """Its entry in another list of the results, such as a `JudgedCriterion`."""
+
+    @property
+    def reason(self) -> str:
+        """The summary, the excuse and the evidence as one text."""
+        excuse = self.excuse.sentence if self.excuse else ""
+        return " ".join(filter(None, [self.summary, excuse, self.evidence]))
+
+    @property
+    def is_note(self) -> bool:
+        """Whether a reader should know it, although it prevents no pass."""
+        return self.verdict == "pass" and bool(self.summary)
+
+
+def log_error_kind(pattern: str) -> str:
+    """Return the kind of a failure in which a line has matched a pattern of `log_errors`."""
+    return printable(f"{LOG_ERROR} {pattern}", 2000)
+
+
+def gravest(verdicts: Iterable[Verdict]) -> Verdict:
+    """Return the gravest of some verdicts; `pass` if there are none."""
+    return min(verdicts, key=GRAVEST_FIRST.index, default="pass")
+
+
+def undecided(summary: str, doubt: Doubt = Doubt.UNDECIDED) -> Judgement:
+    """Return a judgement that prevents a pass."""
+    return Judgement(verdict="unknown", summary=summary, doubt=doubt)
+
+
+def note(summary: str, doubt: Doubt | None = None) -> Judgement:
+    """Return a judgement that is shown with the verdict, but does not change it."""
+    return Judgement(verdict="pass", summary=summary, doubt=doubt)
+
+
+def of_part(part: Any, title: str, **fields: Any) -> Judgement:
+    """Return the judgement of a part of the results that has its own `verdict` and `reason`."""
+    doubt = Doubt.UNDECIDED if part.verdict == "unknown" else None
+    summary = "" if part.verdict == "pass" else part.reason
+    return Judgement(
+        verdict=part.verdict, title=title, part=part, **{"summary": summary, "doubt": doubt, **fields}
+    )

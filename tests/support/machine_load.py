@@ -1,0 +1,21 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""CPU readings of a machine that is starved, full or idle, as (lab, outside, steal) shares."""
+
+from __future__ import annotations
+
+STARVED = (0.2, 0.75, 0.0)
+FULL = (0.95, 0.05, 0.0)
+IDLE = (0.2, 0.05, 0.0)
+
+
+def readings(hosts, lab, outside, steal):
+    """Return the readings of containers on two processors, which share `lab` evenly."""
+    return [
+        {
+            "node": host, "t_s": at_s, "used_s": 5 + 2 * at_s * lab / len(hosts), "total_s": 900 + 2 * at_s,
+            "busy_s": 400 + 2 * at_s * (lab + outside), "steal_s": 2 * at_s * steal,
+        }
+        for at_s in (0, 30, 60)
+        for host in hosts
+    ]  # fmt: skip
