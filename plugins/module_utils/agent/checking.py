@@ -14,15 +14,18 @@ from typing import Any
 from ..checks import templates
 from ..checks.asking import Check, ask
 from ..checks.assertions import SHARED, Output
-from ..checks.sighting import EVENT, EVENTUALLY, FOUND, Sighting
+from ..checks.lost_assertions import lost_assertions
+from ..checks.sighting import EVENT, EVENTUALLY, FOUND, UNABLE, Sighting
 from ..checks.traffic import Traffic
 from ..linux.files import sync
-from ..oci.installed import ASSERTIONS
+from ..oci.installed import ASSERTIONS, WITHOUT_SDK
 from .ledger import Ledger
 from .lock import require_unlocked
 
 LOOK_S, FIRST_PAUSE_S = 0.2, 1.0
 MOST_NOTED = 2000
+MAX_TIMED_ERRORS = 500
+"""So many errors of a check are written with their time. Later ones are only counted."""
 Part = Mapping[str, Any]
 """The `checks` of a host's program; `plan/programs.py` makes it."""
 
@@ -43,6 +46,10 @@ class Notes:
                     with contextlib.suppress(OSError):
                         sync(self._ledger.path)
 
+    def add_error(self, error: Sighting) -> None:
+        """Write an error of a named check, even if it is not the first."""
+        self._ledger.write(EVENT, **error._asdict())
+
 
 async def watch(part: Part, ledger: Ledger, duration_s: float) -> None:
     """Ask the checks, read the assertions and note the connections, until the load ends."""
@@ -61,20 +68,39 @@ async def watch(part: Part, ledger: Ledger, duration_s: float) -> None:
 
 def _keep_asking(check: Check, part: Part, notes: Notes, over: threading.Event) -> None:
     pause_s = min(check["every_s"], FIRST_PAUSE_S)
+    errors = 0
+    untimed = None
     while not over.wait(pause_s):
         pause_s = check["every_s"]
         sighting = ask(check, part["system"], part["variables"], over.is_set)
-        if sighting.result == FOUND or not over.is_set():
-            notes.add([sighting])
         if sighting.result == FOUND:
-            return
+            notes.add([sighting])
+            break
+        if over.is_set() and not sighting.may_be_violation:  # the end may have cut it short
+            break
+        if sighting.result != UNABLE:
+            notes.add([sighting])
+            continue
+        errors += 1
+        if errors <= MAX_TIMED_ERRORS:
+            notes.add_error(sighting)
+        else:
+            untimed = sighting._replace(times=errors - MAX_TIMED_ERRORS, may_be_violation=False)
+    if untimed:
+        notes.add_error(untimed)
+
+
+def _shared_outputs() -> list[Output]:
+    return [Output(ASSERTIONS / SHARED), Output(ASSERTIONS / WITHOUT_SDK)]
 
 
 def _keep_looking(part: Part, ledger: Ledger, notes: Notes, over: threading.Event) -> None:
-    output, known = Output(ASSERTIONS / SHARED), {ledger.node}
+    outputs = _shared_outputs() if part["assertions"] else []
+    known = {ledger.node}
     with contextlib.closing(Traffic(part["nodes"])) as traffic:
         while not over.wait(LOOK_S):
-            notes.add(output.read() if part["assertions"] else ())
+            for output in outputs:
+                notes.add(output.read())
             for peer in sorted(traffic.receivers() - known):
                 known.add(peer)
                 ledger.write("connection", to=peer)
@@ -90,7 +116,10 @@ def ask_checks(check: bool, part: Part, test_commands: Sequence[str] = ()) -> di
         unfinished = ended.words if ended.status is None else unfinished
     with ThreadPoolExecutor() as pool:
         sightings += pool.map(lambda each: ask(each, system, variables), part["asked"])
-    sightings += Output(ASSERTIONS / SHARED).read() if part["assertions"] else ()
+    if part["assertions"]:
+        sightings += lost_assertions(system)
+        for output in _shared_outputs():
+            sightings += output.read()
     return {
         "sightings": [each._asdict() for each in sightings],
         "test_commands": list(templates.find_commands()) if part["assertions"] else [],

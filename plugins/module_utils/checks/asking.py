@@ -6,71 +6,126 @@ from __future__ import annotations
 
 import contextlib
 import http.client
-import json
 import shutil
 import time
 from collections.abc import Mapping
-from typing import Any, Optional
+from typing import Any, NamedTuple, Optional
 
 from ..load.client_variables import without_values
 from ..oci import root
 from ..oci.installed import spec_of
 from ..oci.runtime_config import PATH
+from .answers import is_none, size_of
 from .executing import Ended, Stop, execute
-from .sighting import FOUND, MOST_OUTPUT, NOTHING, UNABLE, Sighting
-from .sql import PREFIXES, PROGRAMS, sql_command
+from .sighting import FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, Sighting
+from .sql import PREFIXES, PROGRAMS, PSQL, Table, sql_command, tables_in
 
 Check = Mapping[str, Any]
 """A check as in the plan."""
-Result = tuple[str, str, int]
 MOST_BODY_BYTES = 2**20
+MAX_ERROR_PART = 300
+NO_QUERY_RAN = (
+    "no query ran. A `--` comment or a backslash command may have swallowed it; "
+    "in YAML, `|` keeps line breaks and `>` does not."
+)
+
+
+class Result(NamedTuple):
+    """The fields of a `Sighting` that an answer decides."""
+
+    result: str
+    output: str = ""
+    size: int = 0
+    may_be_violation: bool = False
 
 
 def ask(check: Check, system: str, variables: Mapping[str, str], stop: Stop = bool) -> Sighting:
     """Return what a check sees on this host now."""
+    violated_status = check.get("violated_status")
+    ignores_zero = check["rule"] == SOMETIMES
     try:
         if check.get("http"):
-            result = of_response(*_get(check, variables["TESTBED_ADDRESS"]), check.get("violated_status"))
+            result = of_response(*_get(check, variables["TESTBED_ADDRESS"]), violated_status, ignores_zero)
         elif check.get("sql"):
-            result = of_rows(execute(system, *_query(check, system), check["timeout_s"], stop))
+            words, login = _query(check, system)
+            ended = execute(system, words, login, check["timeout_s"], stop, MOST_BODY_BYTES)
+            result = of_rows(words[0], ended, ignores_zero)
         else:
-            ended = execute(system, check["command"], variables, check["timeout_s"], stop)
-            result = of_command(ended, check.get("violated_status"))
+            ended = execute(system, check["command"], variables, check["timeout_s"], stop, MOST_BODY_BYTES)
+            result = of_command(ended, violated_status, ignores_zero)
     except (OSError, RuntimeError, http.client.HTTPException) as error:
-        result = UNABLE, str(error) or type(error).__name__, 0
+        result = Result(UNABLE, str(error) or type(error).__name__)
     return Sighting(check["name"], check["rule"], *result)
 
 
-def of_command(ended: Ended, violated_status: Optional[int]) -> Result:
-    """Return the result of a command. Pure."""
+def of_command(ended: Ended, violated_status: Optional[int], ignores_zero: bool = False) -> Result:
+    """Return the result of a command. With `ignores_zero`, a count of 0 is nothing. Pure."""
     output = ended.output.strip()
+    size = size_of(output, ended.lines)
     if violated_status and ended.status == violated_status:
-        return FOUND, f"{output}\n{ended.errors}".strip() or ended.words, ended.lines
+        return Result(FOUND, f"{_shortened(output)}\n{ended.errors}".strip() or ended.words, size)
     # A pipeline has the status of its last command, so only the errors show that an earlier one has failed.
     if ended.status != 0 or (ended.errors.strip() and not violated_status):
-        return UNABLE, ended.words.replace("exit status 0", "it wrote to standard error", 1), 0
-    return (FOUND, output, ended.lines) if output and not violated_status else (NOTHING, "", 0)
+        return Result(UNABLE, _error_of(ended), may_be_violation=ended.status is not None)
+    if violated_status or not output or (ignores_zero and is_none(output)):
+        return Result(NOTHING)
+    return Result(FOUND, _shortened(output), size)
 
 
-def of_rows(ended: Ended) -> Result:
-    """Return the result of a query, whose first line is a header. Pure."""
+def _error_of(ended: Ended) -> str:
+    """Describe a command's error with both of its streams: either may hold a violation."""
+    cause = ended.cause or (f"exit status {ended.status}" if ended.status else "it wrote to standard error")
+    output = _shortened(ended.output.strip(), MAX_ERROR_PART)
+    last_error = ended.errors.strip().rpartition("\n")[2][-MAX_ERROR_PART:]
+    text = "\n".join(filter(None, [output, last_error]))
+    return f"{cause}: {text}" if text else cause
+
+
+def of_rows(program: str, ended: Ended, ignores_zero: bool = False) -> Result:
+    """Return the result of a query; the rows of all its statements count. Pure."""
     if ended.status != 0:
-        return UNABLE, " ".join(ended.errors.split()) or ended.words, 0
-    return (FOUND, ended.output.strip(), ended.lines - 1) if ended.lines > 1 else (NOTHING, "", 0)
+        return Result(UNABLE, " ".join(ended.errors.split()) or ended.words)
+    tables = tables_in(program, ended.output)
+    if not tables:
+        return Result(UNABLE, NO_QUERY_RAN)
+    tables = [table for table in tables if table.size and not (ignores_zero and _counts_none(table))]
+    if not tables:
+        return Result(NOTHING)
+    size = sum(table.size for table in tables)
+    kept_lines = ended.output.count("\n")
+    if program != PSQL and ended.lines > kept_lines > 0:  # the middle was cut out, and XML has no totals
+        size = size * ended.lines // kept_lines
+    lines = ["|".join(row) for table in tables for row in (table.header, *table.rows)]
+    return Result(FOUND, _shortened("\n".join(lines).strip()) or f"rows without columns: {size}", size)
 
 
-def of_response(status: int, body: str, violated_status: Optional[int]) -> Result:
+def _counts_none(table: Table) -> bool:
+    return bool(table.rows) and all(is_none(value) for row in table.rows for value in row)
+
+
+def of_response(status: int, body: str, violated_status: Optional[int], ignores_zero: bool = False) -> Result:
     """Return the result of a request. Pure."""
-    entries: Any = body.strip().splitlines()
-    with contextlib.suppress(ValueError, RecursionError):
-        value = json.loads(body)
-        entries = value or () if value is None or isinstance(value, (list, dict)) else entries
-    shown = body.strip()[:MOST_OUTPUT]
+    body = body.strip()
+    shown = body[:MOST_OUTPUT]
+    size = size_of(body, len(body.splitlines()))
     if status == violated_status:
-        return FOUND, shown or f"status {status}", len(entries)
+        return Result(FOUND, shown or f"status {status}", size)
     if status // 100 != 2:
-        return UNABLE, f"status {status} {shown[:200]}".strip(), 0
-    return (FOUND, shown, len(entries)) if entries and not violated_status else (NOTHING, "", 0)
+        return Result(UNABLE, f"status {status} {shown[:200]}".strip(), may_be_violation=True)
+    if (
+        violated_status
+        or "".join(body.split()) in ("", "[]", "{}", "null")
+        or (ignores_zero and is_none(body))
+    ):
+        return Result(NOTHING)
+    return Result(FOUND, shown, size)
+
+
+def _shortened(text: str, limit: int = MOST_OUTPUT) -> str:
+    """Return the start and the end of a long text."""
+    if len(text) <= limit:
+        return text
+    return f"{text[: limit // 2 - 5]}\n...\n{text[-(limit // 2) :]}"
 
 
 def _get(check: Check, address: str) -> tuple[int, str]:

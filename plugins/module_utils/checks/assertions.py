@@ -3,7 +3,8 @@
 """Read the assertions that Antithesis's SDKs write to the file in ANTITHESIS_SDK_LOCAL_OUTPUT.
 
 Some SDKs empty that file when they start. So each test command gets a file of its own, and the one of the
-container's own processes is read more often than the container can restart.
+container's own processes is read more often than the container can restart. Programs without an SDK
+append to `$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`, which is a third file, so that no SDK empties it.
 """
 
 from __future__ import annotations
@@ -18,7 +19,8 @@ from typing import Any
 
 from .sighting import ALWAYS, FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, UNREACHED, Sighting
 
-VARIABLE, SHARED = "ANTITHESIS_SDK_LOCAL_OUTPUT", "sdk.jsonl"
+VARIABLE, SHARED = "ANTITHESIS_SDK_LOCAL_OUTPUT", "local.jsonl"
+FOLDER_VARIABLE = "ANTITHESIS_OUTPUT_DIR"
 MARK = '"antithesis_assert"'
 MOST_BYTES = 32 * 2**20
 READABLE = "the output of the SDK can be read"

@@ -13,7 +13,7 @@ import time
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, Callable, Optional
+from typing import Any, Callable, NamedTuple, Optional
 
 from ..linux.files import write_json
 from ..load.final import NOTHING
@@ -35,6 +35,13 @@ PERIOD_S, LOOK_S = 0.1, 0.2
 TURN_S = 1.0
 
 
+class _Success(NamedTuple):
+    """A run of a command that succeeded by itself."""
+
+    began_s: float
+    took_s: float
+
+
 class CommandLoad:
     """`load` is the generator's part of the plan, and `checks` that of its host."""
 
@@ -53,8 +60,9 @@ class CommandLoad:
         self._wait_s, self._is_endless = checks["recovery_wait_s"], load.get("endless", False)
         self._stop_s, self._phase = self._end_s + (ENDING_S if self._is_endless else self._wait_s), "main"
         self._sent_s: list[float] = []
-        self._successes: list[tuple[float, float]] = []
-        """When each command that succeeded by itself began, and how long it took."""
+        self._successes: list[_Success] = []
+        self._has_failed_last = False
+        """Whether the latest command has failed, apart from those that were stopped at the end."""
 
     async def run(self) -> int:
         """Send the load and write its summary; returns the exit status."""
@@ -83,15 +91,28 @@ class CommandLoad:
         self._phase, self._end_s, self._stop_s = "stopped", 0.0, 0.0
 
     async def _rerun(self) -> Optional[dict[str, Any]]:
-        """Return whether the command succeeds after the faults; None if that cannot be told."""
-        if any(began_s >= self._checks["calm_from_s"] for began_s, _took_s in self._successes):
+        """Return whether the command works at the end, with its error if not; None if that cannot be told.
+
+        An earlier success shows nothing, because a system may break down a while after the last fault.
+        """
+        calm = [run for run in self._successes if run.began_s >= self._checks["calm_from_s"]]
+        if any(run.began_s + run.took_s >= self._load["duration_s"] for run in calm):
             return {"error": ""}
-        is_slow = min((took_s for _began_s, took_s in self._successes), default=0.0) > self._wait_s / 3
-        if self._phase == "stopped" or self._is_endless or is_slow:
+        if self._phase == "stopped":
             return None
-        self._stop_s, error = self._clock.now_s() + self._wait_s, ""
+        self._stop_s = self._clock.now_s() + self._wait_s
         if not self._successes:  # a suite of tests may have met a fault in each of its runs
-            return {"error": ""} if (await self._run(RUN, 0)).status == 0 else None
+            return {"error": ""} if not self._is_endless and (await self._run(RUN, 0)).status == 0 else None
+        usual_s = calm[-1].took_s if calm else min(run.took_s for run in self._successes)
+        if not self._is_endless and usual_s <= self._wait_s / 3:
+            return await self._retry()
+        if not self._has_failed_last:
+            return {"error": ""} if calm else None
+        return await self._retry_slow_command()
+
+    async def _retry(self) -> dict[str, Any]:
+        """Run the command until it succeeds, or `recovery_wait` is over."""
+        error = ""
         while self._clock.now_s() < self._stop_s:
             ended = await self._run(RUN, 0, "final", self._wait_s / 2)
             if ended.status == 0:
@@ -99,6 +120,23 @@ class CommandLoad:
             error = error if error and ended.cause == STOPPED else ended.words
             await asyncio.sleep(PERIOD_S)
         return {"error": error}
+
+    async def _retry_slow_command(self) -> Optional[dict[str, Any]]:
+        """Do the same for a command that may need more time than is left. Only its own failures count."""
+        error = ""
+        failed_s = 0.0
+        while (began_s := self._clock.now_s()) < self._stop_s:
+            ended = await self._run(RUN, 0, "final")
+            if ended.status == 0:
+                return {"error": ""}
+            if ended.cause != STOPPED:
+                error = ended.words
+                failed_s = began_s
+            await asyncio.sleep(PERIOD_S)
+        if not error:
+            return None
+        # Unless a late run has failed too, the one that was stopped might have succeeded.
+        return {"error": error, "is_cut_short": failed_s < self._stop_s - self._wait_s / 3}
 
     async def _run_test_commands(self, chosen: list[list[str]]) -> None:
         """Run this node's share of the `chosen` commands. Only `eventually_` cuts drivers short."""
@@ -146,7 +184,10 @@ class CommandLoad:
         timeout_s = min(timeout_s or float("inf"), self._load["operation_timeout_s"])
         ended = await asyncio.to_thread(self._execute, name, variables, timeout_s)
         took_s = self._clock.now_s() - began_s
-        self._successes += [(began_s, took_s)] * (ended.status == 0)
+        if ended.status == 0:
+            self._successes.append(_Success(began_s, took_s))
+        if ended.cause != STOPPED:
+            self._has_failed_last = ended.status != 0
         is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or name != RUN))
         record("ok") if is_ok else record("info", ended.words)
         if phase == "main":

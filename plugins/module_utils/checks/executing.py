@@ -50,13 +50,14 @@ class Ended(NamedTuple):
 class _Kept:
     """The start and the end of a stream, and the number of its lines."""
 
-    def __init__(self) -> None:
+    def __init__(self, limit: int = MOST_OUTPUT) -> None:
+        self._limit = limit
         self._data, self.lines = b"", 0
 
     def add(self, piece: bytes) -> None:
-        self._data, half = self._data + piece, MOST_OUTPUT // 2
+        self._data, half = self._data + piece, self._limit // 2
         self.lines += piece.count(b"\n")
-        if len(self._data) > MOST_OUTPUT:
+        if len(self._data) > self._limit:
             self._data = self._data[: half - 5] + b"\n...\n" + self._data[-half:]
 
     @property
@@ -65,7 +66,12 @@ class _Kept:
 
 
 def execute(
-    system: str, command: Sequence[str], variables: Mapping[str, str], timeout_s: float, stop: Stop = bool
+    system: str,
+    command: Sequence[str],
+    variables: Mapping[str, str],
+    timeout_s: float,
+    stop: Stop = bool,
+    max_output: int = MOST_OUTPUT,
 ) -> Ended:
     """Run a command until it ends, its time is up, or `stop` returns true. What it has started ends too."""
     is_inside, container = bool(spec_of(system)), main_process()
@@ -77,7 +83,7 @@ def execute(
             words = (
                 _inside(command, variables, pid_file) if is_inside else _on_host(system, command, variables)
             )
-            ended = _run(words, pid_file, timeout_s, stop)
+            ended = _run(words, pid_file, timeout_s, stop, max_output)
             if is_inside and not pid_file.exists():
                 ended = ended._replace(status=None, cause=ended.cause or NOT_STARTED)
     except OSError as error:
@@ -103,7 +109,7 @@ def _on_host(system: str, command: Sequence[str], variables: Mapping[str, str]) 
     return ["env", f"--chdir={folder}", "HOME=/root", *map("=".join, variables.items()), *command]
 
 
-def _run(words: Sequence[str], pid_file: Path, timeout_s: float, stop: Stop) -> Ended:
+def _run(words: Sequence[str], pid_file: Path, timeout_s: float, stop: Stop, max_output: int) -> Ended:
     # `timeout` ends the command if this process dies; `nice` takes the agent's priority from it.
     guard = [
         "nice",
@@ -112,7 +118,7 @@ def _run(words: Sequence[str], pid_file: Path, timeout_s: float, stop: Stop) -> 
         "-k1",
         f"{timeout_s + 2 * GRACE_S:.3f}",
     ]
-    output, errors, deadline_s, cause = _Kept(), _Kept(), time.monotonic() + timeout_s, ""
+    output, errors, deadline_s, cause = _Kept(max_output), _Kept(), time.monotonic() + timeout_s, ""
     with (
         subprocess.Popen(
             [*guard, *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,

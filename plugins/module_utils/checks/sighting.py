@@ -16,10 +16,14 @@ MOST_OUTPUT = 2000
 
 
 class Sighting(NamedTuple):
-    """One result of a check; `size` is the number of rows, entries or lines that it has found."""
+    """One result of a check; `size` is the number of rows, values or lines that it has found."""
 
     name: str
     rule: str
     result: str
     output: str = ""
     size: int = 0
+    may_be_violation: bool = False
+    """Of an error: the check's own program or endpoint has reported it, so it may mean a violation."""
+    times: int = 1
+    """Of an error: how many this sighting stands for."""

@@ -27,6 +27,8 @@ HOSTS = Path("/run/testbed-container-hosts")
 CRUN = ("/usr/bin/crun", f"--root={RUNTIME}", "--cgroup-manager=disabled")
 ASSERTIONS, ASSERTIONS_INSIDE = LAYER / "assertions", "/dev/antithesis"
 """The folder for the output of Antithesis's SDKs, on the node and in the container."""
+WITHOUT_SDK = "sdk.jsonl"
+"""The file in that folder to which programs without an SDK append their assertions."""
 
 Spec = dict[str, Any]
 """A service merged with its image; `plugin_utils/images/spec.py` makes it."""

@@ -12,8 +12,8 @@ from pathlib import Path
 
 from ..linux import mounts
 from ..linux.files import write_json
-from . import groups, hosts
-from .installed import ASSERTIONS, ASSERTIONS_INSIDE, CONFIG, COPIES, IMAGES, LAYER, ROOT, Spec
+from . import groups, hosts, voidstar
+from .installed import ASSERTIONS, ASSERTIONS_INSIDE, CONFIG, COPIES, IMAGES, LAYER, ROOT, WITHOUT_SDK, Spec
 from .runtime_config import Accounts, process, runtime_config
 
 MOST_LINKS = 40
@@ -102,10 +102,11 @@ def create(spec: Spec) -> None:
         _create_file(file)
     resolve(spec["working_dir"]).mkdir(parents=True, exist_ok=True)
     binds = [*groups.binds(spec), *_binds_over_tmpfs(spec)]
-    _protect(spec)
-    if spec.get("assertions"):
-        binds.append(_create_assertions(spec["assertions"]))
     accounts, resolver = Accounts(_text("/etc/passwd"), _text("/etc/group")), Path("/etc/resolv.conf")
+    if spec.get("assertions"):
+        voidstar.move_aside(resolve, spec["environment"])
+        binds.append(_create_assertions(spec["assertions"], process(spec, accounts)["user"]))
+    _protect(spec)
     for name, own in spec["commands"].items():
         write_json(LAYER / f"{name}.json", process({**spec, **own}, accounts))
     write_json(
@@ -115,12 +116,18 @@ def create(spec: Spec) -> None:
         run("sync", "--file-system", LAYER)
 
 
-def _create_assertions(name: str) -> groups.Bind:
-    """Create the file for Antithesis's SDKs, in a folder that any user of the container can write to."""
+def _create_assertions(name: str, user: Spec) -> groups.Bind:
+    """Create the files for Antithesis's assertions, which any user of the container can write to.
+
+    The C++ SDK reports only if it can change a file's mode, so they belong to the container's user. The
+    folder is not sticky, or `fs.protected_regular` would then keep all other users out.
+    """
     ASSERTIONS.mkdir()
-    ASSERTIONS.chmod(0o1777)
-    (ASSERTIONS / name).touch()
-    (ASSERTIONS / name).chmod(0o666)
+    ASSERTIONS.chmod(0o777)
+    for file in (ASSERTIONS / name, ASSERTIONS / WITHOUT_SDK):
+        file.touch()
+        file.chmod(0o666)
+        os.chown(file, user["uid"], user["gid"])
     return ASSERTIONS_INSIDE, str(ASSERTIONS), "bind,nosuid,nodev,noexec"
 
 

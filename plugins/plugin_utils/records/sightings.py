@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, BaseModel, FiniteFloat, ValidationError
+from pydantic import AfterValidator, BaseModel, FiniteFloat, PositiveInt, ValidationError
 
 from ...module_utils.checks.sighting import EVENT, FOUND, MOST_OUTPUT, NOTHING, SOMETIMES
 from ..inputs.printable import printable
@@ -36,6 +36,8 @@ class Seen(BaseModel):
     result: Literal["found", "nothing", "unable", "unreached"]
     output: Annotated[str, AfterValidator(_lines)] = ""
     size: int = 0
+    may_be_violation: bool = False
+    times: PositiveInt = 1
     node: Annotated[str, AfterValidator(printable)]
     phase: str = DURING
     t_s: FiniteFloat = 0.0

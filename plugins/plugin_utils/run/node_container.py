@@ -10,7 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.template import trust_as_template
 
-from ...module_utils.checks.assertions import SHARED, VARIABLE
+from ...module_utils.checks.assertions import FOLDER_VARIABLE, SHARED, VARIABLE
 from ...module_utils.oci.installed import ASSERTIONS_INSIDE, Spec
 from ..cluster.image_system import TEMPLATED, read_compose
 from ..cluster.systems import all_systems, read_system
@@ -72,7 +72,11 @@ def with_assertions(spec: Spec, system: str) -> Spec:
     """Return a spec in which Antithesis's SDKs write to the testbed's file, if `system.yml` asks for that."""
     if read_system(system).antithesis is None:
         return spec
-    environment = {**spec["environment"], VARIABLE: f"{ASSERTIONS_INSIDE}/{SHARED}"}
+    environment = {
+        **spec["environment"],
+        VARIABLE: f"{ASSERTIONS_INSIDE}/{SHARED}",
+        FOLDER_VARIABLE: ASSERTIONS_INSIDE,
+    }
     return {**spec, "assertions": SHARED, "environment": environment}
 
 

@@ -8,16 +8,20 @@ import json
 import os
 import socket
 import struct
+import threading
+from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.agent import checking
 from ansible_collections.foundation.testbed.plugins.module_utils.checks import templates
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.asking import (
     of_command,
     of_response,
-    of_rows,
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.assertions import Output, sightings_in
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.executing import Ended
+from ansible_collections.foundation.testbed.plugins.module_utils.checks.sighting import Sighting
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.sql import sql_command
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.traffic import receiver
 from ansible_collections.foundation.testbed.plugins.module_utils.packets.probe import PROTOCOLS, segment
@@ -58,18 +62,62 @@ def test_a_request_has_three_results(status, body, violated_status, result):
     assert of_response(status, body, violated_status)[0] == result
 
 
-def test_a_row_of_null_is_found_but_a_header_is_not():
-    assert [of_rows(Ended(0, "id" + "\n" * lines, lines=lines))[0] for lines in (1, 2)] == [
-        "nothing",
-        "found",
-    ]
+@pytest.mark.parametrize(
+    "answer", ["0", "0.0", "false", "f", "0\n0", '{"retries": []}', '{"retries": 0}', '[{"count": "0"}]']
+)
+def test_a_count_of_zero_does_not_satisfy_sometimes(answer):
+    assert of_response(200, answer, None, ignores_zero=True).result == "nothing"
+    assert of_command(Ended(0, answer), None, ignores_zero=True).result == "nothing"
+    assert of_command(Ended(0, answer), None).result == "found"
+
+
+@pytest.mark.parametrize("answer", ["10", "0.5", "true", "0\n1", "order 0", '{"retries": [7], "lost": 0}'])
+def test_any_other_answer_satisfies_sometimes(answer):
+    assert of_response(200, answer, None, ignores_zero=True).result == "found"
+    assert of_command(Ended(0, answer), None, ignores_zero=True).result == "found"
+
+
+@pytest.mark.parametrize(
+    "wrap",
+    [list, lambda ids: {"unpaid": ids}, lambda ids: [{"queue": "a,b", "orders": [{"id": n} for n in ids]}]],
+)
+def test_a_backlog_shrinks_at_any_depth_of_its_json(wrap):
+    many, few = (json.dumps(wrap(list(range(count)))) for count in (320, 10))
+    assert of_response(200, many, None).size > of_response(200, few, None).size
+    assert of_response(409, many[:-9], 409).size > of_response(409, few, 409).size
+    assert of_command(Ended(0, many, lines=1), None).size > of_command(Ended(0, few, lines=1), None).size
+
+
+@pytest.mark.parametrize(
+    ("ended", "text"),
+    [
+        (Ended(1, "order 7\nis charged twice\n"), "exit status 1: order 7\nis charged twice"),
+        (Ended(0, "order 7", "a warning\n"), "it wrote to standard error: order 7\na warning"),
+    ],
+)
+def test_an_error_keeps_what_the_command_has_printed(ended, text):
+    assert of_command(ended, None) == ("unable", text, 0, True)
+
+
+def test_a_command_that_did_not_end_by_itself_has_reported_nothing():
+    assert not of_command(Ended(None, cause="it took more than 5 s"), None).may_be_violation
+
+
+def test_every_error_during_the_load_is_counted(monkeypatch):
+    over, written = threading.Event(), []
+    answers = iter(["nothing", *["unable"] * 5, "nothing", "found"])
+    monkeypatch.setattr(checking, "MAX_TIMED_ERRORS", 2)
+    monkeypatch.setattr(checking, "ask", lambda *_: Sighting("c", "always", next(answers)))
+    ledger = SimpleNamespace(path=Path(__file__), write=lambda _event, **fields: written.append(fields))
+    checking._keep_asking({"every_s": 0}, {"system": "", "variables": {}}, checking.Notes(ledger), over)
+    assert [entry["times"] for entry in written if entry["result"] == "unable"] == [1, 1, 3]
 
 
 def test_a_query_logs_in_as_the_image_was_set_up_and_keeps_the_password_out_of_its_arguments():
     words, variables = sql_command(
         "psql", {"sql": "q"}, {"POSTGRES_USER": "u", "POSTGRES_PASSWORD": "secret"}
     )
-    assert variables == {"PGUSER": "u", "PGDATABASE": "u", "PGPASSWORD": "secret"}
+    assert variables.items() >= {"PGUSER": "u", "PGDATABASE": "u", "PGPASSWORD": "secret"}.items()
     assert "secret" not in " ".join(words)
     words, variables = sql_command("mysql", {"sql": "q"}, {"MYSQL_USER": "u", "MYSQL_PASSWORD": "secret"})
     assert "--user=u" in words and variables == {"MYSQL_PWD": "secret"}
