@@ -63,6 +63,8 @@ def _protect(spec: Spec) -> None:
     protected: list[Path] = []
     for volume in spec["volumes"]:
         path = resolve(volume["target"])
+        if path.name == voidstar.NAME and not path.exists():  # it was moved aside
+            continue
         if volume["read_only"] or spec.get("read_only") or any(map(path.is_relative_to, protected)):
             mounts.bind(str(path), str(path))
             mounts.remount(str(path), volume["read_only"])
