@@ -61,6 +61,7 @@ class CommandLoad:
         self._stop_s, self._phase = self._end_s + (ENDING_S if self._is_endless else self._wait_s), "main"
         self._sent_s: list[float] = []
         self._successes: list[_Success] = []
+        self._was_stopped = False
         self._has_failed_last = False
         """Whether the latest command has failed, apart from those that were stopped at the end."""
 
@@ -71,7 +72,7 @@ class CommandLoad:
         loop.add_signal_handler(signal.SIGTERM, self._abandon)
         await self._clock.until(0)
         watching = asyncio.ensure_future(self._watch())
-        own = {}
+        own: dict[str, Any] = {}
         if self._load["command"]:
             await self._side_by_side([RUN], self._end_s)
             own["rerun"] = await self._rerun()
@@ -83,6 +84,7 @@ class CommandLoad:
         self._recorder.close()
         name, tally, written = self._load["generator"], self._tally, self._recorder.written
         report = summary(name, tally.sent, tally, time.process_time(), NOTHING, finished, written)
+        own["was_stopped"] = self._was_stopped
         write_json(self._folder / f"load.{name}.json", {**report, **own, "sent_s": self._sent_s})
         self._progress()
         return int(not finished)
@@ -186,7 +188,9 @@ class CommandLoad:
         took_s = self._clock.now_s() - began_s
         if ended.status == 0:
             self._successes.append(_Success(began_s, took_s))
-        if ended.cause != STOPPED:
+        if ended.cause == STOPPED:
+            self._was_stopped = True
+        else:
             self._has_failed_last = ended.status != 0
         is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or name != RUN))
         record("ok") if is_ok else record("info", ended.words)

@@ -21,6 +21,7 @@ from pydantic import (
 )
 
 from ...module_utils.record_format import FORMAT, require_known_format
+from ...module_utils.words import counted
 from .anomaly_kinds import UNNAMED, gravest_first, rank
 from .detection import Detection
 from .judgement import Judgement
@@ -167,10 +168,16 @@ class NamedCheck(Part):
     node: str = ""
     at_s: float | None = None
     output: str = ""
+    errors: int = 0
+    """How often it could not ask, during the load and after it."""
+    error_texts: list[str] = []
+    """One text for each of the first few kinds of error."""
 
     @property
     def result(self) -> str:
-        """The result in a word or two."""
+        """The result in a few words."""
+        if self.verdict == "pass" and self.rule != "sometimes" and self.is_seen and self.errors:
+            return f"held, but {counted(self.errors, 'error')}"
         seen = "seen" if self.rule == "sometimes" else "held"
         return {"fail": "violated", "unknown": "undecided"}.get(
             self.verdict, seen if self.is_seen else "not seen"

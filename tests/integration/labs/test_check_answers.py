@@ -100,7 +100,15 @@ def test_a_correct_system_passes_and_shows_the_errors_that_its_fault_explains(pr
     unseen = {name for name, check in checks.items() if not check["is_seen"]}
     assert unseen == {"a count of 0", "no retries", "false"}
     assert checks.keys() >= HEARD
-    # J assert checks["pg"]["errors"] and "Failed to connect" in checks["up"]["error"] and "error" in output
+    assert checks["pg"]["errors"] > 0
+    assert 'The check "up" ended in' in output and "exit status 7: curl" in output
+
+
+def test_a_script_that_prints_a_violation_and_exits_with_1_has_not_held(project):
+    script = "if curl -s server/twice | grep -q true; then echo order 7 is charged twice; exit 1; fi"
+    output, _results, checks = run(project, 11, "passing", conditions=(), always={"once": script})
+    assert checks["once"]["error_texts"] == ["exit status 1: order 7 is charged twice"]
+    assert "no fault explains" in " ".join(output.split())
 
 
 def test_a_broken_system_fails_each_assertion_and_its_load_at_the_end(project):

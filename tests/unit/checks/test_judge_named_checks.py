@@ -54,11 +54,12 @@ def judged(rule, *results, machine=IDLE, plan=None):
 @pytest.mark.parametrize(
     ("rule", "results", "expected"),
     [
-        ("always", ["unable", "nothing"], "held"),
+        ("always", ["unable", "nothing"], "held, but 1 error"),
+        ("always", ["nothing", "nothing"], "held"),
         ("always", [1, "nothing"], "violated"),
         ("always", ["nothing", "unable"], "undecided"),
         ("always", ["nothing"], "undecided"),
-        ("eventually", [None, 5, "unable", "nothing"], "held"),
+        ("eventually", [None, 5, "unable", "nothing"], "held, but 1 error"),
         ("eventually", [None, 9, 5, 5, 5], "violated"),
         ("eventually", [None, 9, 7, 5, 3], "undecided"),
         ("eventually", [None, 5, 5], "undecided"),
@@ -86,6 +87,36 @@ def test_a_check_fails_just_if_it_found_something_and_passes_only_with_a_last_an
         assert judged("always", *results, plan=plan).verdict == expected
 
     holds()
+
+
+def with_errors(*errors, rule="always"):
+    """Judge a check with errors during the load, which has an answer at the end."""
+    plan = plan_for(application(**{rule: {"c": "x"}}))
+    same = {"name": "c", "rule": rule, "node": "observer1"}
+    sightings = [Seen(**same, result="unable", **error) for error in errors]
+    sightings.append(Seen(**same, result="nothing", phase="after", t_s=999))
+    return by_rule(named_checks, plan, sightings=sightings)
+
+
+@pytest.mark.parametrize(
+    ("t_s", "may_be_violation", "verdict"),
+    [(5, True, "pass"), (30, True, "pass"), (2, True, "unknown"), (45, True, "unknown"), (2, False, "pass")],
+)
+def test_only_a_fault_and_its_recovery_explain_an_error_that_may_be_a_violation(
+    t_s, may_be_violation, verdict
+):
+    (check,) = with_errors({"t_s": t_s, "may_be_violation": may_be_violation}).parts(NamedCheck)
+    assert (check.verdict, check.errors) == (verdict, 1)
+
+
+def test_an_error_of_a_sometimes_check_is_only_shown():
+    assert with_errors({"t_s": 2, "may_be_violation": True}, rule="sometimes").has_passed
+
+
+def test_a_rare_error_is_shown_before_the_common_ones():
+    refused = [{"output": f"refused after {number} ms", "times": 2} for number in range(9)]
+    notes = [note.summary for note in with_errors(*refused, {"output": "order 7\nis charged twice"}).judged]
+    assert 'The check "c" ended in 19 errors: order 7 / is charged twice | refused after 0 ms' in notes
 
 
 def test_missing_or_damaged_records_of_checks_are_problems(tmp_path):
@@ -120,7 +151,13 @@ def test_a_command_must_run_and_send_something_during_each_fault(sent_s, ended_s
 
 
 @pytest.mark.parametrize(
-    ("rerun", "expected"), [({"error": ""}, []), ({"error": "502"}, ["fail"]), (None, ["pass"])]
+    ("rerun", "expected"),
+    [
+        ({"error": ""}, []),
+        ({"error": "502"}, ["fail"]),
+        ({"error": "502", "is_cut_short": True}, ["unknown"]),
+        (None, ["pass"]),
+    ],
 )
 def test_a_command_must_work_again_after_the_faults(rerun, expected):
     results = judge_rerun(

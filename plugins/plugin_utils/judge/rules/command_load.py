@@ -10,7 +10,6 @@ from pydantic import BaseModel
 
 from ....module_utils.agent.comeback import LONGEST_WAIT_S
 from ....module_utils.checks.command_load import LOOK_S
-from ....module_utils.checks.executing import STOPPED
 from ....module_utils.load.schedule import NS
 from ....module_utils.words import duration
 from ...inputs.printable import printable
@@ -34,11 +33,15 @@ HELD_UP_S = 5.0
 
 class _Rerun(BaseModel):
     error: str
+    is_cut_short: bool = False
+    """Whether the last try of a slow command was stopped, and so might have succeeded."""
 
 
 class _Report(BaseModel):
     sent_s: list[float] = []
     rerun: _Rerun | None = None
+    was_stopped: bool = False
+    """Whether a run of the command was stopped at the end."""
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
@@ -54,10 +57,12 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 
 def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[str]:
     """Yield why the commands did not test the system; raises ValueError for a damaged record."""
-    sent_s = [at_s for own in records.load for at_s in _Report.model_validate(own).sent_s]
+    reports = [_Report.model_validate(own) for own in records.load]
+    sent_s = [at_s for report in reports for at_s in report.sent_s]
     main = [each for each in records.operations if each.phase == "main"]
     if main and not any(each.answered for each in main):
-        hint = " Raise recovery_wait, or give the load `endless: true`." * (STOPPED in str(main[0].error))
+        was_stopped = any(report.was_stopped for report in reports)
+        hint = " Raise recovery_wait, or give the load `endless: true`." if was_stopped else ""
         yield f"Of the runs of the load, none succeeded; the first: {printable(main[0].error)}.{hint}"
     if not sent_s:
         yield f"Too little load: its command sent nothing to {plan.scenario.system} over IPv4."
@@ -71,15 +76,21 @@ def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFau
 
 
 def judge_rerun(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[Judgement]:
-    """Yield a judgement unless the load's command has succeeded after the faults."""
+    """Yield a judgement unless the load's command works at the end."""
     reruns = [_Report.model_validate(own).rerun for own in records.load if "rerun" in own]
-    if error := next((rerun.error for rerun in reruns if rerun and rerun.error), ""):
+    failed = [rerun for rerun in reruns if rerun and rerun.error]
+    if error := next((rerun.error for rerun in failed if not rerun.is_cut_short), ""):
         waited = duration(min(plan.recovery_wait_s, LONGEST_WAIT_S))
         summary = f"The load's command still failed {waited} after the end ({printable(error, 200)})."
         yield not_recovered(LOAD_FAILS, summary, plan.members, plan)
+    elif failed:
+        yield undecided(
+            f"The load's command failed after the end ({printable(failed[0].error, 200)}), "
+            "and its last try needed more time. Raise recovery_wait."
+        )
     elif None in reruns and plan.load[0].endless:
         yield unchecked("The load is endless, so only a check can tell whether its requests have succeeded.")
     elif faults and None in reruns and any(one.answered for one in records.operations):
         yield unchecked(
-            "The load's command was not tried after the faults: it needs over a third of recovery_wait."
+            "The load's command did not finish after the faults: it needs over a third of recovery_wait."
         )

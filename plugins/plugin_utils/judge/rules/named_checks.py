@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE
-from ....module_utils.words import duration, listed
+from ....module_utils.words import counted, duration, listed
 from ...records.judgement import (
     CHECK,
     NO_ANSWER,
@@ -25,6 +26,9 @@ from ..evidence import RunEvidence
 ONLY_CRASHES = "Only crashes and recovery were judged: system.yml has no check under always or eventually."
 # A system is still catching up if a check found less within this last share of its time.
 LAST_SHARE = 1 / 3
+# A fault may explain an error so many seconds before its start, because clocks and observations differ.
+EARLY_S = 1.0
+MAX_ERROR_TEXTS = 5
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
@@ -38,14 +42,15 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     for seen in sorted(sightings, key=lambda seen: seen.t_s):
         if seen.phase != BEFORE or (seen.name, seen.rule) not in planned:
             by_check.setdefault((seen.name, seen.rule), []).append(seen)
-    judgements = [_judge_check(*key, planned.get(key), own, plan) for key, own in by_check.items()]
+    judgements = [_judge_check(*key, planned.get(key), own, evidence) for key, own in by_check.items()]
     yield from judgements
+    yield from _error_notes([judgement.part for judgement in judgements])
     if evidence.is_whole:
         yield from check_notes(plan, [judgement.part for judgement in judgements], sightings)
 
 
 def _judge_check(
-    name: str, rule: str, planned: PlannedCheck | None, own: list[Seen], plan: Plan
+    name: str, rule: str, planned: PlannedCheck | None, own: list[Seen], evidence: RunEvidence
 ) -> Judgement:
     last = {seen.node: seen for seen in own if seen.phase == AFTER}
     decisive = list(last.values()) if rule == EVENTUALLY else own
@@ -57,6 +62,9 @@ def _judge_check(
         check.node = found.node
         check.at_s = found.t_s
         check.output = found.output
+    errors = [seen for seen in own if seen.result == UNABLE] if planned else []
+    check.errors = sum(error.times for error in errors)
+    check.error_texts = _error_texts(errors)
     start = f'The check "{name}"'
     if rule == SOMETIMES:
         judgement = Judgement(verdict="pass")
@@ -67,12 +75,17 @@ def _judge_check(
     elif unable and planned:  # it had an answer before the load
         judgement = Judgement(
             verdict="fail", summary=f"{start} could not ask on {unable.node}: {unable.start}",
-            kinds=[NO_ANSWER], symptom=Symptom.UNANSWERED, nodes=plan.members, at_s=unable.t_s,
+            kinds=[NO_ANSWER], symptom=Symptom.UNANSWERED, nodes=evidence.plan.members, at_s=unable.t_s,
         )  # fmt: skip
     elif unable:
         judgement = undecided(f"{start} could not ask on {unable.node}: {unable.start}")
     elif planned and any(node not in last or last[node].result != NOTHING for node in planned.nodes):
         judgement = undecided(f"{start} was not asked after the recovery.", Doubt.HANG)
+    elif rule == ALWAYS and (error := _unexplained(errors, evidence)):
+        judgement = undecided(
+            f"{start} ended in an error on {error.node} at {error.t_s:.1f} s that no fault explains "
+            f"({error.start}). If that is a violation, set `violated_status`."
+        )
     else:
         judgement = Judgement(verdict="pass")
     if judgement.verdict != "pass":
@@ -80,6 +93,44 @@ def _judge_check(
     elif not is_seen:
         judgement.doubt = Doubt.NOT_CHECKED
     return judgement.model_copy(update={"title": f"{rule}: {name}", "subject": name, "part": check})
+
+
+def _unexplained(errors: Sequence[Seen], evidence: RunEvidence) -> Seen | None:
+    """Return the first error of the load's time that may be a violation, and that no fault explains.
+
+    A check may depend on any node, so every fault explains errors until the system has had time to recover.
+    """
+    plan = evidence.plan
+    windows = []
+    for fault in evidence.faults:
+        planned = plan.fault(fault.id)
+        from_s, to_s = fault.window(planned)
+        windows.append(
+            (min(from_s, planned.start_s) - EARLY_S, max(to_s, planned.end_s) + plan.recovery_wait_s)
+        )
+    for error in errors:
+        is_explained = any(from_s <= error.t_s <= to_s for from_s, to_s in windows)
+        if error.phase == DURING and error.may_be_violation and not is_explained:
+            return error
+    return None
+
+
+def _error_texts(errors: Sequence[Seen]) -> list[str]:
+    """Return one text of each kind, the rarest first: a violation may hide among many refused connections."""
+    kinds: dict[str, list[Seen]] = {}
+    for error in errors:
+        kinds.setdefault(re.sub(r"\d+", "0", error.output), []).append(error)
+    rarest = sorted(kinds.values(), key=lambda kind: (not kind[0].may_be_violation, len(kind)))
+    return [kind[0].start for kind in rarest[:MAX_ERROR_TEXTS]]
+
+
+def _error_notes(checks: Sequence[NamedCheck]) -> Iterator[Judgement]:
+    """Yield the number and the texts of the errors of each check."""
+    for check in checks:
+        if check.errors:
+            texts = " | ".join(check.error_texts)
+            summary = f'The check "{check.name}" ended in {counted(check.errors, "error")}: {texts}'
+            yield note(summary, Doubt.NOT_CHECKED).model_copy(update={"subject": check.name})
 
 
 def _violated(summary: str, found: Seen) -> Judgement:

@@ -18,6 +18,7 @@ with STARTS.open("a", encoding="ascii") as starts:
 RESTARTS = STARTS.stat().st_size - 1
 BEGAN_S = time.monotonic()
 backlog = []
+orders = []
 
 
 def report(file, message, holds):
@@ -35,6 +36,8 @@ def order(bug):
         os.fchmod(file.fileno(), 0o644)
         if bug != "buffered":
             report(file, "a user other than root is heard", bug != "broken")
+    if bug == "passing":
+        orders.append(bug)
     if bug == "backlog":
         backlog[:] = range(320)
     return 500 if bug == "broken" and RESTARTS and time.monotonic() > BEGAN_S + 2 else 200
@@ -46,6 +49,8 @@ class Handler(BaseHTTPRequestHandler):
         if self.path == "/unpaid":
             del backlog[:25]
             body = {"unpaid": backlog} if backlog else {}
+        elif self.path == "/twice":
+            body = {"twice": 10 < len(orders) < 45}
         elif self.path == "/retries":
             body = {"retries": []}
         elif self.path != "/restarts":
