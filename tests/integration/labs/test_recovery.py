@@ -15,6 +15,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "2s", "for": "1.5s"}
 RUN, SEARCH = ["run"], ["search", "--budget=60s", "--labs=1"]
 EVENTUAL = {"promise": "eventual", "final_read_timeout": "10s"}
+WRITES_EVERYWHERE = {"clients": [{"to": "leader"}, {"to": "each", "mix": {"add": 1}}]}
 
 
 @pytest.fixture(scope="module")
@@ -37,6 +38,22 @@ def output_of(folder, command, options, status, **workload):
 
 def test_a_correct_store_passes_with_all_its_nodes_checked(folder):
     assert "not checked" not in output_of(folder, RUN, {}, 0)
+
+
+def test_a_correct_store_whose_replicas_forward_writes_passes(folder):
+    assert "not checked" not in output_of(folder, RUN, {"defects": "forwards"}, 0, **WRITES_EVERYWHERE)
+
+
+@pytest.mark.parametrize(
+    ("defects", "workload", "reason"),
+    [
+        ("skips", {}, "tally on n3 still differed from the other nodes"),
+        ("locks", {}, "tally still took no writes"),
+        ("forwards,stops_forwarding", WRITES_EVERYWHERE, "tally on n3 still took no writes"),
+    ],
+)
+def test_a_defect_that_a_new_key_does_not_show_fails_the_run(folder, defects, workload, reason):
+    assert reason in output_of(folder, RUN, {"defects": defects}, 10, **workload)
 
 
 def test_a_correct_queue_gets_time_to_deliver(folder):

@@ -289,6 +289,49 @@ def test_a_system_that_does_not_recover_fails_unless_the_machine_is_starved(run,
     assert judged().verdict == "unknown"
 
 
+COMPARED = {"keys": 89, "open": 0, "differing": {}, "silent": {}}
+REWRITTEN = {"keys": 89, "open": 0, "through": ["n1", "n3"], "refusing": {}, "unchecked": []}
+SOME_KEYS = {"keys": 29, "example": "r0-1\x1b", "error": "503\x1b"}
+
+
+@pytest.mark.parametrize(
+    ("report", "kind", "nodes"),
+    [
+        ({"comparison": COMPARED | {"open": 29, "differing": {"n2": SOME_KEYS}}}, "replica differs", ["n2"]),
+        ({"comparison": COMPARED | {"open": 29, "silent": {"n2": SOME_KEYS}}}, "no reads", ["n2"]),
+        ({"rewrite": REWRITTEN | {"open": 29, "locked": SOME_KEYS}}, "locked keys", ["n1", "n3"]),
+        ({"rewrite": REWRITTEN | {"refusing": {"n2": "503\x1b"}}}, "refuses writes", ["n2"]),
+    ],
+)
+def test_old_keys_that_do_not_recover_fail_and_name_their_nodes(run, report, kind, nodes):
+    records, judged = run
+    probed(records)
+    records.load[0]["recovery"] |= report
+    (failure,) = (one for one in judged().judgements if one.verdict != "pass")
+    assert (failure.verdict, failure.kinds, failure.nodes) == ("fail", [kind], nodes)
+    assert failure.summary.isprintable()
+    records.cpu = readings(records.plan.hosts, *STARVED)
+    assert judged().verdict == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("report", "note"),
+    [
+        ({"comparison": COMPARED | {"open": 7}}, "7 of 89 keys of the load were not compared"),
+        ({"rewrite": REWRITTEN | {"open": 7}}, "7 of 89 keys of the load were not written again"),
+        ({"rewrite": REWRITTEN | {"unchecked": ["n2"]}}, "Writes through n2 were not checked"),
+        ({"skipped": "unsupported"}, "The load's keys were not compared or written again"),
+        ({"comparison": COMPARED, "skipped": "unsupported"}, "The load's keys were not written again"),
+    ],
+)
+def test_a_pass_says_what_was_not_checked_with_the_old_keys(run, report, note):
+    records, judged = run
+    probed(records)
+    records.load[0]["recovery"] |= report
+    results = judged()
+    assert results.verdict == "pass" and note in results.notes[0]
+
+
 def test_a_pass_names_the_nodes_whose_recovery_was_not_checked(run):
     records, judged = run
     probed(records, n2="unread", n3="not compared")

@@ -42,6 +42,8 @@ DAMAGE = {
     "unhealthy",
     "no reads",
     "stuck replica",
+    "replica differs",
+    "refuses writes",
     "needs step",
 }
 UNITS = {"units": [UNIT]}
@@ -67,6 +69,8 @@ FAULTS = [
 ]
 EVENTS = [*SIGNALS, "status 1", "panic"]
 STATES = ["stays down", "unhealthy", "no reads", "stuck replica", "needs step", "no writes", "unread key"]
+STATES += ["replica differs", "refuses writes", "locked keys"]
+REWRITTEN = {"keys": 2, "open": 0, "through": NODES, "refusing": {}, "unchecked": []}
 
 
 class Passed(NamedTuple):
@@ -109,6 +113,13 @@ class Run:
             self.records.ledger.append(step | fields)
         elif defect == "no writes":
             self.probes["write"] = {"accepted": False}
+        elif defect == "replica differs":
+            differing = {node: {"keys": 1, "example": "k"}}
+            self.probes["comparison"] = {"keys": 2, "open": 1, "differing": differing, "silent": {}}
+        elif defect == "refuses writes":
+            self.probes["rewrite"] = REWRITTEN | {"refusing": {node: "503"}}
+        elif defect == "locked keys":
+            self.probes["rewrite"] = REWRITTEN | {"open": 1, "locked": {"keys": 1, "example": "k"}}
         elif defect == "unread key":
             self.report["final_read"] = {"keys": 2, "read": 1, "unread": ["k"]}
         else:
