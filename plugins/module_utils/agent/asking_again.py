@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import ctypes
 import math
 import os
@@ -12,10 +13,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ..checks.command_load import CommandLoad, SavedCommands
 from ..load.main import resume_run
 from ..load.saved_state import read_state
+from .checking import Notes
 from .helpers import fork
-from .recover import read_program
+from .recover import ledger_of, read_program
 from .system import client_module, warm_up
 from .unit import SLACK_S, plan_end_s
 
@@ -39,9 +42,13 @@ def resume_load(folder: Path, generator: str) -> None:
     state = _open_state(folder, wanted)
     if state is None:
         return
-    for group in wanted["clients"]:
-        warm_up(wanted["system"], group["endpoints"], group.get("options"))
-    if resume_run(wanted, state, str(folder), client_module(wanted["system"])) != 0:
+    if "command" in wanted:
+        status = _resume_commands(folder, program, wanted, state)
+    else:
+        for group in wanted["clients"]:
+            warm_up(wanted["system"], group["endpoints"], group.get("options"))
+        status = resume_run(wanted, state, str(folder), client_module(wanted["system"]))
+    if status != 0:
         raise RuntimeError(f"generator {generator} was stopped while it asked again")
 
 
@@ -66,9 +73,18 @@ def resume_loads(folder: Path) -> list[str]:
 
 
 def _open_state(folder: Path, wanted: dict[str, Any]) -> Any:
-    if "locustfile" in wanted or "command" in wanted:  # nothing follows its load
+    if "locustfile" in wanted:  # nothing follows its load
         return None
     return read_state(folder, wanted["generator"])
+
+
+def _resume_commands(
+    folder: Path, program: dict[str, Any], wanted: dict[str, Any], saved: SavedCommands
+) -> int:
+    ledger = ledger_of(folder, program)
+    written = saved.summary["history"]
+    load = CommandLoad(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add, written)
+    return asyncio.run(load.run_again(saved))
 
 
 def _be_generator(folder: Path, generator: str, limit_s: float) -> int:

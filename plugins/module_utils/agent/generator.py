@@ -36,4 +36,5 @@ def generate(folder: str, generator: str) -> int:
 def _run_commands(folder: Path, wanted: dict[str, Any]) -> int:
     program = await_program(folder, "load", wanted["generator"])
     ledger = ledger_of(folder, program)
-    return asyncio.run(CommandLoad(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add).run())
+    load = CommandLoad(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add)
+    return asyncio.run(load.run(resumable="episode" in program))

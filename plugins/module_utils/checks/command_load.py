@@ -18,6 +18,7 @@ from typing import Any, Callable, NamedTuple, Optional
 from ..linux.files import write_json
 from ..load.final import NOTHING
 from ..load.recorder import Recorder, Tally, summary
+from ..load.saved_state import discard_state, save_state
 from ..load.schedule import NS
 from ..run_clock import RunClock
 from . import templates
@@ -42,8 +43,19 @@ class _Success(NamedTuple):
     took_s: float
 
 
+class SavedCommands(NamedTuple):
+    """What a generator needs to repeat its final try in another process."""
+
+    successes: list[_Success]
+    next_number: int
+    summary: dict[str, Any]
+
+
 class CommandLoad:
-    """`load` is the generator's part of the plan, and `checks` that of its host."""
+    """`load` is the generator's part of the plan, and `checks` that of its host.
+
+    To `run_again`, it needs the size and checksum of the history that was `written` so far.
+    """
 
     def __init__(
         self,
@@ -52,9 +64,10 @@ class CommandLoad:
         clock: RunClock,
         folder: Path,
         note: Callable[[Iterable[Sighting]], None],
+        written: Optional[dict[str, int]] = None,
     ):
         self._load, self._checks, self._clock, self._folder, self._note = load, checks, clock, folder, note
-        self._recorder = Recorder(str(folder), load["generator"], clock.start_wall_ns, ())
+        self._recorder = Recorder(str(folder), load["generator"], clock.start_wall_ns, (), written)
         self._tally, self._numbers, self._dice = Tally(), itertools.count(), random.Random(load["seed"])
         self._users, self._end_s = int(load["levels"][0][1]) // load["generators"], load["duration_s"]
         self._wait_s, self._is_endless = checks["recovery_wait_s"], load.get("endless", False)
@@ -65,8 +78,8 @@ class CommandLoad:
         self._has_failed_last = False
         """Whether the latest command has failed, apart from those that were stopped at the end."""
 
-    async def run(self) -> int:
-        """Send the load and write its summary; returns the exit status."""
+    async def run(self, resumable: bool = False) -> int:
+        """Send the load and write its summary; returns the exit status. A `resumable` one saves its state."""
         loop = asyncio.get_running_loop()
         loop.set_default_executor(ThreadPoolExecutor(self._users + 1))
         loop.add_signal_handler(signal.SIGTERM, self._abandon)
@@ -85,9 +98,37 @@ class CommandLoad:
         name, tally, written = self._load["generator"], self._tally, self._recorder.written
         report = summary(name, tally.sent, tally, time.process_time(), NOTHING, finished, written)
         own["was_stopped"] = self._was_stopped
-        write_json(self._folder / f"load.{name}.json", {**report, **own, "sent_s": self._sent_s})
+        self._write_summary({**report, **own, "sent_s": self._sent_s}, resumable)
         self._progress()
         return int(not finished)
+
+    async def run_again(self, saved: SavedCommands) -> int:
+        """Repeat a final try that failed, for the full `recovery_wait`; returns the exit status."""
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, self._abandon)
+        discard_state(self._folder, self._load["generator"])
+        self._successes = saved.successes
+        self._numbers = itertools.count(saved.next_number)
+        self._has_failed_last = True
+        # A slow command that has only been stopped since its failures has not shown that it works.
+        rerun = await self._rerun() or {**saved.summary["rerun"], "is_cut_short": True}
+        self._recorder.close()
+        finished = self._phase != "stopped"
+        changes = {
+            "rerun": rerun,
+            "finished": finished,
+            "history": self._recorder.written,
+            "asked_again": True,
+        }
+        self._write_summary({**saved.summary, **changes}, resumable=True)
+        return int(not finished)
+
+    def _write_summary(self, report: dict[str, Any], resumable: bool) -> None:
+        name = self._load["generator"]
+        write_json(self._folder / f"load.{name}.json", report)
+        if resumable and report["finished"]:
+            still_fails = bool(report.get("rerun") and report["rerun"]["error"])
+            saved = SavedCommands(self._successes, next(self._numbers), report)
+            save_state(self._folder, name, saved if still_fails else None)
 
     def _abandon(self) -> None:
         self._phase, self._end_s, self._stop_s = "stopped", 0.0, 0.0
