@@ -16,10 +16,15 @@ from pathlib import Path
 from typing import Optional
 
 POKEUSER, DETACH, SYSCALL, SEIZE, INTERRUPT, GET_SYSCALL_INFO = 6, 17, 24, 0x4206, 0x4207, 0x420E
+GET_SIGINFO = 0x4202
 # TRACESYSGOOD, TRACEFORK, TRACEVFORK, TRACECLONE and TRACEEXEC. Without EXITKILL, tracees outlive the tracer.
 OPTIONS = 0x1F
 AT_CALL, EVENT_STOP, ALL_THREADS = signal.SIGTRAP | 0x80, 128, 0x40000000
 RAX, RDI, ORIG_RAX, ENTRY, X86_64 = 80, 112, 120, 1, 0xC000003E
+RIP = 128
+# The signals that the processor raises at a faulty instruction, and the code of a trap by `int3`.
+FAULTS = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE, signal.SIGTRAP)
+SI_KERNEL = 0x80
 CLOSE, TIMER_CREATE, TIMER_SETTIME, CAP_SYS_PTRACE = 3, 222, 223, 19
 YAMA = Path("/proc/sys/kernel/yama/ptrace_scope")
 
@@ -100,6 +105,31 @@ def resume(thread: int, signal_number: int = 0) -> None:
 def detach(thread: int) -> None:
     """Stop tracing a thread."""
     _ptrace(DETACH, thread, 0, 0)
+
+
+def is_fatal_fault(thread: int, status: int) -> bool:
+    """Whether a thread has stopped at a faulty instruction, and has no handler for its signal."""
+    number = os.WSTOPSIG(status)
+    if not os.WIFSTOPPED(status) or status >> 16 or number not in FAULTS:
+        return False
+    info = ctypes.create_string_buffer(128)
+    _ptrace(GET_SIGINFO, thread, 0, ctypes.addressof(info))
+    (code,) = struct.unpack_from("8xi", info)  # positive if the kernel has raised it
+    is_fault = code == SI_KERNEL if number == signal.SIGTRAP else code > 0
+    return is_fault and not int(_status_field(thread, "SigCgt"), 16) & 1 << (number - 1)
+
+
+def repeat_fault(thread: int, status: int) -> None:
+    """Let a thread run its faulty instruction again, untraced, so that its process dies.
+
+    Passing the signal on is not enough: the kernel drops it if the process is traced and the first of a
+    container, and the thread then faults for ever.
+    """
+    number = os.WSTOPSIG(status)
+    if number == signal.SIGTRAP and _ptrace(GET_SYSCALL_INFO, thread, _INFO.size, _INFO_ADDRESS) > 0:
+        (address,) = struct.unpack_from("8xQ", _info)
+        _ptrace(POKEUSER, thread, RIP, address - 1)  # it has stopped after the one byte of `int3`
+    _ptrace(DETACH, thread, 0, number)
 
 
 def replace_call(thread: int) -> None:

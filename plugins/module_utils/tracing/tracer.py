@@ -31,6 +31,8 @@ TICK_S, REPORT_EVERY_S = 0.004, 0.2
 WATCHDOG_S, KILLING_S = 2.0, 20.0
 # Seconds for all threads of a paused process to stop.
 PAUSING_S = 0.1
+# The most seconds to wait for a crashed thread to end; it may be writing a core dump.
+DYING_S = 0.5
 
 
 def start(program: dict[str, Any], report: Path, for_s: float) -> int:
@@ -72,8 +74,12 @@ class Tracer:
         self._tick()
         while not self._has_acted and self._ticked_s < self._end_s:
             events = ptrace.wait()
+            crashes = [event for event in events if ptrace.is_fatal_fault(*event)]
+            if crashes:  # first, or a kill at the point would hide them
+                self._let_crash(crashes)
             for thread, status in events:  # even after the action, or a thread would lose its signal
-                self._handle(thread, status)
+                if (thread, status) not in crashes:
+                    self._handle(thread, status)
             if not events or time.monotonic() > self._ticked_s + TICK_S:
                 self._tick()
         self._report(ended=True)
@@ -104,6 +110,17 @@ class Tracer:
             elif processes.lives(process):
                 cause = "has another tracer" if ptrace.tracer_of(pid) else "is protected from tracing"
                 raise RuntimeError(f"{process.name} ({pid}) {cause}")
+
+    def _let_crash(self, crashes: list[tuple[int, int]]) -> None:
+        """Let threads die of their faults, and wait until one has."""
+        self._watchdog.set(WATCHDOG_S)
+        for thread, status in crashes:
+            ptrace.repeat_fault(thread, status)
+        deadline = time.monotonic() + DYING_S
+        while all(processes.read_process(thread) for thread, _status in crashes):
+            if time.monotonic() > deadline:
+                return
+            time.sleep(0.001)
 
     def _handle(self, thread: int, status: int) -> None:
         stop, event = status >> 8 & 0xFF, status >> 16
