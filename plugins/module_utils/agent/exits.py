@@ -3,7 +3,7 @@
 """Record in the ledger how this node's servers exited during a run, and what the OOM killer did.
 
 The agent leaves marks while it runs. They tie each boot's monotonic clock to the run's, and hold the kernel's
-counters, which a boot resets.
+counters, which a boot resets. They also list the journal's files, by which `run_journal.py` finds gaps.
 """
 
 from __future__ import annotations
@@ -11,17 +11,18 @@ from __future__ import annotations
 import contextlib
 import subprocess
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from pathlib import Path
-from typing import Any
+from typing import Any, Optional
 
-from ..linux import memory_kills, service_units, unit_exits
+from ..linux import journal, main_exits, memory_kills, service_units, unit_exits
 from ..linux.files import Lines
 from ..run_clock import RunClock
 from .ledger import Ledger
 
 MARKS = "marks.jsonl"
+MAIN_EXITS = "main_exits.jsonl"
 BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
 # The most exits in the ledger, which a crash loop would fill. The earliest of each kind are kept.
 MOST_OF_A_KIND = 2000
@@ -31,15 +32,46 @@ LONGEST_LAG_S = 30.0
 Mark = dict[str, Any]
 
 
+def current_boot() -> str:
+    """Return the id of this boot, as the journal writes it."""
+    return BOOT_ID.read_text(encoding="ascii").strip().replace("-", "")
+
+
 def mark(clock: RunClock, with_units: bool = False) -> Mark:
     """Return the present boot, time and counters; `with_units`, also what is running."""
     return {
-        "boot": BOOT_ID.read_text(encoding="ascii").strip().replace("-", ""),
+        "boot": current_boot(),
         "mono_ns": time.monotonic_ns(),
         "t_s": round(clock.now_s(), 6),
         "memory": memory_kills.read_counters(),
+        "journal": _journal_files(clock, only_active=not with_units),
         **({"running": unit_exits.invocations()} if with_units else {}),
     }
+
+
+def _journal_files(clock: RunClock, only_active: bool) -> Mark:
+    """Return the journal's files of this boot, each with the time of its last entry; None while it grows."""
+    boot = current_boot()
+    files: dict[str, Optional[float]] = {}
+    for root in (journal.PERSISTENT, journal.VOLATILE):
+        for file in journal.files_in(root, only_active):
+            last_entry_s = (file.last_entry_mono_ns - clock.start_mono_ns) / 1e9
+            if file.boot_id != boot or not file.entry_count:
+                continue
+            if file.is_active:
+                files[file.file_id] = None
+            elif last_entry_s <= clock.now_s():  # or the entry is from an earlier boot
+                files[file.file_id] = round(last_entry_s, 3)
+        if files:
+            break
+    return {"files": files, "is_volatile": root == journal.VOLATILE}
+
+
+async def note_main_exits(folder: Path) -> None:
+    """Write down how the main process of any service ends, until this is cancelled."""
+    notes = Lines(folder / MAIN_EXITS)
+    async for ended in main_exits.watch():
+        notes.append(ended._asdict())
 
 
 def record_exits(
@@ -53,18 +85,29 @@ def record_exits(
         marks = [*Lines(folder / MARKS).records(), mark(ledger.clock, with_units=True)]
         ended_s = max((event["t_s"] for event in events if event.get("event") != "exits"), default=0.0)
         until_s = marks[-1]["t_s"] if until_now else ended_s
-        ledger.write("exits", **_findings(marks, units, ledger.clock.start_wall_ns, since_s, until_s))
+        noted = [main_exits.MainExit(**note) for note in Lines(folder / MAIN_EXITS).records()]
+        ledger.write("exits", **_findings(marks, noted, units, ledger.clock.start_wall_ns, since_s, until_s))
     except (OSError, ValueError, LookupError, subprocess.SubprocessError) as error:
         ledger.write("exits", error=f"{type(error).__name__}: {error}")
 
 
 def _findings(
-    marks: list[Mark], units: Sequence[str], start_wall_ns: int, since_s: float, until_s: float
+    marks: list[Mark],
+    noted: Sequence[main_exits.MainExit],
+    units: Sequence[str],
+    start_wall_ns: int,
+    since_s: float,
+    until_s: float,
 ) -> dict[str, Any]:
     names = _real_names(units, marks[-1]["running"])
-    with contextlib.closing(unit_exits.newest_first(list(names))) as journal:  # type: ignore[type-var]
-        entries = list(takewhile(lambda entry: entry["t_s"] >= since_s, timed(journal, marks, start_wall_ns)))
-    exits = unit_exits.exits_in(reversed(entries))
+    with contextlib.closing(unit_exits.newest_first(list(names))) as newest:
+        entries = list(takewhile(lambda entry: entry["t_s"] >= since_s, timed(newest, marks, start_wall_ns)))
+    entries.reverse()
+    exits = unit_exits.exits_in(entries)
+    without_cause = {one["unit"] for one in exits if "code" not in one}
+    properties = {unit: service_units.properties(unit, main_exits.PROPERTIES) for unit in without_cause}
+    if ignoring := {unit: own for unit, own in properties.items() if main_exits.ignores_failure(own)}:
+        exits = with_ignored_failures(entries, ignoring, noted)
     during = limited(one for one in exits if one["at_s"] <= until_s)
     return {
         "until_s": until_s,
@@ -74,6 +117,51 @@ def _findings(
     }
 
 
+def with_ignored_failures(
+    entries: Sequence[Mark], ignoring: Mapping[str, Mapping[str, str]], noted: Iterable[main_exits.MainExit]
+) -> list[Mark]:
+    """Return the exits as systemd would have logged them without `ExecStart=-`. Pure.
+
+    `ignoring` has the properties of the units with that prefix. An exit of theirs `is_hidden` if neither the
+    agent's notes nor these properties say how it came about.
+    """
+    known = [*noted, *filter(None, map(main_exits.last_exit, ignoring.values()))]
+    by_invocation = {ended.invocation: ended for ended in known}
+    failures = {}
+    for entry in entries:
+        ended = by_invocation.get(entry.get("INVOCATION_ID", ""))
+        properties = ignoring.get(entry["UNIT"])
+        if ended and properties and not main_exits.is_clean(ended, properties):
+            failures[ended.invocation] = ended
+    exits = unit_exits.exits_in(_with_exit_entries(entries, failures))
+    # ExecStop also runs after the main process has died, and may then fail.
+    had_started = {entry.get("INVOCATION_ID") for entry in entries if entry.get("COMMAND") == "ExecStop"}
+    for one in exits:
+        has_run = one.get("result") == "success" or one["invocation"] in had_started
+        if has_run and one["unit"] in ignoring and one["invocation"] not in by_invocation:
+            one["is_hidden"] = True
+    return exits
+
+
+def _with_exit_entries(entries: Iterable[Mark], failures: dict[str, main_exits.MainExit]) -> Iterator[Mark]:
+    """Yield the entries, and one for each failure, before the next entry on the same run of its unit."""
+    for entry in entries:
+        if ended := failures.get(entry.get("INVOCATION_ID", "")):
+            earlier_us = int(entry["__MONOTONIC_TIMESTAMP"]) - ended.mono_us
+            if earlier_us >= _lag_s(entry) * 1e6 or entry.get("MESSAGE_ID") in unit_exits.ENDS:
+                del failures[ended.invocation]
+                yield {
+                    **entry,
+                    "MESSAGE_ID": unit_exits.PROCESS_EXIT,
+                    "COMMAND": "ExecStart",
+                    "EXIT_CODE": ended.code,
+                    "EXIT_STATUS": ended.status,
+                    "__REALTIME_TIMESTAMP": int(entry["__REALTIME_TIMESTAMP"]) - earlier_us,
+                    "t_s": round(entry["t_s"] + _lag_s(entry) - earlier_us / 1e6, 6),
+                }
+        yield entry
+
+
 def _real_names(units: Sequence[str], running: dict[str, str]) -> dict[str, str]:
     """Return the units by the names that systemd logs, which differ for an alias."""
     others = [unit for unit in units if unit not in running]
@@ -81,16 +169,21 @@ def _real_names(units: Sequence[str], running: dict[str, str]) -> dict[str, str]
     return {**real, **{unit: unit for unit in units if unit not in real.values()}}
 
 
-def timed(entries: Iterable[unit_exits.Entry], marks: Sequence[Mark], start_wall_ns: int) -> Iterator[Mark]:
+def timed(entries: Iterable[journal.Entry], marks: Sequence[Mark], start_wall_ns: int) -> Iterator[Mark]:
     """Yield entries of the journal with the run's time, by the wall clock only in an unmarked boot. Pure."""
     first = {each["boot"]: each for each in reversed(marks)}
     for entry in entries:
         wall_s = int(entry["__REALTIME_TIMESTAMP"]) / 1e6
-        lag_s = wall_s - int(entry.get("_SOURCE_REALTIME_TIMESTAMP") or 0) / 1e6
         at_s = wall_s - start_wall_ns / 1e9
         if known := first.get(entry["_BOOT_ID"]):
             at_s = known["t_s"] + int(entry["__MONOTONIC_TIMESTAMP"]) / 1e6 - known["mono_ns"] / 1e9
-        yield {**entry, "t_s": round(at_s - (lag_s if 0 < lag_s < LONGEST_LAG_S else 0), 6)}
+        yield {**entry, "t_s": round(at_s - _lag_s(entry), 6)}
+
+
+def _lag_s(entry: journal.Entry) -> float:
+    """Return how long an entry has waited for the journal."""
+    lag_s = (int(entry["__REALTIME_TIMESTAMP"]) - int(entry.get("_SOURCE_REALTIME_TIMESTAMP") or 0)) / 1e6
+    return lag_s if 0 < lag_s < LONGEST_LAG_S else 0.0
 
 
 def limited(exits: Iterable[Mark]) -> Iterator[Mark]:

@@ -4,15 +4,18 @@
 
 from __future__ import annotations
 
+import contextlib
 import shutil
-import subprocess
 import tarfile
 import time
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from ..log_end import log_end
+from ..linux.files import Lines
 from ..paths import AGENT_LOG, RUNS, packed_run, run_dir, unit_name
+from .exits import MARKS
+from .recover import read_program
+from .run_journal import RunJournal
 
 KEEP_RUNS = 5
 
@@ -32,17 +35,29 @@ def pack(run: str, units: Iterable[str], log_paths: Iterable[str], since_wall_ns
     folder = run_dir(run)
     logs = folder / "logs"
     logs.mkdir(exist_ok=True)
-    since = f"--since=@{since_wall_ns / 1e9:.3f}"
-    for unit in units if (folder / AGENT_LOG).exists() else (*units, unit_name(run)):
-        command = ["journalctl", "--no-pager", "--output=short-iso-precise", since, f"--unit={unit}"]
-        journal = subprocess.run(command, capture_output=True, check=False)
-        if journal.returncode == 0:  # the judge reports a missing log
-            (logs / f"{unit}.log").write_bytes(journal.stdout + log_end(journal.stdout))
-    with tarfile.open(packed_run(run), "w:gz", compresslevel=1, format=tarfile.GNU_FORMAT) as archive:
-        archive.add(folder, arcname=".")
-        for name, path in archive_names(log_paths, [each.name for each in logs.iterdir()]).items():
-            if path.exists():
-                archive.add(path, arcname=f"logs/{name}")
+    journal = RunJournal(
+        Lines(folder / MARKS).records(), _start_wall_ns(folder, since_wall_ns), since_wall_ns
+    )
+    copies = {unit: logs / f"{unit}.log" for unit in units}
+    try:
+        for unit, copy in copies.items():
+            journal.copy(unit, copy)
+        if not (folder / AGENT_LOG).exists():
+            journal.copy(unit_name(run), logs / f"{unit_name(run)}.log", with_gaps=False)
+        with tarfile.open(packed_run(run), "w:gz", compresslevel=1, format=tarfile.GNU_FORMAT) as archive:
+            archive.add(folder, arcname=".")
+            for name, path in archive_names(log_paths, [each.name for each in logs.iterdir()]).items():
+                if path.exists():
+                    archive.add(path, arcname=f"logs/{name}")
+    finally:
+        for copy in copies.values():  # the node keeps several runs, and its disk may be small
+            copy.unlink(missing_ok=True)
+
+
+def _start_wall_ns(folder: Path, default: int) -> int:
+    with contextlib.suppress(OSError, ValueError, KeyError):  # the run never started here
+        return int(read_program(folder)["start_wall_ns"])
+    return default
 
 
 def archive_names(log_paths: Iterable[str], taken: Collection[str]) -> dict[str, Path]:

@@ -13,7 +13,7 @@ from typing import Any
 from ..linux.files import Lines, read_json
 from ..paths import RUNS, run_dir
 from ..run_clock import RunClock
-from .exits import MARKS
+from .exits import MAIN_EXITS, MARKS
 from .ledger import OVER, Ledger
 from .problems import Problems
 from .undo import UndoJournal
@@ -83,7 +83,7 @@ def recover(runs: Path = RUNS) -> None:
     problems = Problems()
     folders = sorted(path.parent for path in runs.glob("*/program.json"))
     for folder in folders:
-        for name in ("ledger.jsonl", "samples.jsonl", MARKS):
+        for name in ("ledger.jsonl", "samples.jsonl", MARKS, MAIN_EXITS):
             with problems.of(f"{name} of {folder.name}"):
                 Lines(folder / name).mend()
     UndoJournal().remove_unfinished()

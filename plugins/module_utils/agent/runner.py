@@ -158,6 +158,7 @@ class Agent:
             asyncio.get_running_loop().add_signal_handler(number, self._stop_soon, stop)
         stopping = asyncio.ensure_future(stop.wait())
         syncing = asyncio.ensure_future(self._sync_records())
+        noting = asyncio.ensure_future(self._note_main_exits())
         everything = asyncio.ensure_future(self._monitored(asyncio.gather(*work)))
         either: list[asyncio.Future[Any]] = [everything, stopping]
         await asyncio.wait(either, return_when=asyncio.FIRST_COMPLETED)
@@ -169,6 +170,7 @@ class Agent:
             stopping.cancel()
             await everything
         syncing.cancel()
+        noting.cancel()
         return stop.is_set()
 
     async def _disturb(self, faults: list[FaultRun]) -> None:
@@ -224,11 +226,16 @@ class Agent:
                 return
             at_s = min(at_s + CPU_EVERY_S, self.program["duration_s"])
 
+    async def _note_main_exits(self) -> None:
+        if self.program["systems"]:
+            await exits.note_main_exits(self.folder)
+
     async def _sync_records(self) -> None:
         """Sync the records to disk at regular intervals; disk errors are ignored."""
         while self.durable:
             await asyncio.sleep(SYNC_EVERY_S)
-            for path in (self.folder, self.ledger.path, self.samples.path, self.folder / exits.MARKS):
+            of_exits = (self.folder / exits.MARKS, self.folder / exits.MAIN_EXITS)
+            for path in (self.folder, self.ledger.path, self.samples.path, *of_exits):
                 with contextlib.suppress(OSError):
                     await asyncio.get_running_loop().run_in_executor(None, sync, path)
 

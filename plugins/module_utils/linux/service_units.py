@@ -71,6 +71,12 @@ def show(names: Sequence[str]) -> list[UnitState]:
     return parse_show(systemctl("show", f"--property={PROPERTIES}", "--", *names).stdout)
 
 
+def properties(unit: str, names: Sequence[str]) -> dict[str, str]:
+    """Return some properties of one unit, as `systemctl show` prints them."""
+    lines = systemctl("show", f"--property={','.join(names)}", "--", unit).stdout.splitlines()
+    return dict(line.split("=", 1) for line in lines if "=" in line)
+
+
 def services() -> list[str]:
     """Return the names of the services that are running, have failed or wait for a restart."""
     done = systemctl("list-units", "--type=service", "--all", "--output=json", "--no-pager")

@@ -9,18 +9,19 @@ nothing that a server prints can forge or hide an exit.
 from __future__ import annotations
 
 import contextlib
-import json
 import os
-import subprocess
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Generator, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-Entry = Mapping[str, Any]
+from . import journal
+from .journal import Entry
+
 # The ids of systemd's messages, from sd-messages.h.
 PROCESS_EXIT = "98e322203f7a4ed290d09fe03c09fe15"
 SUCCESS = "7ad2d189f7e94e70a38c781354912448"
 FAILURE = "d9b373ed55a64feb8242e02dbe79a49c"
+ENDS = (SUCCESS, FAILURE)
 STOPPING = "de5b426a63be47a7b6ac3eaac82e2f6f"
 FIELDS = "MESSAGE_ID,UNIT,INVOCATION_ID,COMMAND,EXIT_CODE,EXIT_STATUS,UNIT_RESULT,_SOURCE_REALTIME_TIMESTAMP"
 INVOCATIONS = Path("/run/systemd/units")
@@ -35,20 +36,12 @@ def invocations() -> dict[str, str]:
     return ids
 
 
-def newest_first(units: Sequence[str]) -> Iterator[Entry]:
+def newest_first(units: Sequence[str]) -> Generator[Entry, None, None]:
     """Yield systemd's entries on some units; raises OSError or ValueError if the journal cannot be read.
 
     They are not selected by their time, as a fault may have set the clock.
     """
-    matches = ["_PID=1", *(f"UNIT={unit}" for unit in units)]
-    command = ["journalctl", "--quiet", "--reverse", "--output=json", f"--output-fields={FIELDS}", *matches]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as journal:
-        try:
-            yield from map(json.loads, journal.stdout or ())
-            if journal.wait():
-                raise OSError(f"journalctl ended with status {journal.returncode}")
-        finally:
-            journal.kill()
+    return journal.entries(FIELDS, ["--reverse", "_PID=1", *(f"UNIT={unit}" for unit in units)])
 
 
 def exits_in(entries: Iterable[Entry]) -> list[dict[str, Any]]:
@@ -64,7 +57,7 @@ def exits_in(entries: Iterable[Entry]) -> list[dict[str, Any]]:
         is_main = kind == PROCESS_EXIT and entry.get("COMMAND") == "ExecStart"
         if kind == STOPPING:
             stopping.add(run)
-        elif is_main or kind in (SUCCESS, FAILURE):
+        elif is_main or kind in ENDS:
             when = {"at_s": entry["t_s"], "wall_ns": int(entry["__REALTIME_TIMESTAMP"]) * 1000}
             one = exits.setdefault(
                 run, {"unit": run[0], "invocation": run[1], **when, "asked": run in stopping}

@@ -4,11 +4,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import random
+import struct
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import exits
-from ansible_collections.foundation.testbed.plugins.module_utils.linux import unit_exits
+from ansible_collections.foundation.testbed.plugins.module_utils.linux import main_exits, unit_exits
+from hypothesis import given
+from hypothesis import strategies as st
 
 MARK = {"boot": "a", "mono_ns": 100 * 10**9, "t_s": 0.0, "memory": {"kills": 3, "stalls": 5}}
 
@@ -60,3 +64,79 @@ def test_a_restart_that_the_journal_has_missed_is_reported():
     marks = [{**MARK, "running": {"db": "1", "other": "5"}}, {**MARK, "running": {"db": "2", "other": "5"}}]
     assert exits.unrecorded(marks, ["db", "other"], []) == ["db"]
     assert exits.unrecorded(marks, ["db", "other"], [{"invocation": "1"}]) == []
+
+
+LENIENT = {
+    "ExecStart": "{ path=/bin/db ; argv[]=/bin/db ; ignore_errors=yes ; start_time=[n/a] }",
+    "SuccessExitStatus": "143 USR1",
+}
+
+
+def at(t_s, kind, **fields):
+    times = {"__MONOTONIC_TIMESTAMP": int((100 + t_s) * 1e6), "__REALTIME_TIMESTAMP": int((1000 + t_s) * 1e6)}
+    return entry(kind, t_s=t_s, **times, **fields)
+
+
+def lenient_exit(entries, *noted, **properties):
+    """Return the exit of a unit with `ExecStart=-`, whose main process has ended at 2 s."""
+    notes = [main_exits.MainExit("1", code, status, 102_000_000) for code, status in noted]
+    (one,) = exits.with_ignored_failures(entries, {"db.service": LENIENT | properties}, notes)
+    return one
+
+
+@pytest.mark.parametrize(
+    ("code", "status", "is_failure"),
+    [
+        ("killed", 11, True), ("dumped", 6, True), ("exited", 1, True),
+        ("exited", 0, False), ("killed", 15, False), ("exited", 143, False), ("killed", 10, False),
+    ],
+)  # fmt: skip
+def test_a_unit_that_ignores_failures_has_the_exits_of_any_other(code, status, is_failure):
+    one = lenient_exit([at(3, unit_exits.SUCCESS)], (code, status))
+    expected = (code, status, 2) if is_failure else (None, None, 3)
+    assert (one.get("code"), one.get("status"), one["at_s"]) == expected and "is_hidden" not in one
+
+
+@pytest.mark.parametrize(("stop_s", "is_asked"), [(1.9, True), (2.1, False)])
+def test_its_exit_is_asked_for_only_by_a_stop_that_came_first(stop_s, is_asked):
+    entries = [at(stop_s, unit_exits.STOPPING), at(3, unit_exits.SUCCESS)]
+    assert lenient_exit(entries, ("killed", 11))["asked"] == is_asked
+
+
+def test_its_last_exit_is_also_read_from_its_properties():
+    last = {"ExecMainCode": "2", "ExecMainStatus": "11", "ExecMainExitTimestampMonotonic": "102000000"}
+    assert lenient_exit([at(3, unit_exits.SUCCESS)], InvocationID="1", **last)["status"] == 11
+
+
+@pytest.mark.parametrize(("command", "is_hidden"), [("ExecStop", True), ("ExecStartPre", False)])
+def test_an_exit_that_nothing_has_seen_is_hidden_if_the_server_had_started(command, is_hidden):
+    assert lenient_exit([at(3, unit_exits.SUCCESS)])["is_hidden"]
+    failed = [
+        at(2, unit_exits.PROCESS_EXIT, COMMAND=command),
+        at(3, unit_exits.FAILURE, UNIT_RESULT="exit-code"),
+    ]
+    assert lenient_exit(failed).get("is_hidden", False) == is_hidden
+
+
+def signal_of(unit, text, *properties):
+    """Return a D-Bus message with some text, and with properties as name, signature, alignment and value."""
+    message = f"/org/freedesktop/systemd1/unit/{unit}\0{text}\0".encode()
+    for name, signature, alignment, value in properties:
+        message += bytes(-len(message) % 8) + struct.pack("=I", len(name))
+        message += f"{name}\0{chr(len(signature))}{signature}\0".encode()
+        message += bytes(-len(message) % alignment) + value
+    return message
+
+
+@given(st.text("ExecMainCode\x01\x0ci "), st.integers(0, 255), st.binary(min_size=16, max_size=16))
+def test_an_exit_is_read_once_from_systemds_signals_whatever_the_status_text(text, status, invocation):
+    service = signal_of(
+        "db", text, ("ExecMainExitTimestampMonotonic", "t", 8, struct.pack("=Q", 7)),
+        ("ExecMainCode", "i", 4, struct.pack("=i", 1)), ("ExecMainStatus", "i", 4, struct.pack("=i", status)),
+    )  # fmt: skip
+    run = ("InvocationID", "ay", 4, struct.pack("=I", 16) + invocation)
+    messages = 2 * [service, signal_of("web", "", run), signal_of("db", "", run)]
+    reader = main_exits.SignalReader()
+    assert list(filter(None, map(reader.read, messages))) == [(invocation.hex(), "exited", status, 7)]
+    with contextlib.suppress(struct.error):
+        assert reader.read(service[:status]) is None
