@@ -68,6 +68,8 @@ def cause_of(one: Exit, killers: Sequence[tuple[OomKills, Killer]]) -> Cause | N
         return Cause((signal,), f"died by {signal}", "fail")
     if one.code:
         return Cause((one.status,), f"exited with status {one.status}", "pass")
+    if one.is_hidden:
+        return Cause((), "ended in a way that the `-` in its ExecStart hides", "pass")
     if one.result == "protocol":
         return Cause((), "exited while it started", "pass")
     return Cause((0,), "exited without an error", "pass") if one.result == "success" else None
@@ -77,16 +79,21 @@ def signal_of(one: Exit) -> str | None:
     """Return the signal by which a server died; None if it did not."""
     if one.code in ("killed", "dumped"):
         return SIGNALS.get(one.status, f"signal {one.status}")
+    if one.logged_signal:
+        return one.logged_signal
     wrapped = SIGNALS.get(one.status - 128)
     return wrapped if wrapped in WRAPPED else None
 
 
 def by_rules(cause: Cause, one: Exit, rules: ExitRules) -> Cause:
     """Return a cause with the verdict that `system.yml` gives it."""
-    if cause.verdict == "unknown" or (cause.verdict == "pass" and not rules.never_exits):
+    may_be_crash = one.is_hidden and not rules.never_exits
+    if cause.verdict == "unknown" or (cause.verdict == "pass" and not rules.never_exits and not may_be_crash):
         return cause
     if any(_allows(allowed, cause, one) for allowed in rules.allowed_crashes):
         return cause._replace(verdict="pass", remark=", which allowed_crashes accepts,")
+    if cause.verdict == "pass" and may_be_crash:
+        return cause._replace(verdict="unknown")
     if cause.verdict == "pass":
         return cause._replace(verdict="fail", remark=", despite never_exits,")
     return cause

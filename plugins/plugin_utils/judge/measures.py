@@ -242,7 +242,8 @@ def log_errors(evidence: Evidence) -> Measurement:
         return Measurement(None, "No node's log was checked.")
     lines = evidence.records.log_errors
     example = f"{lines[0]['node']} logged: {printable(lines[0]['text'], 300)}" if lines else ""
-    return Measurement(float(len(lines)), example=example)
+    unread = evidence.records.unread_logs
+    return Measurement(float(len(lines)), example=example, doubt=unread[0].reason if unread else "")
 
 
 def detection_power(evidence: Evidence) -> Measurement:

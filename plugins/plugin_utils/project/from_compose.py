@@ -40,6 +40,8 @@ compose:
   files: {files}
   jobs: {jobs} # FILL IN: the services that run once and exit
 {more}chain_episodes: true # a search resets less often; remove this if your load relies on an empty start
+# FILL IN: regular expressions for log lines that fail a run. These show bugs in Go and crashed workers.
+log_errors: ["panic: runtime error", "fatal error: ", "PANIC: ", "Segmentation fault"]
 {load}# FILL IN: each check lists what it finds
 # always:
 #   no stock is negative: {{in: db, sql: SELECT * FROM stock WHERE amount < 0}}

@@ -5,17 +5,19 @@
 from __future__ import annotations
 
 import contextlib
+import math
 from collections import deque
-from collections.abc import Iterator, Sequence
-from datetime import datetime
-from functools import partial
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
 from pathlib import Path
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from ..inputs.printable import printable
-from .last_lines import own_text
+from .go_reports import GO_STATUS, GoReports
+from .last_lines import own_text, time_of
 from .ledger_entry import Entry
+from .log_blocks import lines_of, read_blocks
 from .plan import Plan
 
 KEPT_LINES, LONGEST_LINE = 20, 1 << 16
@@ -38,7 +40,11 @@ class Exit(_Recorded):
     code: str | None = None
     status: int = 0
     result: str = ""
+    is_hidden: bool = False
+    """Whether the unit's `ExecStart=-` has kept the code and the status from the node's agent."""
     lines: list[str] = []
+    logged_signal: str | None = None
+    """The signal that Go's runtime has caught and reported, before it exited with a status."""
 
 
 class OomKills(_Recorded):
@@ -83,23 +89,54 @@ def read_exits(
 
 
 def _add_lines(journal: Path, exits: Sequence[Exit]) -> None:
-    """Give each exit the last lines since the one before."""
-    left, lines = deque(exits), deque[str](maxlen=KEPT_LINES)
-    for wall_s, text in _lines(journal) if left else ():
-        while left and wall_s > left[0].wall_ns / 1e9 + LATE_LINE_S:
-            left.popleft().lines = list(lines)
-            lines.clear()
-        if not left:
-            break
-        lines.append(text)
+    """Give each exit the last lines since the one before, and the signal that Go's runtime has reported."""
+    left = deque(exits)
+    last_lines = deque[str](maxlen=KEPT_LINES)
+    reports = GoReports()
+    has_go_status = any(map(_has_go_status, exits))
+    with contextlib.suppress(OSError):
+        for block in read_blocks(journal) if exits else ():
+            if has_go_status:
+                reports.read(block)
+            _hand_out(lines_of(block) if left else [], left, last_lines)
     for one in left:
-        one.lines = list(lines)
-        lines.clear()
+        one.lines = list(last_lines)
+        last_lines.clear()
+    previous_s = -math.inf
+    for one in exits:
+        ended_s = one.wall_ns / 1e9
+        report = reports.last_before(ended_s + LATE_LINE_S, previous_s + LATE_LINE_S)
+        one.logged_signal = None
+        if report and report.signal and _has_go_status(one):
+            one.logged_signal = report.signal
+            one.lines = [*(line for line in one.lines if line not in report.lines), *report.lines]
+        previous_s = ended_s
 
 
-def _lines(journal: Path) -> Iterator[tuple[float, str]]:
-    with contextlib.suppress(OSError), journal.open(encoding="utf-8", errors="replace", newline="\n") as file:
-        for line in iter(partial(file.readline, LONGEST_LINE), ""):
-            with contextlib.suppress(ValueError, OverflowError):
-                if text := own_text(line.rstrip()):
-                    yield datetime.fromisoformat(line.partition(" ")[0]).timestamp(), text
+def _has_go_status(one: Exit) -> bool:
+    return one.code == "exited" and one.status == GO_STATUS
+
+
+def _hand_out(lines: list[str], left: deque[Exit], last_lines: deque[str]) -> None:
+    """Add a block of lines to `last_lines`, and give those to each exit that the block passes."""
+    # Lines start with their time, so the greatest is the latest. Most blocks pass no exit.
+    latest_s = time_of(max(lines, default=""))
+    if left and latest_s is not None and not _is_after(latest_s, left[0]):
+        last_lines.extend(text for _wall_s, text in list(islice(_dated(reversed(lines)), KEPT_LINES))[::-1])
+        return
+    for wall_s, text in _dated(lines):
+        while left and _is_after(wall_s, left[0]):
+            left.popleft().lines = list(last_lines)
+            last_lines.clear()
+        last_lines.append(text)
+
+
+def _is_after(wall_s: float, one: Exit) -> bool:
+    return wall_s > one.wall_ns / 1e9 + LATE_LINE_S
+
+
+def _dated(lines: Iterable[str]) -> Iterator[tuple[float, str]]:
+    for line in lines:
+        text = own_text(line[:LONGEST_LINE].rstrip())
+        if text and (wall_s := time_of(line)) is not None:
+            yield wall_s, text

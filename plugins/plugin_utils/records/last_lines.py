@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+from datetime import datetime
 from pathlib import Path
 
 from ...module_utils.paths import UNIT_PREFIX
@@ -33,6 +34,14 @@ def own_text(line: str) -> str:
     match = _JOURNAL.match(line)
     text = line[match.end() :] if match and match["process"] != "systemd" else ""
     return "" if _FRAME.match(text) else text
+
+
+def time_of(line: str) -> float | None:
+    """Return the Unix time of a journal's line; None if it has none."""
+    try:
+        return datetime.fromisoformat(line[:64].partition(" ")[0]).timestamp()
+    except (ValueError, OverflowError):
+        return None
 
 
 def _is_journal(path: Path) -> bool:

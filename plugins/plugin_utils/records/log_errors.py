@@ -5,50 +5,104 @@
 from __future__ import annotations
 
 import itertools
+import json
 import re
 import zlib
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
-from ...module_utils.log_end import line_with
+from ...module_utils.log_end import END_PREFIX, GAP_PREFIX, GapCause, line_with
+from .log_blocks import lines_of, read_blocks
 from .plan import PlannedLogs
 
 _MESSAGE = re.compile(r"\d\S+ \S+ (?!systemd\[1\])\S+: (.*)")
+_NOT_LOGGED = (END_PREFIX, GAP_PREFIX, "-- No entries --", "-- Boot ")
+_TURN_OFF_LIMIT = "Log less, or set RateLimitIntervalSec=0 in journald.conf and restart journald"
+_GAP_WORDS: dict[GapCause, str] = {
+    "rotated": "journald deleted entries of this run. Log less, or raise SystemMaxUse in journald.conf",
+    "volatile": "a reboot erased the journal. Set Storage=persistent in journald.conf",
+    "not_stored": "journald stores nothing. Set Storage=persistent in journald.conf",
+    "suppressed": f"journald's rate limit dropped lines. {_TURN_OFF_LIMIT}",
+    "at_rate_limit": f"its last lines reached journald's rate limit, which drops the rest. {_TURN_OFF_LIMIT}",
+}
+
+
+class UnreadLog(NamedTuple):
+    """A log that was not read in full. `is_gap` means that the journal itself lacked lines."""
+
+    node: str
+    reason: str
+    is_gap: bool = False
+
+
+class LogSearch(NamedTuple):
+    """The `node` and `text` of each line that matches, and the logs that may hide more."""
+
+    lines: list[dict[str, Any]]
+    unread: list[UnreadLog]
+
+
+class _Searched(NamedTuple):
+    matching: list[str]
+    gaps: list[str]
+    has_checksum: bool
 
 
 def log_errors(
     folder: Path, logs: PlannedLogs, problems: list[str], only_messages: bool = False
 ) -> list[dict[str, Any]]:
-    """Return the node and text of each matching line; a missing or damaged log is added to `problems`.
+    """Return the lines of `search_logs`; a missing or damaged log is added to `problems`, a gap is not."""
+    search = search_logs(folder, logs, only_messages)
+    problems += (log.reason for log in search.unread if not log.is_gap)
+    return search.lines
+
+
+def search_logs(folder: Path, logs: PlannedLogs, only_messages: bool = False) -> LogSearch:
+    """Search the journals of a run.
 
     With `only_messages`, neither the journal's prefix nor a line of systemd can match.
     """
-    if not logs.errors:
-        return []
+    search = LogSearch([], [])
     patterns = [re.compile(pattern) for pattern in logs.errors]
-    errors: list[dict[str, Any]] = []
-    for node, unit in itertools.product(logs.nodes, logs.units):
+    for node, unit in itertools.product(logs.nodes if patterns else (), logs.units):
+        name = f"The log of {unit} on {node}"
         try:
-            lines, whole = _matching(folder / "logs" / node / f"{unit}.log", patterns, only_messages)
+            searched = _search(folder / "logs" / node / f"{unit}.log", patterns, only_messages)
         except OSError:
-            problems.append(f"The log of {unit} on {node} is missing.")
+            search.unread.append(UnreadLog(node, f"{name} is missing."))
             continue
-        errors += ({"node": node, "text": text} for text in lines)
-        if not whole:
-            problems.append(f"The log of {unit} on {node} is incomplete: its checksum is wrong or missing.")
-    return errors
+        search.lines.extend({"node": node, "text": text} for text in searched.matching)
+        search.unread.extend(UnreadLog(node, f"{name} has a gap: {gap}.", True) for gap in searched.gaps)
+        if not searched.has_checksum:
+            search.unread.append(UnreadLog(node, f"{name} is incomplete: its checksum is wrong or missing."))
+    return search
 
 
-def _matching(path: Path, patterns: Sequence[re.Pattern[str]], only_messages: bool) -> tuple[list[str], bool]:
-    """Return the lines that match any pattern, and whether the log's checksum is correct."""
-    matching, checksum, line, end = [], 0, b"", b""
-    with path.open("rb") as lines:
-        for line in lines:
-            end, checksum = line_with(checksum), zlib.crc32(line, checksum)
-            text = line.decode("utf-8", "replace").rstrip()
-            if only_messages:
-                text = message[1] if (message := _MESSAGE.fullmatch(text)) else ""
-            if text and any(pattern.search(text) for pattern in patterns):
-                matching.append(text)
-    return matching, line != b"" and line == end
+def _search(path: Path, patterns: Sequence[re.Pattern[str]], only_messages: bool) -> _Searched:
+    matching: list[str] = []
+    gaps: dict[str, None] = {}
+    checksum = 0
+    last_line = b""
+    for block in read_blocks(path):
+        last_line_start = block.rfind(b"\n", 0, -1) + 1
+        checksum = zlib.crc32(block[:last_line_start], zlib.crc32(last_line, checksum))
+        last_line = block[last_line_start:]
+        lines = list(map(str.rstrip, lines_of(block)))
+        if GAP_PREFIX.encode() in block:
+            gaps |= dict.fromkeys(_gap_words(line) for line in lines if line.startswith(GAP_PREFIX))
+        if only_messages:
+            lines = [message[1] for message in map(_MESSAGE.fullmatch, lines) if message]
+        # Joining the patterns, or searching the block at once, would change their meaning.
+        found = {line for pattern in patterns for line in filter(pattern.search, lines)}
+        found = {line for line in found if line and (only_messages or not line.startswith(_NOT_LOGGED))}
+        if found:
+            matching += filter(found.__contains__, lines)
+    return _Searched(matching, list(gaps), last_line == line_with(checksum))
+
+
+def _gap_words(line: str) -> str:
+    try:
+        return _GAP_WORDS[json.loads(line.removeprefix(GAP_PREFIX))["cause"]]
+    except (ValueError, LookupError, TypeError, RecursionError):
+        return "its cause is not known"

@@ -20,7 +20,7 @@ from .exits import NodeExits, read_exits
 from .format_1 import with_checksums
 from .history import Operation, read_with_parts
 from .last_lines import last_lines
-from .log_errors import log_errors
+from .log_errors import UnreadLog, search_logs
 from .plan import Plan
 from .sightings import CHECKS, Seen, read_sightings
 from .uncollected import uncollected
@@ -68,6 +68,8 @@ class RunRecords:
     metrics: Entry = field(default_factory=dict)
     probes: list[Entry] = field(default_factory=list)
     log_errors: list[Entry] = field(default_factory=list)
+    unread_logs: list[UnreadLog] = field(default_factory=list)
+    """The logs that may have more errors than `log_errors`."""
     last_lines: dict[str, list[str]] = field(default_factory=dict)
     """The end of the logs of each node whose server did not come back."""
     exits: dict[str, NodeExits] = field(default_factory=dict)
@@ -119,7 +121,7 @@ def read_run(folder: Path) -> RunRecords:
         records.probes = _lines(folder / "probes.jsonl", records.problems)
     records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
     if records.plan:
-        records.log_errors = log_errors(folder, records.plan.logs, records.problems)
+        records.log_errors, records.unread_logs = search_logs(folder, records.plan.logs)
         if records.run.get("records_exits"):
             records.exits = read_exits(folder, records.plan, records.ledger, records.problems)
         if records.plan.has_checks:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -31,6 +32,19 @@ def plan_of(**fault):
     write_compose()
     convert()
     return planned(**fault)
+
+
+def test_the_log_errors_of_a_new_application_match_bugs_but_not_the_effects_of_faults():
+    write_compose()
+    convert(load="true")
+    patterns = yaml.safe_load(Path("roles/own/system.yml").read_text())["log_errors"]
+    bugs = [
+        "panic: runtime error: index out of range [3] with length 3",
+        "fatal error: concurrent map writes",
+        "LOG:  server process (PID 71) was terminated by signal 11: Segmentation fault",
+    ]
+    effects = ["panic: dial tcp 10.0.0.2:5432: connection refused", "FATAL:  the database is starting up"]
+    assert [line for line in bugs + effects if any(re.search(pattern, line) for pattern in patterns)] == bugs
 
 
 def test_compose_resolves_variables_overrides_and_profiles():

@@ -62,6 +62,12 @@ def verdicts(*exits, **keys):
         (SEGFAULT, "fail", "crashed: it died by SIGSEGV at 11.0 s."),
         ({"code": "dumped", "status": 6}, "fail", "died by SIGABRT"),
         (status(139), "fail", "died by SIGSEGV (status 139)"),
+        ({**status(2), "logged_signal": "SIGSEGV"}, "fail", "died by SIGSEGV (status 2)"),
+        (
+            {"result": "success", "is_hidden": True},
+            "unknown",
+            "ended in a way that the `-` in its ExecStart hides",
+        ),
         (status(143), "pass", "exited with status 143"),
         (status(2), "pass", "db on n1 exited with status 2 at 11.0 s."),
         ({"result": "success"}, "pass", "exited without an error"),
@@ -72,6 +78,18 @@ def test_a_signal_is_a_crash_and_a_status_is_only_noted(how, verdict, words):
     (one,) = judged(ended(**how))
     assert one.verdict == verdict and words in one.reason
     assert verdicts(ended(**how), never_exits=True) == ["fail"]
+
+
+def test_an_exit_of_unknown_cause_is_excused_only_by_a_fault_at_that_time():
+    hidden = {"result": "success", "is_hidden": True}
+    assert verdicts(ended(11.0, **hidden), faults=[fault("process", KILL)]) == []
+    assert verdicts(ended(20.0, **hidden), faults=[fault("process", KILL)]) == ["unknown"]
+
+
+def test_a_kill_does_not_excuse_the_segfault_of_a_go_program_but_its_status_can_be_allowed():
+    crash = ended(**status(2), logged_signal="SIGSEGV")
+    assert verdicts(crash, faults=[fault("process", KILL)]) == ["fail"]
+    assert verdicts(crash, allowed_crashes=[{"by": 2}]) == ["pass"]
 
 
 def test_exits_that_are_alike_are_counted():

@@ -5,10 +5,15 @@
 from __future__ import annotations
 
 import json
+import random
+import re
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.log_end import log_end
+from ansible_collections.foundation.testbed.plugins.module_utils.log_end import gap_line, log_end
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records import log_blocks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_errors import search_logs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedLogs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 from ansible_collections.foundation.testbed.tests.support.small_run import judge
@@ -67,6 +72,47 @@ def test_a_log_without_some_of_its_lines_is_no_quiet_log(run, left):
     assert (results.verdict, results.reasons) == (
         "unknown", ["The log of etcd.service on n2 is incomplete: its checksum is wrong or missing."]
     )  # fmt: skip
+
+
+def log_verdict(results):
+    return next(one.verdict for one in results.criteria if one.name == "log_errors")
+
+
+@pytest.mark.parametrize(
+    ("gap", "words"),
+    [(gap_line("rotated"), "raise SystemMaxUse"), (b"# gap in the log: [\x1b\n", "its cause is not known")],
+)
+def test_a_log_with_a_gap_is_no_quiet_log(run, gap, words):
+    write_log(run, "n2", "all is well\n" + gap.decode())
+    results = judge(run)
+    (reason,) = results.reasons
+    assert results.verdict == log_verdict(results) == "unknown"
+    assert "The log of etcd.service on n2 has a gap: " in reason and words in reason
+
+
+def test_a_panic_beside_a_gap_still_fails(run):
+    write_log(run, "n2", PANIC + gap_line("suppressed").decode())
+    results = judge(run)
+    assert results.verdict == log_verdict(results) == "fail"
+    assert "has a gap" in results.reasons[1]
+
+
+def test_a_server_cannot_print_a_gap_and_the_testbeds_own_lines_match_nothing(run):
+    write_log(run, "n2", f"2026-12-21T04:40:41+0000 n2 etcd[255]: {gap_line('rotated').decode()}")
+    logs = PlannedLogs(nodes=["n1", "n2"], units=["etcd.service"], errors=["checksum"])
+    assert search_logs(run, logs) == ([], [])
+
+
+def test_a_log_is_searched_line_by_line_wherever_its_blocks_end(run, monkeypatch):
+    rng, patterns = random.Random(1), ["^a", "b$", r"a\sb", "c[^x]*c"]
+    logs = PlannedLogs(nodes=["n1"], units=["etcd.service"], errors=patterns)
+    for _ in range(200):
+        monkeypatch.setattr(log_blocks, "BLOCK_BYTES", rng.randint(1, 80))
+        text = "".join(rng.choices("abcé \n", k=rng.randrange(80))) + "\n"
+        write_log(run, "n1", text)
+        lines = [line.rstrip() for line in text.split("\n")]
+        matching = [line for line in lines if any(re.search(pattern, line) for pattern in patterns)]
+        assert search_logs(run, logs) == ([{"node": "n1", "text": line} for line in matching], [])
 
 
 def test_each_pattern_stands_for_itself(run):

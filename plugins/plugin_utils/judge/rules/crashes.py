@@ -68,6 +68,8 @@ def _single(node: str, one: Exit, cause: Cause) -> Judgement:
         verdict=cause.verdict, kinds=[SERVER_CRASHED], subject=one.unit, nodes=[node], at_s=one.at_s,
         signal=signal_of(one), symptom=Symptom.EXIT,
     )  # fmt: skip
+    if cause.verdict == "unknown" and one.is_hidden and one.result != "oom-kill":
+        return judgement.model_copy(update={"doubt": Doubt.UNDECIDED})
     if cause.verdict == "unknown":  # no fault explains that the host ran out of memory
         return judgement.model_copy(update={"symptom": None, "doubt": Doubt.HOST_MEMORY})
     return judgement

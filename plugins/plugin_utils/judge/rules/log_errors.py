@@ -11,9 +11,11 @@ from dataclasses import replace
 from ....module_utils.words import counted
 from ...inputs.printable import printable
 from ...records.judgement import (
+    Doubt,
     Judgement,
     Symptom,
     log_error_kind,
+    undecided,
 )
 from ...records.ledger_entry import Entry
 from ...records.log_lines import journal_line
@@ -23,7 +25,7 @@ from ..thresholds import judge_criterion, planned
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
-    """Yield the criterion, which counts the lines without an excuse, and the excused lines of each node."""
+    """Yield the criterion, which counts the lines without an excuse; then unread logs and excused lines."""
     wanted = planned("log_errors", evidence)
     if wanted is None:
         return
@@ -42,7 +44,12 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         matched = [one for one in patterns if any(re.search(one, line["text"]) for line in unexcused)]
         criterion.kinds = [log_error_kind(pattern) for pattern in matched]
         criterion.nodes = sorted({line["node"] for line in unexcused})
+    unread = [log.reason for log in evidence.records.unread_logs] if evidence.is_whole else []
+    if criterion.summary in unread:
+        unread.remove(criterion.summary)
+        criterion.doubt = Doubt.BAD_RECORD
     yield criterion
+    yield from (undecided(reason, Doubt.BAD_RECORD) for reason in unread)
     for (node, _cause), first in excused.items():
         yield first.model_copy(update={"summary": f"{node} logged {counted(first.count, 'error')}."})
 
