@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..inputs.printable import printable
 from ..records.ledger_entry import LEDGER_KEYS, number, total
 from .words import plainly
 
@@ -34,7 +35,10 @@ def ledger_rows(ledger: Sequence[Entry]) -> list[dict[str, Any]]:
             open_rows[key] = row
         else:
             open_rows.pop(key, None)
-    return [{**row, "detail": detail(row.pop("entry"))} for row in rows]
+    for row in rows:
+        row["detail"] = detail(row.pop("entry"))
+        row.update({name: printable(row[name]) for name in ("node", "fault", "event") if row[name]})
+    return rows
 
 
 def detail(entry: Entry) -> str:
@@ -53,4 +57,5 @@ def detail(entry: Entry) -> str:
         for name, value in entry.items()
         if name not in OWN_WORDS and not name.endswith("_ns")  # wall-clock times: t_s is shown instead
     }
-    return ", ".join([*parts, *plainly(rest)])
+    text = ", ".join([*parts, *plainly(rest)])
+    return text if text.isprintable() else printable(text, len(text))

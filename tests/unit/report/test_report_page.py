@@ -195,6 +195,12 @@ def test_ledger_sums_up_unbroken_evidence():
     assert second["event"] == "revert"
 
 
+def test_ledger_has_no_control_character_of_a_node():
+    hostile = "a\x1b[2J\N{RIGHT-TO-LEFT OVERRIDE}b"
+    (row,) = ledger_rows([dict.fromkeys(["node", "fault", "event", "message", hostile], hostile)])
+    assert all(row[name].isprintable() for name in ("node", "fault", "event", "detail"))
+
+
 def test_diagram_keeps_order_and_leaves_the_open_open():
     def op(process, f, value, start, end, outcome="ok"):
         return ProofOperation(
