@@ -27,7 +27,16 @@ _CERTAIN_VALUE = re.compile(
     rf"|(?<!\S)--?[\w-]{{0,30}}?{_CERTAIN_NAME} [^$-]"
     r"|^(?=[\w+/=.-]*$).{0,30}?(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[a-z\d]{16}"
 )
-_HINT = re.compile(r"pass|pwd|secret|token|auth|cookie|credential|jwt|key|bearer|@|identified| -|eyj")
+# A text in lower case without any of these has no secret. This is many times faster than the search itself.
+_HINT = re.compile(
+    "|".join(
+        rf"{name}\w{{0,30}}(?:\\?[\"'])? {{0,9}}[=:']"
+        for name in ("pass", "pwd", "secret", "token", "auth", "cookie", "credential", "jwt", "key")
+    )
+    + r"|--|-u |bearer |@|identified|mysql|mariadb|redis-cli|eyj"
+)
+# The `@` of an address may come this many characters after the start of its password.
+_LATEST_HINT = 300
 # What comes before a secret in a log line or a command.
 _BEFORE_SECRET = (
     rf"(?:{_CERTAIN_NAME}|secret_\w{{1,20}})(?:\\?[\"'])? {{0,9}}(?:=>|[=:]) {{0,9}}\[?"
@@ -75,6 +84,12 @@ def text_without_secrets(text: str) -> str:
     if not _HINT.search(text.lower()):
         return text
     return _IN_TEXT.sub(rf"\g<start>\g<quote>{HIDDEN}\g<quote>", _IN_ADDRESS.sub(rf"\1\2\3{HIDDEN}", text))
+
+
+def start_without_secrets(text: str, length: int) -> str:
+    """Return the start of `text_without_secrets`, if possible without searching the rest of a long text."""
+    start = without_values(text)[: length + _LATEST_HINT]
+    return (text_without_secrets(text) if _HINT.search(start.lower()) else start)[:length]
 
 
 def scenario_without_secrets(text: str) -> str:

@@ -7,6 +7,8 @@ from __future__ import annotations
 import heapq
 import sys
 from collections.abc import Sequence
+from itertools import islice
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +22,8 @@ from ..records.results import Results
 from ..records.run_folder import find_run
 from ..records.run_records import read_run
 from ..report.events import Course, Event
+
+LINES_PER_WRITE = 1000
 
 
 def show_merged(
@@ -45,14 +49,22 @@ def show_merged(
         Logs(folder, records.run),
         max(7, *map(len, plan.hosts)),
     )
-    sources = course.events(), map(course.event_of, records.operations), map(Event.of, logs.in_order())
-    for event in heapq.merge(*sources, key=lambda event: event.at_s):
-        if getattr(sys.stdout, "is_lost", False):  # as after `| head`
-            break
-        if event.matches(names, least, grep):
-            source = f"{event.where or '-':<{width}}  {event.kind:<9}  {event.level:<7}"
-            line = f"{event.at_s:9.3f}  {source}  {event.text}"
-            print(line if line.isprintable() else printable(line, 2000))
+    logged = map(Event.of, logs.in_order(names))
+    events = heapq.merge(
+        course.events(), map(course.event_of, records.operations), logged, key=attrgetter("at_s")
+    )
+    if names or least != DEBUG or grep:
+        events = (event for event in events if event.matches(names, least, grep))
+    lines = (_line(event, width) for event in events)
+    # Each write is flushed, so lines are written in batches. The output is lost after `| head`, for example.
+    while not getattr(sys.stdout, "is_lost", False) and (batch := list(islice(lines, LINES_PER_WRITE))):
+        print("\n".join(batch))
     for problem in (*records.problems, *logs.notes):
         print(f"warning: {problem}", file=sys.stderr)
     return {}
+
+
+def _line(event: Event, width: int) -> str:
+    source = f"{(event.where or '-').ljust(width)}  {event.kind.ljust(9)}  {event.level.ljust(7)}"
+    line = f"{event.at_s:9.3f}  {source}  {event.text}"
+    return line if line.isprintable() else printable(line, 2000)

@@ -12,6 +12,8 @@ from ...module_utils.words import plain
 DEBUG, INFO, WARNING, ERROR = LEVELS = ("debug", "info", "warning", "error")
 FIELDS = " · "
 """Stands between the message of a structured line and its other fields."""
+MARK_WITHIN = 160
+"""The characters of a line in which a level is looked for that is not a field."""
 _LEFT_OUT = ("ts", "time", "timestamp", "@timestamp", "caller", "stacktrace")
 _WORDS = {
     ERROR: "error|err|erro|fatal|ftl|panic|crit|critical|severe|alert|emerg",
@@ -30,6 +32,9 @@ _SHORT_FIELD = re.compile(r"[·,] (?:level ([1-6]0)|s ([IWEF]))(?:,|$)")
 _LEVEL_MARK = re.compile(
     rf"\b({_ANY.upper()})\b|(?i:\[({_ANY})\]|^({_ANY}):)|^([IWEFCND])(?:\d{{4}}| \|) |^\d+:[MSCX] ([#*.-]) "
 )
+# Where such a mark may start, other than at the start of the line. This is much faster to search for.
+_MARK_START = re.compile("|".join([r"\[", *sorted({word[:3] for word in _ANY.upper().split("|")})]))
+_TROUBLE_HINTS = ("error", "exception", "panic", "fatal", "traceback", "fail", '" 5')
 _TROUBLE = re.compile(
     r"(?i)(error|exception|\bpanic|\bfatal|\btraceback|\bfail(ed|ure)|HTTP/[\d.]+\" 5\d\d)\b"
 )
@@ -47,25 +52,48 @@ _VARIABLES = re.compile(r"-?…(\W{1,3}…)*")
 
 def message_first(text: str) -> str:
     """Return a line in JSON as its message and its other fields; any other line unchanged."""
+    if not text.startswith("{"):
+        return text
     try:
-        fields = json.loads(text) if text.startswith("{") else {}
+        fields = json.loads(text)
         message = fields.pop("msg" if "msg" in fields else "message")
-        return f"{message}{FIELDS}{plain({name: fields[name] for name in fields if name not in _LEFT_OUT})}"
+        others = [
+            f"{name} {plain(value) if isinstance(value, (dict, list)) else value}"
+            for name, value in fields.items()
+            if name not in _LEFT_OUT
+        ]
+        return f"{message}{FIELDS}{', '.join(others)}"
     except (ValueError, LookupError, RecursionError):
         return text
 
 
 def without_time(text: str) -> str:
     """Return a line without the date and time that its program has put near its start."""
-    match = _OWN_TIME.search(text, 0, 60)
+    match = _OWN_TIME.search(text, 0, 60) if text.count(":", 0, 60) >= 2 else None
     return text[: match.start()] + text[match.end() :] if match and match.start() <= 12 else text
 
 
 def level_of(text: str) -> str:
     """Return the level that a line states; without one, a line that speaks of a failure is a warning."""
-    if match := _LEVEL_FIELD.search(text) or _SHORT_FIELD.search(text) or _LEVEL_MARK.search(text, 0, 160):
+    # The expressions are slow, and a log may have millions of lines. So cheap tests come first.
+    lower = text.lower()
+    has_field = "level" in lower or "lvl" in lower or "severity" in lower
+    match = _LEVEL_FIELD.search(text) if has_field else None
+    if not match and (has_field or " s " in text):
+        match = _SHORT_FIELD.search(text)
+    if match := match or _level_mark(text):
         return _LEVEL_OF.get(match[match.lastindex or 0].lower(), INFO)
-    return WARNING if _TROUBLE.search(text.partition(FIELDS)[0]) else INFO
+    has_hint = any(map(lower.__contains__, _TROUBLE_HINTS))
+    return WARNING if has_hint and _TROUBLE.search(text.partition(FIELDS)[0]) else INFO
+
+
+def _level_mark(text: str) -> re.Match[str] | None:
+    match = _LEVEL_MARK.match(text, 0, MARK_WITHIN)
+    position = 1
+    while not match and (start := _MARK_START.search(text, position, MARK_WITHIN)):
+        match = _LEVEL_MARK.match(text, start.start(), MARK_WITHIN)
+        position = start.start() + 1
+    return match
 
 
 def template_of(text: str) -> str:

@@ -41,7 +41,7 @@ class Focus:
 
     def is_named_in(self, text: str) -> bool:
         """Whether a text has one of the terms, other than as a part of a number, a time or an identifier."""
-        return bool(self.terms and self._pattern.search(text))
+        return any(map(text.__contains__, self.terms)) and bool(self._pattern.search(text))
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:

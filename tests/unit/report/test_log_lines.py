@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import random
+import re
 from unittest.mock import patch
 
 import pytest
@@ -11,8 +13,13 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.client_var
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.client_values import (
     hide_client_values,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs import secrets
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.secrets import text_without_secrets
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records import log_lines
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records import (
+    log_blocks,
+    log_lines,
+    log_message,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import (
     LEVELS,
     level_of,
@@ -143,3 +150,49 @@ def test_the_value_of_a_clients_variable_is_hidden_in_any_text():
 )
 def test_lines_with_another_status_have_another_template(form):
     assert template_of(message_first(form % 200)) != template_of(message_first(form % 500))
+
+
+def test_skipping_batches_does_not_change_which_lines_are_kept(tmp_path, monkeypatch):
+    rng = random.Random(1)
+    monkeypatch.setattr(log_lines, "MOST_LINES", 5)
+    monkeypatch.setattr(log_blocks, "BLOCK_BYTES", 100)
+    for _ in range(50):
+        times = {node: sorted(rng.uniform(10, 59) for _ in range(60)) for node in ("n1", "n2")}
+        files = {
+            f"{node}/a.log": [
+                f"2026-01-01 00:00:{at:.6f} {'x' if rng.random() < 0.03 else 'y'}" for at in own
+            ]
+            for node, own in times.items()
+        }
+        logs, focus_s = logs_of(tmp_path, files), rng.uniform(0, 70)
+        best = sorted(logs.in_order(), key=lambda line: (line.text != "x", abs(line.at_s - focus_s)))[:5]
+        assert logs.nearest(lambda at_s, to_s=focus_s: abs(at_s - to_s), lambda text: "x" in text) == sorted(
+            best
+        )
+
+
+def random_lines(pieces):
+    rng = random.Random(1)
+    return ["".join(rng.choices(pieces.split("|"), k=rng.randint(1, 7))) for _ in range(5000)]
+
+
+def test_the_shortcuts_hide_every_secret_that_the_full_search_hides(monkeypatch):
+    lines = random_lines(
+        "Password|passphrase|secret_key_base|api-key|tokens|JWT|auth|Cookie|credential|pwd|hunter2"
+        '|=|=>|:|: | | |\'|"|\\"|-|--|-u |--user |me:|Bearer |://|@|@tcp('
+        "|mysql|redis-cli| -p| -a |identified by |eyJabcdefgh"
+    )
+    fast = [(text_without_secrets(line), secrets.start_without_secrets(line, 12)) for line in lines]
+    monkeypatch.setattr(secrets, "_HINT", re.compile(""))
+    assert fast == [(text, text[:12]) for text in map(text_without_secrets, lines)]
+
+
+def test_a_long_secret_at_the_start_of_a_long_line_is_hidden():
+    line = f'2026-01-01T00:00:01+0000 n1 a[7]: token="{"s" * 3000}" {"x" * 3000}'
+    assert log_lines.journal_line(RUN, "n1", line).text.startswith('token="(hidden)" xxx')
+
+
+def test_the_shortcut_finds_the_first_mark_of_a_level():
+    for line in random_lines("ERROR|WARN|INFO|LOG|TRC|warn|Error|[|]|:| | |x|E0101|W |1:M|# "):
+        found, expected = log_message._level_mark(line), log_message._LEVEL_MARK.search(line)
+        assert (found and found.span()) == (expected and expected.span())
