@@ -51,6 +51,8 @@ class ClusterView:
     - `allow_outages`: a search may take more nodes down than `max_down`.
     - `volatile`: the systems that keep no data while a majority of their nodes is down.
     - `with_recovery_step`: the systems whose `system.yml` has one.
+    - `recovery_step_after`: by system, the fault types after which it may need that step, besides outages.
+    - `without_failover`: the systems that need each of their nodes.
     - `own_disks`: the containers that have a disk of their own, or will be created with one.
     - `actions`: by system, the `actions` of its `system.yml`, with all their keys.
     - `own_tests`: by system, the load and the checks in its `system.yml`.
@@ -94,6 +96,8 @@ class ClusterView:
     sized: Mapping[str, Collection[str]] = field(default_factory=dict)
     actions: Mapping[str, Mapping[str, Mapping[str, Any]]] = field(default_factory=dict)
     own_tests: Mapping[str, Any] = field(default_factory=dict)
+    recovery_step_after: Mapping[str, Collection[str]] = field(default_factory=dict)
+    without_failover: Collection[str] = ()
 
     @property
     def jobs(self) -> set[str]:

@@ -21,6 +21,7 @@ from .contracts.schema import contract_schema
 from .fault_modules import fault_module, runtime
 from .gallery.page import findings_page
 from .judge.criteria import all_criteria
+from .judge.rules import RULES, rule_name
 from .pipeline.file import pipeline_schema
 from .scenario.schema import scenario_schema
 
@@ -116,6 +117,14 @@ def criteria() -> str:
     return "\n".join(rows)
 
 
+def rules() -> str:
+    """Return the table of the judge's rules (Markdown)."""
+    rows = [
+        _line([f"`{rule_name(rule)}`", cleandoc(rule.__doc__ or "").partition("\n")[0]]) for rule in RULES
+    ]
+    return "\n".join(["| rule | what it demands |", "|---|---|", *rows])
+
+
 def workloads() -> str:
     """Return a section for each workload: its systems, default mix, criteria and description (Markdown)."""
     return "\n\n".join(_workload(name, workload) for name, workload in all_workloads().items())
@@ -167,6 +176,7 @@ GENERATED: dict[str, Callable[[], str]] = {
     "docs/providers.md": partial(_page, "providers.md", abilities),
     "docs/search-reference.md": partial(_page, "search-reference.md", variants),
     "docs/criteria.md": partial(_page, "criteria.md", criteria),
+    "docs/rules.md": partial(_page, "rules.md", rules),
     "docs/workloads.md": partial(_page, "workloads.md", workloads),
     "schemas/scenario.schema.json": partial(_schema, scenario_schema),
     "schemas/contract.schema.json": partial(_schema, contract_schema),

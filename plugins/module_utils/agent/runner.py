@@ -15,13 +15,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Optional
 
-from ..linux import own_limits, service_units
-from ..linux.cpu_time import machine_cpu
+from ..linux import service_units
 from ..linux.files import Lines, sync, write_json
-from ..record_format import FORMAT
 from ..run_clock import TOO_LATE, RunClock
 from . import checking, enrolment, exits, system
 from .comeback import recover_from_outage
+from .cpu_readings import record_cpu
 from .helpers import Helpers, end
 from .ledger import OVER, STOPPED_EARLY, Ledger
 from .lifecycle import FaultRun, in_thread
@@ -210,7 +209,7 @@ class Agent:
 
     async def _sample_cpu(self) -> None:
         """Record the CPU time of this host and of its machine, and the marks for exits, during the load."""
-        lines, at_s = Lines(self.folder / "cpu.jsonl"), max(0.0, self.clock.now_s())
+        at_s = max(0.0, self.clock.now_s())
         marks, is_first = Lines(self.folder / exits.MARKS), True
         while True:
             await self.clock.until(at_s)
@@ -219,9 +218,7 @@ class Agent:
                     marks.append(exits.mark(self.clock, with_units=is_first))
                 is_first = False
             with contextlib.suppress(OSError, ValueError):
-                times = {"used_s": own_limits.cpu_used_s(), **machine_cpu()}
-                about = {"format": FORMAT, "node": self.program["node"], "t_s": round(self.clock.now_s(), 3)}
-                lines.append({**about, **times})
+                record_cpu(self.folder, self.ledger)
             if at_s >= self.program["duration_s"]:
                 return
             at_s = min(at_s + CPU_EVERY_S, self.program["duration_s"])

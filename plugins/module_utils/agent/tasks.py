@@ -29,10 +29,12 @@ from .ad_hoc import fault, ledger
 from .checking import ask_checks
 from .claim import NodeBusy, claimed
 from .comeback import await_comeback, time_for_step_s
+from .cpu_readings import record_cpu
 from .enrolment import NotEnrolled, require
 from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
+from .ledger import ASKED_AGAIN
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
 from .states import holds
@@ -151,6 +153,16 @@ def vacant(check: bool, run: str, previous: Optional[str]) -> Answer:
 def reset(check: bool, command: list[str], rest: list[list[str]]) -> Answer:
     """Take one step of a reset."""
     resetting.take_step(command, rest)
+    return {"changed": True}
+
+
+def mark_second_wait(check: bool, run: str, is_start: bool) -> Answer:
+    """Record the start or the end of the second wait of an episode that hung, with the CPU time."""
+    folder = run_dir(run)
+    own_ledger = ledger_of(folder, read_program(folder))
+    if is_start:
+        own_ledger.write(ASKED_AGAIN)
+    record_cpu(folder, own_ledger, **{ASKED_AGAIN: True})
     return {"changed": True}
 
 
@@ -324,7 +336,7 @@ def collected(check: bool, run: str) -> Answer:
 
 
 AD_HOC = (fault, fault_info, ledger)
-OF_A_CAMPAIGN = (objection, vacant, reset, resume_load)
+OF_A_CAMPAIGN = (objection, vacant, reset, mark_second_wait, resume_load)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks, collect, fetch, collected
 )  # fmt: skip

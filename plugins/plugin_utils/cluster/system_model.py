@@ -11,6 +11,7 @@ from typing import Annotated, Any, Literal, cast
 
 from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
+from ...module_utils.fault import fault_kinds
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
 from ...module_utils.values import not_allowed, quoted
@@ -31,6 +32,12 @@ from .reset_steps import KILL, InOrder, ResetStep, command_of
 from .system_options import Option
 
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
+
+
+def _fault_type(given: str) -> str:
+    if given not in fault_kinds():
+        raise ValueError(not_allowed(given, fault_kinds()))
+    return given
 
 
 class Series(HandWritten):
@@ -76,6 +83,8 @@ class System(OwnTests):
     data_paths: list[str] = Field(default=[])
     config_paths: list[str] = Field(default=[])
     durable: bool = True
+    failover: bool = True
+    recovery_step_after: list[Annotated[str, AfterValidator(_fault_type)]] = Field(default=[])
     self_contained: bool = False
     reset: list[ResetStep] = Field(default=[])
     chain_episodes: bool = False

@@ -31,6 +31,8 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
     )
     for key in () if system.units else system.exit_rules:
         yield no_effect(key, "only the exits of units are noticed, and there are none")
+    if system.recovery_step_after and not system.recovery_step:
+        yield no_effect("recovery_step_after", "there is no recovery_step")
     if system.log_errors and not system.units:
         yield no_effect("log_errors", "only the journals of units are searched, and there are none")
     for name, option in system.options.items():

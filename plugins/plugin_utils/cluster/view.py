@@ -81,6 +81,10 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         min_operation_timeout_s=float(first.get("testbed_min_operation_timeout_s") or 0.0),
         scrape_interval_s=float(first.get("testbed_scrape_interval_s", 1.0)),
         allow_outages=bool(first.get("testbed_allow_outages")),
+        without_failover=[system for system, description in descriptions.items() if not description.failover],
+        recovery_step_after={
+            system: description.recovery_step_after for system, description in descriptions.items()
+        },
         volatile=[system for system, each in descriptions.items() if not each.durable],
         with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
         actions={

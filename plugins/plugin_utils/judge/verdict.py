@@ -23,7 +23,7 @@ from .evidence import RunEvidence
 from .excuses import apply_excuses
 from .figures import FIGURES
 from .results import results_of, without_plan
-from .rules import RULES
+from .rules import RULES, rule_name
 
 
 def judge(
@@ -76,7 +76,7 @@ def decide(
 
 def apply_rule(rule: ModuleType, evidence: RunEvidence) -> Iterator[Judgement]:
     """Yield the judgements of a rule, with their excuses. An error adds `unknown`, and erases nothing."""
-    name = rule.__name__.rpartition(".")[2]
+    name = rule_name(rule)
     try:
         for judgement in apply_excuses(rule.judge(evidence), evidence):
             yield judgement.model_copy(update={"rule": name})

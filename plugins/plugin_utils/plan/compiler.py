@@ -21,9 +21,10 @@ from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup
 from .client_options import operations_of, planned_options, wrong_client_options
-from .faults import compile_faults, has_outage
+from .faults import compile_faults
 from .load import compile_load, default_criteria, load_problems
 from .own_tests import naming_problems, planned_checks, tests_of
+from .tolerance import expected_steps, replica_groups
 from .value_size import value_size_problems
 
 
@@ -40,9 +41,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     load = compile_load(scenario, cluster, cluster.endpoints(scenario.system))
     for client in (client for part in load for client in part["clients"]):
         client["options"] = planned_options(client["options"], scenario.system, cluster)
-    needs_step = scenario.system in cluster.with_recovery_step and has_outage(
-        faults, scenario.system, cluster
-    )
+    steps = expected_steps(faults, cluster)
+    needs_step = scenario.system in steps
     for part in load if needs_step else ():
         part["step_s"] = time_for_step_s(scenario.recovery_wait)
         part["final_read_timeout_s"] += part["step_s"]
@@ -93,6 +93,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         **({"exits": rules} if (rules := cluster.exit_rules.get(scenario.system)) else {}),
         "recovery_wait_s": scenario.recovery_wait,
         **({"recovery_step_in_run": True} if needs_step else {}),
+        **({"expected_steps": steps} if steps else {}),
+        **({"replica_groups": groups} if (groups := replica_groups(scenario.system, cluster)) else {}),
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),

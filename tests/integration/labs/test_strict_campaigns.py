@@ -53,10 +53,11 @@ def test_a_primary_that_answers_nothing_is_a_finding(project):
     assert "no-writes" in search(project, "silent", {"defects": "hang"}, "--budget=2m", status=10)
 
 
-def test_a_hang_of_the_final_read_alone_is_repeated_and_becomes_a_finding(project):
+def test_a_hang_of_the_final_read_alone_is_asked_again_and_becomes_a_finding(project):
     assert "no-answer" in search(project, "hang", {"defects": "large_reads_hang"}, "--budget=2m", status=10)
     (path,) = project.glob("runs/*-search-hang/episodes.jsonl")
-    assert [json.loads(line)["purpose"] for line in path.read_text().splitlines()].count("repeat") >= 2
+    failed = [json.loads(line)["outcome"] for line in path.read_text().splitlines() if '"failures"' in line]
+    assert failed and all(outcome["was_asked_again"] for outcome in failed)
 
 
 def test_regress_fails_a_bug_that_a_longer_timeout_has_moved_and_passes_its_fix(project):

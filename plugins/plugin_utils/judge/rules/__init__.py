@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules of the judge (docs/criteria.md).
+"""The rules of the judge (docs/rules.md).
 
 A rule is a module with one function, `judge(evidence)`, that yields judgements. It reports what it sees, and
 leaves excuses to `judge/excuses`. It may read the judgements of the rules before it. Reasons are shown in
@@ -8,6 +8,8 @@ this order, after the failures.
 """
 
 from __future__ import annotations
+
+from types import ModuleType
 
 from . import (
     agent_reports,
@@ -58,3 +60,8 @@ RULES = (
     detection_power,
     circumstances,
 )
+
+
+def rule_name(rule: ModuleType) -> str:
+    """Return the name of a rule, as in `results.json` and the manual."""
+    return rule.__name__.rpartition(".")[2]

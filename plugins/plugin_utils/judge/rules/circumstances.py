@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a reader needs to know about how the run came about; none of it changes the verdict."""
+"""Nothing: it notes the warnings of the start, the episode before, and a busy machine."""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ options:
     variable: tally_defects
     type: words
     words: [segfault, leak, exits, complains, unavailable, stops_applying, read_only, hang, large_reads_hang, drops, repeats, forgets, never_syncs,
-            skips, locks, forwards, stops_forwarding]
+            skips, locks, forwards, stops_forwarding, stalls, drops_queues, wedges, segfaults_on_wake, segfaults_on_stop, needs_seal]
 client:
   type: http
   failures: [503]

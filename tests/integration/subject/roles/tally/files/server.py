@@ -12,15 +12,20 @@ element without storing it); `repeats` (stores an element again, once the writes
 `forgets` (loses every set of the first run, once another run has written); `large_reads_hang` (answers no
 read of a set with over ten elements, which the probes after a run do not notice);
 `locks` (refuses writes to the sets that exist by then).
-From the start: `never_syncs`; `forwards` (no defect: replicas pass writes on to the primary).
+`stalls` (serves no read from 0.2 to 4 s after the last write); `drops_queues` (empties them).
+A replica also: `wedges` (is unhealthy until it is restarted).
+From the start: `segfaults_on_wake`; `segfaults_on_stop`; `needs_seal` (no defect: a replica stops serving
+if its file `seal` is damaged); `never_syncs`; `forwards` (no defect: replicas pass writes on to the primary).
 """
 
 import ctypes
 import json
 import os
+import signal
 import sys
 import threading
 import time
+from collections import defaultdict, deque
 from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -30,6 +35,7 @@ PORT, DATA = 7500, Path("/var/lib/tally/log")
 OWN, PRIMARY, TIMEOUT_MS, DELAY_MS, *DEFECTS = sys.argv[1:]
 log = []  # key, element, and the time from which reads return it
 locked = set()
+queues = defaultdict(deque)
 heard, active, lock = {}, set(), threading.Lock()
 
 
@@ -38,6 +44,8 @@ def hear(peer):
     if now - heard.get(peer, now) > int(TIMEOUT_MS) / 1000:
         print(f"{peer} was away for {now - heard[peer]:.2f} s", flush=True)
         active.update(DEFECTS)
+        if "drops_queues" in DEFECTS:
+            queues.clear()
         if "locks" in DEFECTS:
             locked.update(entry[0] for entry in log)
     heard[peer] = now
@@ -77,7 +85,18 @@ def forward(key, body):
         return connection.getresponse().status, None
 
 
+def use_queue(operation, queue, body):
+    with lock:
+        if operation == "enqueue":
+            return 200, queue.append(json.loads(body)[0])
+        return 200, queue.popleft() if queue else None
+
+
 def answer(peer, operation, key, body):
+    if operation == "health" and OWN != PRIMARY and "wedges" in active:
+        return 503, None
+    if operation in ("enqueue", "dequeue"):
+        return use_queue(operation, queues[key], body) if OWN == PRIMARY else (503, None)
     if operation in ("health", "leader"):
         return 200, OWN == PRIMARY
     if operation == "log":
@@ -85,6 +104,13 @@ def answer(peer, operation, key, body):
         return 200, log[int(key) :]
     if OWN == PRIMARY and hangs(operation, key):
         time.sleep(3600)
+    if (
+        operation == "elements"
+        and OWN == PRIMARY
+        and "stalls" in active
+        and 0.2 < time.time() - log[-1][2] < 4
+    ):
+        return 503, None
     if operation == "elements":
         if OWN != PRIMARY and "unavailable" in active:
             return 503, None
@@ -169,6 +195,19 @@ def misbehave():
         taken.append(b"x" * (1 << 24))
 
 
+def watch_seal():
+    seal = DATA.with_name("seal")
+    seal.write_bytes(bytes(4096))
+    while not any(seal.read_bytes()):
+        time.sleep(0.1)
+    active.update(["wedges", "unavailable"])
+
+
+if "needs_seal" in DEFECTS:
+    threading.Thread(target=watch_seal, daemon=True).start()
+for name, number in (("segfaults_on_wake", signal.SIGCONT), ("segfaults_on_stop", signal.SIGTERM)):
+    if name in DEFECTS:
+        signal.signal(number, lambda *_: ctypes.string_at(0))
 if OWN == PRIMARY:
     lead()
 threading.Thread(target=repeat_when_idle if OWN == PRIMARY else follow, daemon=True).start()

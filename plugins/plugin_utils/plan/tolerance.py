@@ -1,0 +1,39 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a plan's faults may cost a correct system, as far as its `system.yml` says. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ...module_utils.fault import ClusterView
+from .faults import Entry, has_outage
+from .own_tests import is_application, services_of
+
+
+def expected_steps(faults: Sequence[Entry], cluster: ClusterView) -> dict[str, str]:
+    """Return, by system, the cause for which it may need its `recovery_step`."""
+    causes = {}
+    for system in cluster.with_recovery_step:
+        types = cluster.recovery_step_after.get(system, ())
+        members = set(cluster.members(system))
+        named = [
+            fault["id"] for fault in faults if fault["type"] in types and members & set(fault["targets"])
+        ]
+        if has_outage(faults, system, cluster):
+            causes[system] = "an outage"
+        elif named:
+            causes[system] = f"fault {named[0]}"
+    return causes
+
+
+def replica_groups(system: str, cluster: ClusterView) -> list[list[str]]:
+    """Return the groups of nodes of which the system needs a majority each; none if all are one group."""
+    services = list(services_of(system, cluster).values())
+    if system in cluster.without_failover:
+        return [[node] for nodes in services for node in nodes]
+    if is_application(system, cluster):
+        return services
+    servers = list(cluster.endpoints(system))
+    backends = [nodes for nodes in services if not set(nodes) & set(servers)]
+    return [servers, *backends] if len(servers) < len(cluster.members(system)) else []

@@ -1,0 +1,125 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""On real nodes, an excuse covers only what its fault explains; each defect runs beside a correct control."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+from own_project import call, cluster
+from support import HERE
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+OWN = {"testbed_id": "iexcuses", "subnet": "10.100.1.0/24"}
+CUT = {"type": "partition", "shape": "alone", "nodes": ["n2"], "at": "2s", "for": "1.5s"}
+QUEUE = {
+    "enqueue": {"method": "POST", "path": "/enqueue/$key", "body": ["$value"]},
+    "dequeue": {"method": "POST", "path": "/dequeue/$key", "value": ".value"},
+}
+
+
+def edit(path, change):
+    data = yaml.safe_load(path.read_text())
+    path.write_text(yaml.safe_dump(data | change(data)))
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory):
+    folder = shutil.copytree(HERE / "subject", tmp_path_factory.mktemp("subject"), dirs_exist_ok=True)
+    inventory = (folder / "inventories/tally").rename(folder / "inventories/iexcuses")
+    edit(inventory / "cluster.yml", lambda _cluster: OWN)
+    edit(
+        folder / "roles/tally/system.yml",
+        lambda system: {
+            "workloads": ["set", "queue"],
+            "client": system["client"] | {"operations": system["client"]["operations"] | QUEUE},
+            "recovery_step": "systemctl restart tally.service",
+            "recovery_step_after": ["link"],
+        },
+    )
+    with cluster(folder, "iexcuses"):
+        yield folder
+
+
+def write_scenario(project, defects, conditions, **keys):
+    scenario = {
+        "name": "s", "system": "tally", "duration": "8s", "recovery_wait": "6s", "excuse_starvation": False,
+        "options": {"defects": defects} if defects else {}, "workload": {"type": "set", "rate": 50},
+        "conditions": conditions, "success_criteria": {"data_consistency": 1.0}, **keys,
+    }  # fmt: skip
+    (project / "s.yml").write_text(yaml.safe_dump(scenario))
+
+
+def run(project, defects, conditions, status, **keys):
+    write_scenario(project, defects, conditions, **keys)
+    print(output := call(project, "run", "s.yml", status=status))
+    return " ".join(output.split())
+
+
+def process(action, node="n2", **keys):
+    return {"type": "process", "action": action, "nodes": [node], "at": "2s", "for": "2s", **keys}
+
+
+def test_neither_a_pause_nor_a_restart_excuses_a_segfault(project):
+    assert "n2 crashed: it died by SIGSEGV" in run(project, "segfaults_on_wake", [process("pause")], 10)
+    assert "n2 crashed: it died by SIGSEGV" in run(project, "segfaults_on_stop", [process("restart")], 10)
+    control = [process("pause"), process("restart", at="5s", **{"for": "1s"}), process("kill", "n3", at="7s")]
+    assert "That is excused, as fault" in run(project, None, control, 0, duration="11s")
+
+
+def test_the_recovery_step_is_excused_only_after_a_fault_that_system_yml_names(project):
+    assert "its recovery_step was run" in run(project, "wedges", [CUT], 10)
+    loss = {"type": "link", "loss": 100, "nodes": ["n2"], "peers": ["n1"], "at": "2s", "for": "2s"}
+    assert "That is excused after fault link" in run(project, "wedges", [loss], 0)
+
+
+def test_a_queue_that_drops_all_it_holds_never_passes(project):
+    pause = [process("pause", "n1")]
+    mixed = {"type": "queue", "rate": 100, "promise": "at least once", "operation_timeout": "300ms",
+             "keys": 2, "operations_per_key": 1000, "clients": [{"to": "n1"}]}  # fmt: skip
+    enqueues = mixed | {"mix": {"enqueue": 1}}
+    assert "`mix: {enqueue: 1}` would show them" in run(project, "drops_queues", pause, 11, workload=mixed)
+    assert "were lost" in run(project, "drops_queues", pause, 10, workload=enqueues)
+    run(project, None, pause, 0, workload=enqueues)
+
+
+@contextlib.contextmanager
+def starved_machine():
+    spin = [sys.executable, "-c", "while True: pass"]
+    burners = [subprocess.Popen(["nice", *spin]) for _ in range(os.cpu_count())]
+    try:
+        yield
+    finally:
+        for burner in burners:
+            burner.kill()
+            burner.wait()
+
+
+def search(project, defects, status):
+    write_scenario(
+        project, defects, [], excuse_starvation=True,
+        workload={"type": "set", "rate": 40, "final_read_timeout": "3s"},
+        search={"faults": ["isolate"], "max_faults": 1, "episode": "3s"},
+    )  # fmt: skip
+    arguments = ["search", "s.yml", "--labs=1", "--budget=100s", "--min-episodes=1"]
+    print(output := call(project, *arguments, status=status))
+    return " ".join(output.split())
+
+
+def test_on_a_starved_machine_a_second_wait_explains_a_stall_but_no_permanent_hang(project):
+    with starved_machine():
+        assert "answered while the other labs were idle" in search(project, "stalls", 0)
+        assert "a second wait decided nothing" in search(project, "large_reads_hang", 11)
+
+
+def test_damage_excuses_its_own_node_but_not_the_intact_majority(project):
+    damage = {"type": "storage", "action": "bit_flip", "file": "/var/lib/tally/seal", "nodes": ["n3"],
+              "at": "4s", "for": "1s"}  # fmt: skip
+    assert "damaged data on purpose" in run(project, "needs_seal", [CUT, damage], 0)
+    assert "accepted a write" in run(project, "needs_seal,read_only", [CUT, damage], 10)
