@@ -195,6 +195,7 @@ from ..plugin_utils.cluster.hosts import (
     provider_vars,
 )
 from ..plugin_utils.cluster.monitoring import monitoring_vars
+from ..plugin_utils.cluster.placed_commands import PlacedCommands
 from ..plugin_utils.cluster.service_nodes import (
     container_problems,
     named_systems,
@@ -294,6 +295,9 @@ def read_cluster(data, source, roles, folder):
     fixed = {node: address for own in services.values() for node, address in own.items()}
     if not stopping and (problems := list(container_problems(cluster, systems, fixed))):
         raise source.refused(problems)
+    for name, system in systems.items():
+        if not stopping and (problems := list(PlacedCommands(system, cluster.members(name)).problems())):
+            raise system.source.refused(problems)
     return cluster, systems, fixed
 
 

@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
     certificates,
     open_hangs,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.placed_commands import PlacedCommands
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
@@ -41,7 +42,7 @@ SEVEN = FaultPlan(
 SWEPT = {
     "units": {"etcd": ["etcd.service"]},
     "data_paths": {"etcd": ["/var/lib/etcd"]},
-    "actions": {"etcd": read_system("etcd").model_dump()["actions"]},
+    "actions": {"etcd": PlacedCommands(read_system("etcd"), []).actions()},
 }
 RUN_S = 8
 cluster_of = cache(with_every_system)

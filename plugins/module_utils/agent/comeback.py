@@ -1,16 +1,16 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Wait until this node's server is healthy again, and run the operator's step if it is not."""
+"""Wait until this node's servers are healthy again, and run the operator's step for one that is not."""
 
 from __future__ import annotations
 
 import asyncio
-import subprocess
 import time
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict
 
+from ..checks.executing import run_step
 from ..linux import service_units
 from ..linux.files import Lines
 from ..linux.service_units import UnitState
@@ -22,12 +22,20 @@ from .recover import ledger_of, read_program
 from .unit import STEP_TIMEOUT_S
 
 POLL_S = 0.2
-# The longest wait; two of them and the operator's step must fit into the time for collecting.
+# The longest wait for a server, before or after the operator's step.
 LONGEST_WAIT_S = 600.0
 # The shortest wait, in which a server that exits again and again is seen to do so.
 LEAST_WAIT_S = 10.0
 # Seconds after the planned end from which the server's state no longer says anything about the run.
 TOO_LATE_S = 900.0
+
+
+class Server(TypedDict):
+    """This node's part of one system, and the operator's `step` for it; that may be empty."""
+
+    system: str
+    units: list[str]
+    step: list[str]
 
 
 def time_for_step_s(wait_s: float) -> float:
@@ -50,46 +58,93 @@ async def recover_from_outage(
         if ledger.clock.now_s() >= deadline_s or any(state.active == "failed" for state in states):
             began_s = round(ledger.clock.now_s(), 6)
             outcome = await loop.run_in_executor(None, _run, step)
-            ledger.write("recovery_step", began_s=began_s, command=step, outcome=outcome, in_run=True)
+            ledger.write(
+                "recovery_step", system=system, began_s=began_s, command=step, outcome=outcome, in_run=True
+            )
             return
         await asyncio.sleep(POLL_S)
 
 
-def await_comeback(folder: Path, system: str, units: list[str], wait_s: float, step: list[str]) -> None:
-    """After a run, wait for the server, and if need be again after the operator's `step`; that runs once."""
-    program = read_program(folder)
-    ledger = ledger_of(folder, program)
-    entries = list(Lines(ledger.path).records())
-    stopped = any(entry.get("message") == STOPPED_EARLY for entry in entries)
-    steps_s = [entry["t_s"] for entry in entries if entry.get("event") == "recovery_step"]
-    disturbed = set(active_units()) - {unit_name(program["run"])}
-    if stopped or disturbed or ledger.clock.now_s() > program["duration_s"] + TOO_LATE_S:
-        return
-    wait_s = min(wait_s, LONGEST_WAIT_S)
-    # The generators may have waited for the system since the end.
-    end_s = max([program["duration_s"], *steps_s, *(fault["end_s"] for fault in program.get("faults", ()))])
-    left_s = max(wait_s - max(ledger.clock.now_s() - end_s, 0.0), min(wait_s, LEAST_WAIT_S))
-    trouble = _trouble_after(left_s, system, units)
-    if trouble and step and not steps_s:
-        ledger.write(
-            "recovery_step", began_s=round(ledger.clock.now_s(), 6), command=step, outcome=_run(step)
-        )
-        trouble = _trouble_after(wait_s, system, units)
-    if trouble:
-        ledger.write("unhealthy", waited_s=wait_s, **trouble)
+class Comeback:
+    """The wait for all servers of this node after a run.
+
+    A server has `wait_s` from the end of the run. An operator's step, on this node or on another one, starts
+    that time again: the server may only have been waiting for the one that needed the step. `helped_s` is
+    the run's time at which the last step on any node has ended.
+    """
+
+    def __init__(self, folder: Path, servers: Sequence[Server], wait_s: float, helped_s: float = 0.0):
+        self._program = read_program(folder)
+        self._ledger = ledger_of(folder, self._program)
+        self._servers = servers
+        self._wait_s = min(wait_s, LONGEST_WAIT_S)
+        self._helped_s = helped_s
+
+    def run_steps(self) -> float:
+        """Run the step of each server that stays unhealthy, once; returns when the last step has ended."""
+        if not self._concerns_the_run():
+            return 0.0
+        for server in self._servers:
+            has_run = any(entry.get("system") == server["system"] for entry in self._steps())
+            if server["step"] and not has_run and _troubles_after(self._left_s(), [server]):
+                began_s = round(self._ledger.clock.now_s(), 6)
+                outcome = _run(server["step"])
+                self._ledger.write(
+                    "recovery_step", system=server["system"], began_s=began_s, command=server["step"],
+                    outcome=outcome,
+                )  # fmt: skip
+        return max((float(entry["t_s"]) for entry in self._steps()), default=0.0)
+
+    def await_health(self) -> None:
+        """Wait for all servers, help those that have a step, and record each that stays unhealthy."""
+        if not self._concerns_the_run():
+            return
+        self.run_steps()
+        for system, trouble in _troubles_after(self._left_s(), self._servers).items():
+            self._ledger.write("unhealthy", system=system, waited_s=self._wait_s, **trouble)
+
+    def _concerns_the_run(self) -> bool:
+        """Return whether the servers' health still says anything about the run."""
+        entries = Lines(self._ledger.path).records()
+        was_stopped = any(entry.get("message") == STOPPED_EARLY for entry in entries)
+        other_runs = set(active_units()) - {unit_name(self._program["run"])}
+        is_too_late = self._ledger.clock.now_s() > self._since_s() + TOO_LATE_S
+        return not (was_stopped or other_runs or is_too_late)
+
+    def _steps(self) -> list[dict[str, Any]]:
+        return [
+            entry for entry in Lines(self._ledger.path).records() if entry.get("event") == "recovery_step"
+        ]
+
+    def _since_s(self) -> float:
+        """Return the end of the load, of the last fault or of the last step, whichever is latest."""
+        faults_s = [fault["end_s"] for fault in self._program.get("faults", ())]
+        steps_s = [entry["t_s"] for entry in self._steps()]
+        return float(max(self._program["duration_s"], self._helped_s, *faults_s, *steps_s))
+
+    def _left_s(self) -> float:
+        """Return what is left of the wait; the generators may have spent some of it."""
+        waited_s = max(self._ledger.clock.now_s() - self._since_s(), 0.0)
+        return max(self._wait_s - waited_s, min(self._wait_s, LEAST_WAIT_S))
 
 
-def _trouble_after(wait_s: float, system: str, units: Sequence[str]) -> dict[str, Any]:
-    """Return what is wrong with a server that stays unhealthy for this long; empty once it is healthy."""
-    began_s, first = time.monotonic(), None
-    while not (health := systems.status(system, short=True)).get("healthy"):
-        states = service_units.show(units)
-        first = first or states
-        if time.monotonic() - began_s >= wait_s:
-            exited = [now.name for before, now in zip(first, states) if has_exited(before, now)]
-            return {"error": health.get("error"), "exited": exited}
+def _troubles_after(wait_s: float, servers: Sequence[Server]) -> dict[str, dict[str, Any]]:
+    """Return what is wrong with each server that stays unhealthy for this long, by its system."""
+    deadline_s = time.monotonic() + wait_s
+    first_states: dict[str, list[UnitState]] = {}
+    while True:
+        troubles = {}
+        for server in servers:
+            health = systems.status(server["system"], short=True)
+            if not health.get("healthy"):
+                states = service_units.show(server["units"])
+                first = first_states.setdefault(server["system"], states)
+                exited = [now.name for before, now in zip(first, states) if has_exited(before, now)]
+                troubles[server["system"]] = {"error": health.get("error"), "exited": exited}
+        if not troubles or time.monotonic() >= deadline_s:
+            return troubles
+        servers = [server for server in servers if server["system"] in troubles]
         time.sleep(POLL_S)
-    return {}
 
 
 def has_exited(before: UnitState, now: UnitState) -> bool:
@@ -100,8 +155,7 @@ def has_exited(before: UnitState, now: UnitState) -> bool:
 
 def _run(command: Sequence[str]) -> str:
     """Run a command, and return how it ended."""
-    try:
-        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=STEP_TIMEOUT_S)
-    except (OSError, ValueError, subprocess.TimeoutExpired) as error:
-        return str(error)
-    return f"exit status {done.returncode} {done.stderr.strip()[-200:]}".strip()
+    ended = run_step(command, STEP_TIMEOUT_S)
+    if ended.status is None:
+        return ended.words
+    return f"exit status {ended.status} {ended.errors.strip()[-200:]}".strip()

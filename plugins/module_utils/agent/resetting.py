@@ -6,17 +6,18 @@ from __future__ import annotations
 
 import contextlib
 import os
-import subprocess
-from typing import Optional
+from typing import Optional, Union
 
+from ..checks.executing import run_step
 from .claim import NodeBusy, claimed
 from .heal import heal
 from .problems import TaskFailed
 
 COMMAND_S = 300.0
 
-Command = list[str]
-_LEFT: list[Command] = []
+Step = Union[list[str], dict[str, list[str]]]
+"""Words in which `$NAME` and `~` are expanded, as by Ansible; or exact ones, as `{"argv": words}`."""
+_LEFT: list[Step] = []
 """The commands that are left of a reset, in the standing agent that began it."""
 
 
@@ -31,7 +32,7 @@ def require_free(run: str, previous: Optional[str]) -> None:
         return
 
 
-def take_step(command: Command, rest: list[Command]) -> None:
+def take_step(command: Step, rest: list[Step]) -> None:
     """Run one command, and remember the rest; raises TaskFailed."""
     _LEFT.clear()
     _run(command)
@@ -45,11 +46,14 @@ def finish() -> None:
             _run(_LEFT.pop(0))
 
 
-def _run(command: Command) -> None:
-    words = [os.path.expanduser(os.path.expandvars(word)) for word in command]  # noqa: PTH111  # as Ansible
-    try:
-        done = subprocess.run(words, capture_output=True, errors="replace", timeout=COMMAND_S, check=False)
-    except (OSError, subprocess.TimeoutExpired) as error:
-        raise TaskFailed(str(error)) from None
-    if done.returncode:
-        raise TaskFailed(f"`{' '.join(command)}` ended with status {done.returncode}: {done.stderr[-300:]}")
+def _run(step: Step) -> None:
+    if isinstance(step, dict):
+        words = written = step["argv"]
+    else:
+        written = step
+        words = [os.path.expanduser(os.path.expandvars(word)) for word in step]  # noqa: PTH111
+    ended = run_step(words, COMMAND_S)
+    if ended.status is None:
+        raise TaskFailed(f"`{' '.join(written)}`: {ended.words}")
+    if ended.status:
+        raise TaskFailed(f"`{' '.join(written)}` ended with status {ended.status}: {ended.errors[-300:]}")

@@ -28,7 +28,7 @@ from . import preflight as checks
 from .ad_hoc import fault, ledger
 from .checking import ask_checks
 from .claim import NodeBusy, claimed
-from .comeback import await_comeback, time_for_step_s
+from .comeback import Comeback, Server, time_for_step_s
 from .cpu_readings import record_cpu
 from .enrolment import NotEnrolled, require
 from .exits import record_exits
@@ -150,7 +150,7 @@ def vacant(check: bool, run: str, previous: Optional[str]) -> Answer:
     return {}
 
 
-def reset(check: bool, command: list[str], rest: list[list[str]]) -> Answer:
+def reset(check: bool, command: resetting.Step, rest: list[resetting.Step]) -> Answer:
     """Take one step of a reset."""
     resetting.take_step(command, rest)
     return {"changed": True}
@@ -295,6 +295,21 @@ def _values(url: str, query: str) -> Answer:
     return {"values": values} if values else {"error": "it has no value"}
 
 
+def recovery_steps(check: bool, run: str, servers: list[Server], wait_s: float) -> Answer:
+    """Run the operator's step for each server that stays unhealthy; `helped_s` is the end of the last one."""
+    folder = run_dir(run)
+    if check or not folder.is_dir():
+        return {}
+    if not records.finished(folder, FINISHED_TIMEOUT_S + _time_for_steps_s(servers, wait_s)):
+        return {}
+    return {"helped_s": Comeback(folder, servers, wait_s).run_steps()}
+
+
+def _time_for_steps_s(servers: list[Server], wait_s: float) -> float:
+    """Return the seconds for which the run's agent may still be helping a server after an outage."""
+    return time_for_step_s(wait_s) if any(server["step"] for server in servers) else 0.0
+
+
 def collect(
     check: bool,
     run: str,
@@ -303,15 +318,15 @@ def collect(
     since_wall_ns: int,
     comeback: Optional[dict[str, Any]] = None,
 ) -> Answer:
-    """Pack the records of a run, for the controller to fetch; with `comeback`, wait for the server first."""
+    """Pack the records of a run, for the controller to fetch; with `comeback`, wait for the servers first."""
     folder = run_dir(run)
     if not folder.is_dir():
         raise TaskFailed(f"this node has no records of the run {run}: {folder} does not exist")
-    recovery_s = time_for_step_s(comeback["wait_s"]) if comeback and comeback["step"] else 0.0
+    recovery_s = _time_for_steps_s(comeback["servers"], comeback["wait_s"]) if comeback else 0.0
     finished = records.finished(folder, 0 if check else FINISHED_TIMEOUT_S + recovery_s)
     if not check:
         if comeback and finished:
-            await_comeback(folder, **comeback)
+            Comeback(folder, **comeback).await_health()
         with contextlib.suppress(OSError, ValueError, KeyError):  # the run never started here
             ledger = ledger_of(folder, read_program(folder))
             since_s = min((since_wall_ns - ledger.clock.start_wall_ns) / 1e9, 0.0)
@@ -338,7 +353,8 @@ def collected(check: bool, run: str) -> Answer:
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, mark_second_wait, resume_load)
 OF_A_RUN = (
-    keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks, collect, fetch, collected
+    keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks,
+    recovery_steps, collect, fetch, collected,
 )  # fmt: skip
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task

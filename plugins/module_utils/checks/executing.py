@@ -83,7 +83,7 @@ def execute(
             words = (
                 _inside(command, variables, pid_file) if is_inside else _on_host(system, command, variables)
             )
-            ended = _run(words, pid_file, timeout_s, stop, max_output)
+            ended = Running(words, timeout_s, pid_file=pid_file, max_output=max_output).wait(stop)
             if is_inside and not pid_file.exists():
                 ended = ended._replace(status=None, cause=ended.cause or NOT_STARTED)
     except OSError as error:
@@ -109,33 +109,73 @@ def _on_host(system: str, command: Sequence[str], variables: Mapping[str, str]) 
     return ["env", f"--chdir={folder}", "HOME=/root", *map("=".join, variables.items()), *command]
 
 
-def _run(words: Sequence[str], pid_file: Path, timeout_s: float, stop: Stop, max_output: int) -> Ended:
-    # `timeout` ends the command if this process dies; `nice` takes the agent's priority from it.
-    guard = [
-        "nice",
-        f"--adjustment={max(-os.nice(0), 0)}",
-        "timeout",
-        "-k1",
-        f"{timeout_s + 2 * GRACE_S:.3f}",
-    ]
-    output, errors, deadline_s, cause = _Kept(max_output), _Kept(), time.monotonic() + timeout_s, ""
-    with (
-        subprocess.Popen(
-            [*guard, *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-            start_new_session=True,
-        )
-    ) as process, selectors.DefaultSelector() as streams:  # fmt: skip
-        for stream, kept in ((process.stdout, output), (process.stderr, errors)):
-            streams.register(stream or 0, selectors.EVENT_READ, kept)
-        while process.poll() is None and not (cause and time.monotonic() > deadline_s):
-            if not cause and (stop() or time.monotonic() > deadline_s):
-                cause = STOPPED if stop() else f"it took more than {timeout_s:g} s"
-                deadline_s = time.monotonic() + GRACE_S
-                _signal(process.pid, pid_file, signal.SIGTERM)
-            _read(streams, POLL_S if streams.get_map() else POLL_S / 10)
-        _signal(process.pid, pid_file, signal.SIGKILL)
-        _read(streams, 0)
-    return Ended(None if cause else process.returncode, output.text, errors.text, output.lines, cause)
+class Running:
+    """A command in a session of its own: the one runner of all commands in `system.yml`.
+
+    `wait` collects its output, and ends it when its time is up. `timeout` does that if this process dies.
+    A load or a check runs without the agent's priority, and whatever it has started ends with it.
+    An operator's command (`is_operators`) may start a server, so its children stay if it ends by itself.
+    """
+
+    def __init__(
+        self,
+        words: Sequence[str],
+        timeout_s: float,
+        is_operators: bool = False,
+        folder: Optional[str] = None,
+        pid_file: Optional[Path] = None,
+        max_output: int = MOST_OUTPUT,
+    ):
+        """Start the command; raises OSError. `pid_file` will name its process in a container."""
+        self._timeout_s = timeout_s
+        self._deadline_s = time.monotonic() + timeout_s
+        self._is_operators = is_operators
+        self._pid_file = pid_file
+        self._output = _Kept(max_output)
+        self._errors = _Kept()
+        self._cause = ""
+        priority = [] if is_operators else ["nice", f"--adjustment={max(-os.nice(0), 0)}"]
+        self._process = subprocess.Popen(
+            [*priority, "timeout", "-k1", f"{timeout_s + 2 * GRACE_S:.3f}", *words],
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+            cwd=folder, start_new_session=True,
+        )  # fmt: skip
+        self.pid = self._process.pid
+
+    def so_far(self) -> Ended:
+        """Return the output until now; the status is None while the command runs."""
+        status = None if self._cause else self._process.poll()
+        return Ended(status, self._output.text, self._errors.text, self._output.lines, self._cause)
+
+    def wait(self, stop: Stop = bool) -> Ended:
+        """Wait until the command ends, its time is up, or `stop` returns true."""
+        with self._process as process, selectors.DefaultSelector() as streams:
+            for stream, kept in ((process.stdout, self._output), (process.stderr, self._errors)):
+                streams.register(stream or 0, selectors.EVENT_READ, kept)
+            while process.poll() is None and not (self._cause and self._is_overdue()):
+                if not self._cause and (stop() or self._is_overdue()):
+                    self._cause = STOPPED if stop() else f"it took more than {self._timeout_s:g} s"
+                    self._deadline_s = time.monotonic() + GRACE_S
+                    _signal(self.pid, self._pid_file, signal.SIGTERM)
+                _read(streams, POLL_S if streams.get_map() else POLL_S / 10)
+            if self._is_operators and not self._cause:
+                while streams.get_map() and not self._is_overdue():  # its children may still be at work
+                    _read(streams, POLL_S)
+            else:
+                _signal(self.pid, self._pid_file, signal.SIGKILL)
+                _read(streams, 0)
+        return self.so_far()
+
+    def _is_overdue(self) -> bool:
+        return time.monotonic() > self._deadline_s
+
+
+def run_step(words: Sequence[str], timeout_s: float) -> Ended:
+    """Run an operator's command on this node, and return how it has ended; never raises."""
+    try:
+        return Running(words, timeout_s, is_operators=True).wait()
+    except (OSError, ValueError) as error:
+        return Ended(None, cause=NOT_STARTED, errors=str(error))
 
 
 def _read(streams: selectors.BaseSelector, wait_s: float) -> None:
@@ -146,11 +186,12 @@ def _read(streams: selectors.BaseSelector, wait_s: float) -> None:
             streams.unregister(key.fileobj)
 
 
-def _signal(own: int, pid_file: Path, number: int) -> None:
+def _signal(own: int, pid_file: Optional[Path], number: int) -> None:
     """Signal every process in a command's session. In a container, that is not the session of crun."""
     sessions = {own}
     with contextlib.suppress(OSError, ValueError):
-        sessions = {int(pid_file.read_text(encoding="ascii")), *[own] * (number == signal.SIGKILL)}
+        if pid_file:
+            sessions = {int(pid_file.read_text(encoding="ascii")), *[own] * (number == signal.SIGKILL)}
     for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):  # noqa: PTH208
         with contextlib.suppress(OSError):
             if os.getsid(pid) in sessions and (pid != own or number == signal.SIGKILL):

@@ -4,18 +4,17 @@
 
 from __future__ import annotations
 
-import json
 import shlex
-import subprocess
 import threading
 import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Optional
 
+from ..checks import executing
 from ..fault import ClusterView
 from ..linux.files import read_all, read_json, sync, write_json
-from ..load.client_variables import without_values
+from ..oci.entering import enter_words
 from ..paths import AGENT, STATE
 
 OWED = STATE / "actions"
@@ -25,15 +24,14 @@ BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
 UNDO_S, AGAIN_S = 30, 1
 # The statuses of `timeout`.
 TIMED_OUT, NOT_STARTED = (124, -9), (126, 127)
-KEPT_BYTES, SHOWN_CHARACTERS = 8192, 200
+SHOWN_CHARACTERS = 200
 
 
 def planned(declared: Mapping[str, Any], system: str, node: str, cluster: ClusterView) -> dict[str, Any]:
     """Return the `command` and the `undo` of an action on a node, as lists of arguments. Pure."""
     peers = " ".join(address for name, address in cluster.endpoints(system).items() if name != node)
     variables = {"TESTBED_NODE": node, "TESTBED_ADDRESS": cluster.nodes[node], "TESTBED_PEERS": peers}
-    inside = ["/usr/bin/python3", str(AGENT), "enter", json.dumps(variables)]
-    start = inside if declared["in_container"] else ["env", *map("=".join, variables.items())]
+    start = enter_words(variables) if declared["in_container"] else ["env", *map("=".join, variables.items())]
     operation = ["/usr/bin/python3", str(AGENT), "operate", system, declared["operation"]]
     return {
         "command": operation if declared["operation"] else [*start, *shlex.split(declared["command"])],
@@ -42,30 +40,26 @@ def planned(declared: Mapping[str, Any], system: str, node: str, cluster: Cluste
 
 
 class Running:
-    """A command that is ended, with its children, after `for_s` seconds."""
+    """A command in the background that is ended, with its children, after `for_s` seconds."""
 
     def __init__(self, command: Sequence[str], for_s: float):
-        self._began_s, self._output = time.monotonic(), b""
+        self._began_s = time.monotonic()
         self._took_s: Optional[float] = None
-        self._process = subprocess.Popen(
-            ["timeout", "--kill-after=1", f"{max(for_s, 0.001):.3f}", *command],
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0, cwd="/",
-        )  # fmt: skip
-        self.pid = self._process.pid
-        self._reader = threading.Thread(target=self._read, daemon=True)
-        self._reader.start()
+        self._command = executing.Running(command, for_s, is_operators=True, folder="/")
+        self.pid = self._command.pid
+        self._waiter = threading.Thread(target=self._wait, daemon=True)
+        self._waiter.start()
 
-    def _read(self) -> None:
-        with self._process:
-            while self._process.stdout and (piece := self._process.stdout.read(KEPT_BYTES)):
-                self._output = (self._output + piece)[-KEPT_BYTES:]
+    def _wait(self) -> None:
+        self._command.wait()
         self._took_s = round(time.monotonic() - self._began_s, 3)
 
     def result(self, wait_s: float = 0.0) -> dict[str, Any]:
         """Return the `status` and the last `output`; `missed` says why the command has not succeeded."""
-        self._reader.join(wait_s)
-        status = self._process.poll()
-        output = " ".join(without_values(self._output.decode(errors="replace")).split())[-SHOWN_CHARACTERS:]
+        self._waiter.join(wait_s)
+        ended = self._command.so_far()
+        status = ended.status
+        output = " ".join([*ended.output.split(), *ended.errors.split()])[-SHOWN_CHARACTERS:]
         result = {"status": status, "took_s": self._took_s, "output": output}
         ending = "did not end in time" if status in (None, *TIMED_OUT) else f"ended with status {status}"
         return result if status == 0 else {**result, "missed": f"it {ending}{output and f' ({output})'}"}
@@ -98,7 +92,7 @@ def run_undo(name: str) -> None:
 
 def _insist(command: Sequence[str]) -> str:
     deadline_s = time.monotonic() + UNDO_S
-    while problem := Running(command, UNDO_S).result(UNDO_S + 1).get("missed", ""):
+    while problem := Running(command, UNDO_S).result(UNDO_S + executing.GRACE_S + 1).get("missed", ""):
         if time.monotonic() > deadline_s:
             break
         time.sleep(AGAIN_S)

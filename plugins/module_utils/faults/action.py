@@ -110,6 +110,9 @@ class Action(WithHelper):
         declared, members = cluster.actions[system][params["name"]], cluster.members(system)
         for node in (node for node in targets.chosen if node not in members):
             raise ValueError(f"nodes: {not_allowed(node, members)}, the nodes of {system}")
+        for node in targets.chosen:
+            if node not in declared.get("nodes", members):
+                raise ValueError(f"nodes: {not_allowed(node, declared['nodes'])}, the `in` of the action")
         return {
             node: {
                 "name": params["name"],
@@ -155,6 +158,7 @@ class Action(WithHelper):
 
 
 def _variant(key: str, declared: Mapping[str, Any], servers: list[str]) -> Variant:
+    servers = declared.get("nodes", servers)
     count = len(servers) if declared["rolling"] else 1
     return Variant(
         f"do-{key.replace('_', '-')}", f"the action {key} on {{nodes}}", [{"name": key}],

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ..linux.files import read_json
+from ..paths import AGENT
 from .installed import CONFIG, CRUN
 
 
@@ -20,6 +21,11 @@ def exec_words(command: Sequence[str], variables: Mapping[str, str], file: Path,
     process = {**own, "args": command, "env": list(map("=".join, environment.items()))}
     file.write_text(json.dumps(process), encoding="utf-8")
     return [*CRUN, "exec", f"--process={file}", *options, "main"]
+
+
+def enter_words(variables: Mapping[str, str]) -> list[str]:
+    """Return the words that make the command after them run in the container. Pure."""
+    return ["/usr/bin/python3", str(AGENT), "enter", json.dumps(variables)]
 
 
 def main(variables: str, *command: str) -> None:

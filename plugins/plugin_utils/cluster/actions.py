@@ -4,36 +4,26 @@
 
 from __future__ import annotations
 
-import shlex
-from typing import Annotated, Any
+from typing import Annotated, ClassVar
 
-from pydantic import AfterValidator, BeforeValidator, model_validator
+from pydantic import BeforeValidator, model_validator
 
 from ...module_utils.values import quoted
-from ..inputs.fields import Duration, one_of
-from ..inputs.hand_written import HandWritten
+from ..inputs.fields import Duration
 from ..inputs.validation import as_duration
+from .commands import Command, WordsLine, long_form
 
 SHORTEST_S, LONGEST_S = 0.5, 600.0
 
 
-def _command(text: str) -> str:
-    try:
-        shlex.split(text)
-    except ValueError as error:
-        raise ValueError(f"given {quoted(text)}; allowed: a command ({error})") from None
-    return text
-
-
-CommandLine = Annotated[str, AfterValidator(_command)]
-
-
-class Action(HandWritten):
+class Action(Command):
     """A command on a node, or an operation of the client on the node's own server."""
 
-    command: CommandLine | None = None
+    alternatives: ClassVar[tuple[str, ...]] = ("operation",)
+
+    command: WordsLine | None = None
     operation: str | None = None
-    undo: CommandLine | None = None
+    undo: WordsLine | None = None
     in_container: bool = False
     takes: Duration = 4.0
     stops_node: bool = False
@@ -42,13 +32,12 @@ class Action(HandWritten):
 
     @model_validator(mode="after")
     def _sound(self) -> Action:
-        one_of(self, ("command", "operation"))
         for key in ("command", "operation", "undo"):
-            if (text := getattr(self, key)) is not None and not text.strip():
+            if isinstance(text := getattr(self, key), str) and not text.strip():
                 raise ValueError(f"{key}: given {quoted(text)}; allowed: text that is not empty")
         if not SHORTEST_S <= self.takes <= LONGEST_S:
             raise ValueError(f"takes: given {as_duration(self.takes)}; allowed: from 500ms to 10m")
-        if self.in_container and not (self.command or self.undo):
+        if self.in_container and not (self.line or self.undo):
             raise ValueError("in_container: given for an operation; allowed: with command or undo")
         if self.changes_members and not self.undo:
             raise ValueError("undo: is required but missing for an action that changes members")
@@ -58,8 +47,4 @@ class Action(HandWritten):
         return self
 
 
-def _long_form(given: Any) -> Any:
-    return {"command": given} if isinstance(given, str) else given
-
-
-AnyAction = Annotated[Action, BeforeValidator(_long_form, json_schema_input_type=Action | str)]
+AnyAction = Annotated[Action, BeforeValidator(long_form, json_schema_input_type=Action | str | list[str])]

@@ -204,6 +204,14 @@ class Cluster(HandWritten):
         observers = zip(self.observer_names, self.baremetal.observers, strict=True)
         return {**dict(observers), **{node.name: node for node in self.nodes}}
 
+    def members(self, system: str) -> list[str]:
+        """Return the names of the nodes that run a system."""
+        return [
+            node.name
+            for node in self.node_specs()
+            if system in (self.applications if node.applications is None else node.applications)
+        ]
+
     def system_names(self) -> list[str]:
         """Return the names of all applications in the description."""
         return sorted(set(self.applications).union(*(node.applications or [] for node in self.nodes)))

@@ -14,6 +14,7 @@ from . import vm as cluster_vm
 from .client_values import NAMES
 from .description import Cluster, ResourceLimits
 from .kept_addresses import existing_addresses, keep_addresses
+from .placed_commands import PlacedCommands
 from .service_nodes import Addresses, add_container_vars, with_room
 from .system_model import System
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
@@ -65,6 +66,7 @@ def expand(
     for host in hosts:
         host["vars"]["testbed_declared"] = _declared(systems)
         host["vars"] |= _client_variables(systems)
+    commands = {name: PlacedCommands(system, cluster.members(name)) for name, system in systems.items()}
     for node in nodes:
         applications = cluster.applications if node.applications is None else node.applications
         own = {name: systems[name] for name in applications}
@@ -86,9 +88,8 @@ def expand(
         )
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
         host["vars"] |= _client_variables(own)
-        host["vars"]["testbed_recovery_steps"] = {
-            short_name(name): system.recovery_step for name, system in own.items() if system.recovery_step
-        }
+        host["vars"] |= _command_vars(node.name, {short_name(name): commands[name] for name in own})
+        host["vars"]["testbed_system_units"] = {short_name(name): own[name].units for name in own}
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})
@@ -100,6 +101,17 @@ def expand(
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
     add_container_vars(hosts, {short_name(name): system for name, system in systems.items()})
     return hosts
+
+
+def _command_vars(node: str, systems: dict[str, PlacedCommands]) -> dict[str, Any]:
+    """Return the variables with the reset and the recovery steps of a node's systems."""
+    reset = [step for commands in systems.values() for step in commands.reset()]
+    recovery = {name: commands.recovery_step(node) for name, commands in systems.items()}
+    return {
+        "testbed_reset": [step for step, _in_order in reset],
+        "testbed_reset_in_order": [step for step, in_order in reset if in_order],
+        "testbed_recovery_steps": {name: step for name, step in recovery.items() if step},
+    }
 
 
 def _client_variables(systems: dict[str, System]) -> dict[str, list[str]]:
@@ -221,10 +233,8 @@ def _host(
             "testbed_optional_packages": sorted(optional - packages),
             "testbed_image": {"release": cluster.image.release},
             "testbed_units": [unit for system in systems for unit in system.units],
-            "testbed_reset": [step for system in systems for step in system.reset_commands()],
-            "testbed_reset_in_order": [
-                step for system in systems for step in system.reset_commands(only_in_order=True)
-            ],
+            "testbed_reset": [],
+            "testbed_reset_in_order": [],
             "testbed_self_contained": all(system.self_contained for system in systems),
             "testbed_log_paths": [path for system in systems for path in system.log_paths],
             "testbed_config_paths": [path for system in systems for path in system.config_paths],

@@ -12,6 +12,7 @@ from ...module_utils.oci.installed import HOME, IMAGES, ROOT, UNIT
 from ..images.containers import RENEW, SETTLE, Containers
 from ..images.reading import Compose, ComposeFile, of_container, project_of
 from ..inputs.validation import Source
+from .reset_steps import ResetStep
 from .system_model import System
 
 PACKAGES = ("crun", "tini", "umoci")
@@ -47,7 +48,8 @@ def complete(system: System, role: Path, source: Source) -> Containers | None:
     if system.compose and "self_contained" not in system.model_fields_set:
         system.self_contained = not (role / "tasks").exists()
     system.packages += PACKAGES
-    system.reset = [RENEW, *containers.start_steps, *system.reset, SETTLE]
+    start = [ResetStep(command=command) for command in (RENEW, *containers.start_steps)]
+    system.reset = [*start, *system.reset, ResetStep(command=SETTLE)]
     system.data_paths = [str(HOME), str(IMAGES)]
     system.config_paths.append(f"/etc/systemd/system/{UNIT}")
     system.log_paths = [f"{ROOT}/{path.lstrip('/')}" for path in system.log_paths]

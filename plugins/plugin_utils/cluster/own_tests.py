@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Iterator
-from typing import Annotated, Any
+from typing import Annotated, Any, ClassVar
 
 from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, model_validator
 
@@ -18,28 +18,17 @@ from ..inputs.fields import Duration, RegularExpression, one_of
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Mistakes, Source, as_duration
+from .commands import Command, ScriptLine, long_form
 
 MOST_CHECKS, LONGEST_S = 20, 300.0
 URL = re.compile(
     r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
 )
 ONLY_WITH = {
-    "database": ("sql",), "user": ("sql",), "violated_status": ("command", "http"),
-    "in_": ("command", "sql", "log"), **dict.fromkeys(("every", "timeout"), ("command", "sql", "http")),
+    "database": ("sql",), "user": ("sql",), "violated_status": ("command", "shell", "http"),
+    "in_": ("command", "shell", "sql", "log"),
+    **dict.fromkeys(("every", "timeout"), ("command", "shell", "sql", "http")),
 }  # fmt: skip
-
-
-def _arguments(given: Any) -> Any:
-    """Return a command as its arguments; a text needs a shell, as in a health check of Compose."""
-    if (
-        not given
-        or any("\0" in str(each) for each in (given if isinstance(given, list) else [given]))
-        or not str(given).strip()
-    ):
-        raise ValueError(f"given {quoted(given)}; allowed: a shell command, or a list of arguments")
-    if isinstance(given, list):
-        return [str(each) if type(each) in (int, float) else each for each in given]
-    return ["/bin/sh", "-c", given] if isinstance(given, str) else given
 
 
 def _url(given: str) -> str:
@@ -60,29 +49,24 @@ def _services(given: Any) -> Any:
     return as_declared(given, list[str])
 
 
-def _long_form(given: Any) -> Any:
-    return {"command": given} if isinstance(given, (str, list)) else given
-
-
-# `| None` keeps HandWritten from taking a text for a list of one word.
-Command = Annotated[list[str] | None, BeforeValidator(_arguments)]
 Time = Annotated[Duration, AfterValidator(_bounded)]
 CheckName = Annotated[
     str,
     BeforeValidator(text(r"\S[^\x00-\x1f]{0,99}", "a name of at most 100 characters")),
     AfterValidator(lambda name: printable(name)),
 ]
-Where = Annotated[list[str], Field(alias="in", min_length=1)]
 
 
-class Check(HandWritten):
+class Check(Command):
     """A command, a query, a request or a log pattern that lists what it finds."""
 
-    command: Command = None
+    text_has_shell: ClassVar[bool] = True
+    alternatives: ClassVar[tuple[str, ...]] = ("sql", "http", "log")
+
+    command: ScriptLine | None = None
     sql: Annotated[str, Field(pattern=r"^[^\x00]*\w[^\x00]*$")] | None = None
     http: Annotated[str, AfterValidator(_url)] | None = None
     log: RegularExpression | None = None
-    in_: Where = Field(default=[])
     database: str = ""
     user: str = ""
     violated_status: int = 0
@@ -92,7 +76,7 @@ class Check(HandWritten):
 
     @model_validator(mode="after")
     def _sound(self) -> Check:
-        kind = one_of(self, ("command", "sql", "http", "log"))
+        kind = one_of(self, ("command", "shell", *self.alternatives))
         for key, kinds in ONLY_WITH.items():
             if key in self.model_fields_set and kind not in kinds:
                 raise ValueError(f"{key.rstrip('_')}: given with {kind}; allowed: with {' or '.join(kinds)}")
@@ -113,24 +97,25 @@ class Check(HandWritten):
                 yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(allowed[key]))}"
 
 
-class OwnLoad(HandWritten):
+class OwnLoad(Command):
     """A command that each of some users runs again and again."""
 
-    command: Command
-    in_: Where = Field(default=[])
+    text_has_shell: ClassVar[bool] = True
+
+    command: ScriptLine | None = None
     users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
     endless: bool = False
 
 
 Checks = Annotated[
-    dict[CheckName, Annotated[Check, BeforeValidator(_long_form)]], Field(max_length=MOST_CHECKS)
+    dict[CheckName, Annotated[Check, BeforeValidator(long_form)]], Field(max_length=MOST_CHECKS)
 ]
 
 
 class OwnTests(HandWritten):
     """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
 
-    load: Annotated[OwnLoad, BeforeValidator(_long_form)] | None = None
+    load: Annotated[OwnLoad, BeforeValidator(long_form)] | None = None
     always: Checks = Field(default={})
     eventually: Checks = Field(default={})
     sometimes: Checks = Field(default={})
@@ -150,13 +135,16 @@ class OwnTests(HandWritten):
         return [(rule, name, check) for rule in RULES for name, check in getattr(self, rule).items()]
 
     @property
+    def test_commands(self) -> dict[str, Command]:
+        """The load and the checks that run a command, by their keys."""
+        every: dict[str, Command | None] = {f"{rule}.{name}": check for rule, name, check in self.checks}
+        every["load"] = self.load
+        return {key: command for key, command in every.items() if command and command.line}
+
+    @property
     def observer_commands(self) -> dict[str, list[str]]:
         """The commands that name no service or node, by their keys."""
-        every: dict[str, Check | OwnLoad | None] = {
-            f"{rule}.{name}": each for rule, name, each in self.checks
-        }
-        every["load"] = self.load
-        return {key: each.command for key, each in every.items() if each and each.command and not each.in_}
+        return {key: command.arguments for key, command in self.test_commands.items() if not command.in_}
 
     @property
     def has_load(self) -> bool:

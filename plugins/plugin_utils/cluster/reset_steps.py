@@ -1,16 +1,20 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The steps of a system's `reset`, and the commands that they stand for."""
+"""The steps of a system's `reset`, and its `recovery_step`."""
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Sequence
-from typing import Annotated, Any
+from typing import Annotated, Any, ClassVar
 
-from pydantic import BaseModel, BeforeValidator, ConfigDict
+from pydantic import BeforeValidator, model_validator
 
+from ...module_utils.oci.entering import enter_words
 from ...module_utils.values import quoted
+from .commands import Command, Line, WordsLine, Written, arguments_of, long_form
+from .shell_syntax import JINJA
 
 KILL = "kill"
 # The stop comes first, so that systemd does not restart what is killed. Units that are down are no error.
@@ -18,28 +22,78 @@ _KILL = "; ".join(
     f'systemctl {verb} "$@"' for verb in ("stop --no-block", "kill -s KILL", "reset-failed", "stop")
 )
 
+InventoryStep = str | dict[str, list[str]]
+"""An entry of `testbed_reset`: text for Ansible's `command`, or `argv` and the `nodes` that run it."""
 
-class InOrder(BaseModel):
-    """A command that runs on one node after the other."""
 
-    model_config = ConfigDict(extra="forbid", strict=True)
+class ResetStep(Command):
+    """A command that all nodes finish before the next begins; with `in_order`, one node after the other."""
 
-    in_order: str
+    alternatives: ClassVar[tuple[str, ...]] = ("in_order",)
+
+    in_order: Line | None = None
+
+    @model_validator(mode="after")
+    def _can_be_split(self) -> ResetStep:
+        if isinstance(self.line, str) and self.in_:
+            try:
+                _split_around_templates(self.line)
+            except ValueError as error:
+                raise ValueError(f"given {quoted(self.line)}; allowed: a command ({error})") from None
+        return self
+
+    @property
+    def line(self) -> Written | None:
+        """The command as it was written."""
+        return super().line if self.in_order is None else self.in_order
+
+    @property
+    def is_plain_text(self) -> bool:
+        """Whether Ansible's `command` splits the step into words, and expands `$NAME` and `~` in them."""
+        return isinstance(self.line, str) and not self.in_
+
+    def for_inventory(self, units: Sequence[str], nodes: list[str], in_container: bool) -> InventoryStep:
+        """Return the step of a system with these units, as it runs on these nodes."""
+        if self.line == KILL:
+            arguments = ["sh", "-c", _KILL, KILL, *units]
+            return {"argv": arguments, "nodes": nodes} if self.in_ else shlex.join(arguments)
+        if self.is_plain_text:
+            return str(self.line)
+        arguments = _split_around_templates(self.line) if isinstance(self.line, str) else self.arguments
+        return {"argv": [*enter_words({}), *arguments] if in_container else arguments, "nodes": nodes}
+
+
+def _split_around_templates(text: str) -> list[str]:
+    """Return the words of a command; a Jinja expression stays whole within its word. Raises ValueError."""
+    templates = iter(JINJA.findall(text))
+    words = arguments_of(JINJA.sub("\0", text))
+    return [re.sub("\0", lambda _match: next(templates, ""), word) for word in words]
 
 
 def _step(given: Any) -> Any:
-    is_ordered = (
-        isinstance(given, dict) and list(given) == ["in_order"] and isinstance(given["in_order"], str)
-    )
-    if not (isinstance(given, str) or is_ordered):
+    if not isinstance(given, (str, list, dict, ResetStep)):
         raise ValueError(f"given {quoted(given)}; allowed: a command, {KILL}, or in_order: COMMAND")
-    return given
+    return long_form(given)
 
 
-ResetStep = Annotated[str | InOrder, BeforeValidator(_step)]
+AnyResetStep = Annotated[ResetStep, BeforeValidator(_step)]
 
 
-def command_of(step: str | InOrder, units: Sequence[str]) -> str:
-    """Return the command of a step, for a system with these units."""
-    text = step if isinstance(step, str) else step.in_order
-    return shlex.join(["sh", "-c", _KILL, KILL, *units]) if text == KILL else text
+class RecoveryStep(Command):
+    """What an operator does about a server that stays unhealthy."""
+
+    command: WordsLine | None = None
+
+    def for_inventory(self, in_container: bool) -> str:
+        """Return the step as an entry of `testbed_recovery_steps`."""
+        if in_container:
+            return shlex.join([*enter_words({}), *self.arguments])
+        return self.command if isinstance(self.command, str) else shlex.join(self.arguments)
+
+
+def _recovery_step(given: Any) -> Any:
+    is_empty = given is None or (isinstance(given, str) and not given.strip())
+    return None if is_empty else long_form(given)
+
+
+AnyRecoveryStep = Annotated[RecoveryStep | None, BeforeValidator(_recovery_step)]

@@ -23,12 +23,13 @@ from ..inputs.fields import RegularExpression, WorkloadName
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 from ..records.exit_rules import AllowedCrash, ExitRules
-from .actions import AnyAction, CommandLine
+from .actions import AnyAction
 from .client_files import files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
+from .commands import Command
 from .metrics_path import checked_path
 from .own_tests import OwnTests
-from .reset_steps import KILL, InOrder, ResetStep, command_of
+from .reset_steps import KILL, AnyRecoveryStep, AnyResetStep
 from .system_options import Option
 
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
@@ -86,9 +87,9 @@ class System(OwnTests):
     failover: bool = True
     recovery_step_after: list[Annotated[str, AfterValidator(_fault_type)]] = Field(default=[])
     self_contained: bool = False
-    reset: list[ResetStep] = Field(default=[])
+    reset: list[AnyResetStep] = Field(default=[])
     chain_episodes: bool = False
-    recovery_step: CommandLine = ""
+    recovery_step: AnyRecoveryStep = None
     actions: Annotated[dict[Name, AnyAction], Field(max_length=20)] = Field(default={})
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
@@ -100,6 +101,8 @@ class System(OwnTests):
     client_options: dict[Name, ClientOption] = Field(default={})
 
     _warnings: list[str] = PrivateAttr(default=[])
+    _shell_warnings: list[str] = PrivateAttr(default=[])
+    _operator_commands: dict[str, Command] = PrivateAttr(default={})
     _files: Path = PrivateAttr(default=Path("files"))
     _containers: Containers | None = PrivateAttr(default=None)
 
@@ -112,6 +115,25 @@ class System(OwnTests):
     def warnings(self) -> list[str]:
         """One line for each part of the system's files that is deprecated or has no effect."""
         return self._warnings
+
+    @property
+    def shell_warnings(self) -> list[str]:
+        """Those of the `warnings` that are about shell syntax; they matter to every run of the cluster."""
+        return self._shell_warnings
+
+    @property
+    def operator_commands(self) -> dict[str, Command]:
+        """The user's reset steps, actions and `recovery_step`, by their keys."""
+        return self._operator_commands
+
+    @model_validator(mode="after")
+    def _note_operator_commands(self) -> System:
+        """Note the keys now: a system that is made from images gets further reset steps later."""
+        self._operator_commands = {f"reset[{place}]": step for place, step in enumerate(self.reset)}
+        self._operator_commands |= {f"actions.{name}": action for name, action in self.actions.items()}
+        if self.recovery_step:
+            self._operator_commands["recovery_step"] = self.recovery_step
+        return self
 
     @model_validator(mode="before")
     @classmethod
@@ -175,7 +197,7 @@ class System(OwnTests):
 
     @model_validator(mode="after")
     def _something_to_kill(self) -> System:
-        if KILL in self.reset and not self.units:
+        if any(step.command == KILL for step in self.reset) and not self.units:
             raise ValueError(f"reset: given {KILL}, but no units; allowed: {KILL} with at least one unit")
         return self
 
@@ -237,11 +259,6 @@ class System(OwnTests):
             if not is_secret_variable(name):
                 allowed = f"one of the client_variables of system.yml, or {SECRET_PREFIX}NAME"
                 yield f"variable: given {quoted(name)}; allowed: {allowed}"
-
-    def reset_commands(self, only_in_order: bool = False) -> list[str]:
-        """Return the commands of `reset`, or only those that run on one node after the other."""
-        steps = [step for step in self.reset if isinstance(step, InOrder) or not only_in_order]
-        return [command_of(step, self.units) for step in steps]
 
     @property
     def load_packages(self) -> list[str]:

@@ -11,10 +11,13 @@ from typing import Any
 
 from ...module_utils.workload import workload_class
 from ..inputs.validation import key_text, no_effect
+from .actions import Action
 from .client_warnings import client_warnings
 from .clients import Client
 from .image_system import TEMPLATED
+from .reset_steps import ResetStep
 from .role_files import never_reads
+from .shell_syntax import shell_warning
 from .system_model import System
 
 TEMPLATE = re.compile(r"\{\{\s*[A-Za-z_].*?\}\}")
@@ -47,6 +50,18 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
         lines = client_warnings(system.client, workloads, [*PROBES, *system.states, *of_actions])
         yield from (f"client.{line}" for line in lines)
         yield from _of_client_options(system, system.client)
+
+
+def shell_warnings(system: System) -> Iterator[str]:
+    """Yield a line for each command with shell syntax that will not act, starting with its key."""
+    for key, command in (system.operator_commands | system.test_commands).items():
+        if command.text_has_shell and isinstance(command.line, str):
+            continue
+        expands_variables = isinstance(command, ResetStep) and command.is_plain_text
+        if warning := shell_warning(command.line, expands_variables):
+            yield f"{key}: {warning}"
+        if isinstance(command, Action) and (warning := shell_warning(command.undo)):
+            yield f"{key}.undo: {warning}"
 
 
 def template_warnings(value: Any, path: tuple[Any, ...] = ()) -> Iterator[str]:

@@ -22,7 +22,7 @@ from ..inputs.validation import InputError, parse_model
 from . import image_system
 from .client_files import file_problems
 from .system_model import System
-from .system_warnings import system_warnings
+from .system_warnings import shell_warnings, system_warnings
 
 ROLES_DIR = ROLES.resolve()
 GALLERY_DIR = ROLES_DIR.with_name("gallery")
@@ -92,8 +92,10 @@ def read_system(name: str) -> System:
         raise source.refused(problems)
     warnings += source.warnings
     warnings += map(source.located, system_warnings(system, data, folder))
+    system._shell_warnings = list(map(source.located, shell_warnings(system)))
     system._warnings = [
         *warnings,
+        *system.shell_warnings,
         *_deprecated_imports(folder),
         *(system.containers.warnings if system.containers else ()),
     ]

@@ -16,6 +16,7 @@ from ...module_utils.lab.paths import LabPaths
 from ..inputs.validation import InputError
 from .client_values import scenario_secrets
 from .monitoring import system_series
+from .placed_commands import PlacedCommands
 from .power_switches import switch_name
 from .systems import read_system
 
@@ -88,7 +89,8 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         volatile=[system for system, each in descriptions.items() if not each.durable],
         with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
         actions={
-            system: each.model_dump(include={"actions"})["actions"] for system, each in descriptions.items()
+            system: PlacedCommands(description, [name for name in nodes if system in systems[name]]).actions()
+            for system, description in descriptions.items()
         },
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],
         own_tests=descriptions,

@@ -28,6 +28,7 @@ RETURNED = {
     "ask_checks": ("sightings", "test_commands", "unfinished"),
     "heal": ("stopped", "reverted", "swept"),
     "ask_state": ("health", "queries"),
+    "recovery_steps": ("helped_s",),
     "collect": ("finished",),
     "fetch": ("piece",),
     "collected": (),

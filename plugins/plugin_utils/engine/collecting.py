@@ -7,13 +7,17 @@ from __future__ import annotations
 import shlex
 import shutil
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.agent.comeback import Server, time_for_step_s
 from ...module_utils.values import parse_run_name
 from ..records import run_folder
+from ..records.ledger_entry import number
 from ..records.node_archive import BadArchive, unpack
 from ..records.uncollected import note_uncollected
+from ..version import VERSION
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts
 from .run import Run
@@ -33,19 +37,21 @@ def uncollected(run: Run) -> list[str]:
 def collect_all(run: Run, hosts: Hosts, user: User) -> None:
     """Collect the records of every host; the verdict says what is missing."""
     user.enter("after")
-    hosts.each(lambda _run, host: collect(run, host, user), run, uncollected(run))
+    names = uncollected(run)
+    helped_s = _run_recovery_steps(run, hosts, names)
+    hosts.each(lambda _run, host: collect(run, host, user, helped_s), run, names)
 
 
-def collect(run: Run, host: Host, user: User) -> Answer:
+def collect(run: Run, host: Host, user: User, helped_s: float = 0.0) -> Answer:
     """Make a host pack its records, then fetch and unpack them into a folder named after the host."""
-    answer = pack(run, host)
+    answer = pack(run, host, helped_s)
     if not problem_of(answer):
         answer |= _fetch(run, host, user)
     note_uncollected(run.folder, host.name, problem_of(answer))
     return answer
 
 
-def pack(run: Run, host: Host) -> Answer:
+def pack(run: Run, host: Host, helped_s: float = 0.0) -> Answer:
     """Make a host pack its records; raises ValueError if the run's name is not safe in a command."""
     wanted = {
         "run": parse_run_name(run.name),
@@ -53,19 +59,55 @@ def pack(run: Run, host: Host) -> Answer:
         "log_paths": host.settings.log_paths,
         "since_wall_ns": run.state.since_wall_ns.get(host.name, run.start_wall_ns),
     }
-    return host.ask("collect", wanted | _comeback(run, host), PACK_S)
+    return host.ask("collect", wanted | _comeback(run, host, helped_s), _timeout_s(run, _servers(run, host)))
 
 
-def _comeback(run: Run, host: Host) -> dict[str, Any]:
-    """Return, as an argument, how a member of the system waits for its server to be healthy again."""
-    plan, state = run.plan, run.state
-    # Later, as with report.yml, a server's health says nothing about the run.
-    if host.name not in plan.members or state.ends_early or state.wall_s is not None:
+def _comeback(run: Run, host: Host, helped_s: float) -> dict[str, Any]:
+    """Return, as an argument, how a host waits for its servers to be healthy again."""
+    if not (servers := _servers(run, host)):
         return {}
-    system = plan.scenario.system
-    step = shlex.split(host.settings.recovery_steps.get(system, ""))
-    comeback = {"system": system, "units": plan.logs.units, "wait_s": plan.recovery_wait_s, "step": step}
-    return {"comeback": comeback}
+    return {"comeback": {"servers": servers, "wait_s": run.plan.recovery_wait_s, "helped_s": helped_s}}
+
+
+def _servers(run: Run, host: Host) -> list[Server]:
+    """Return a host's servers that must be healthy again: all that had to be healthy before the run."""
+    state = run.state
+    # Later, as with report.yml, a server's health says nothing about the run.
+    if state.ends_early or state.wall_s is not None:
+        return []
+    if state.versions.get("testbed", VERSION) != VERSION:  # its agent would not understand the request
+        return []
+    settings = host.settings
+    units = {**settings.system_units, run.plan.scenario.system: run.plan.logs.units}
+    return [
+        Server(
+            system=name, units=units.get(name, []), step=shlex.split(settings.recovery_steps.get(name, ""))
+        )
+        for name in settings.systems
+    ]
+
+
+def _run_recovery_steps(run: Run, hosts: Hosts, names: Sequence[str]) -> float:
+    """Let the hosts run the operator's steps; returns the run's time at which the last has ended, or 0.
+
+    This comes before any host gives up on a server, which may only be waiting for one that needs its step.
+    """
+
+    def run_steps(_run: Run, host: Host) -> Answer:
+        servers = _servers(run, host)
+        if not any(server["step"] for server in servers):
+            return {}
+        wanted = {"run": run.name, "servers": servers, "wait_s": run.plan.recovery_wait_s}
+        answer = host.ask("recovery_steps", wanted, _timeout_s(run, servers))
+        return {"helped_s": number(answer.get("helped_s"), 0.0)}
+
+    answers = hosts.each(run_steps, run, names).values()
+    return float(max([0.0, *(answer.get("helped_s", 0.0) for answer in answers)]))
+
+
+def _timeout_s(run: Run, servers: Sequence[Server]) -> float:
+    """Return the seconds in which a host can help its servers one after the other, and pack its records."""
+    return PACK_S + sum(time_for_step_s(run.plan.recovery_wait_s) for server in servers if server["step"])
 
 
 def _fetch(run: Run, host: Host, user: User) -> Answer:

@@ -33,6 +33,7 @@ class Settings:
     recovery_steps: dict[str, str] = field(default_factory=dict)
     checksums: dict[str, str] = field(default_factory=dict)
     client_values: dict[str, str] = field(default_factory=dict, repr=False)
+    system_units: dict[str, list[str]] = field(default_factory=dict)
 
     @classmethod
     def of(cls, variables: Mapping[str, Any]) -> Settings:
@@ -47,6 +48,7 @@ class Settings:
             dict(variables.get("testbed_recovery_steps") or {}),
             dict(variables.get("testbed_checksums") or {}),
             client_values(client_names(variables), variables),
+            {name: list(units) for name, units in (variables.get("testbed_system_units") or {}).items()},
         )
 
     def roles(self, checksums: Mapping[str, str]) -> dict[str, str]:

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
+from ...module_utils.agent.resetting import Step
 from ..inputs.printable import printable
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts
@@ -22,7 +23,7 @@ class Taken(Exception):
 class ResetStep:
     """One step of a system's `reset`: the command of each of its nodes."""
 
-    commands: Mapping[str, list[str]]
+    commands: Mapping[str, Step]
     in_order: bool = False
 
 

@@ -10,8 +10,9 @@ from typing import Any
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks.templates import LONGEST_S
 from ...module_utils.fault import ClusterView
-from ...module_utils.values import not_allowed
+from ..cluster.commands import nodes_in
 from ..cluster.own_tests import URL, Check, OwnTests
+from ..cluster.system_model import System
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
 from ..scenario.selection import by_service
@@ -25,6 +26,12 @@ def tests_of(system: str, cluster: ClusterView) -> OwnTests:
     return tests
 
 
+def shell_warnings_of(cluster: ClusterView) -> list[str]:
+    """Return the warnings about shell syntax that will not act, in all systems of a cluster."""
+    systems = (tests for tests in cluster.own_tests.values() if isinstance(tests, System))
+    return [warning for system in systems for warning in system.shell_warnings]
+
+
 def services_of(system: str, cluster: ClusterView) -> dict[str, list[str]]:
     """Return the nodes of each of a system's services that keeps running."""
     return by_service((node for node in cluster.members(system) if node not in cluster.jobs), cluster)
@@ -32,11 +39,7 @@ def services_of(system: str, cluster: ClusterView) -> dict[str, list[str]]:
 
 def nodes_named(key: str, names: Sequence[str], system: str, cluster: ClusterView) -> list[str]:
     """Return the nodes with these names, or of these services; raises ValueError."""
-    services = services_of(system, cluster)
-    known = services | {node: [node] for nodes in services.values() for node in nodes}
-    for name in (name for name in names if name not in known):
-        raise ValueError(f"{key}: {not_allowed(name, known)}")
-    return list(dict.fromkeys(node for name in names for node in known[name]))
+    return nodes_in(key, names, services_of(system, cluster))
 
 
 def is_application(system: str, cluster: ClusterView) -> bool:
@@ -76,8 +79,10 @@ def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
 
 
 def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterView) -> dict[str, Any]:
-    keys = {"command", "sql", "log", "database", "user", "violated_status"}
+    keys = {"sql", "log", "database", "user", "violated_status"}
     own, key, names = check.model_dump(include=keys, exclude_defaults=True), "in", check.in_
+    if check.arguments:
+        own = {"command": check.arguments, **own}
     if url := URL.fullmatch(check.http or ""):
         own["http"] = {
             "host": url["host"],
@@ -109,7 +114,7 @@ def command_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any
     return [
         {
             "host": host, "generator": f"{host}-0", "index": index, "generators": len(hosts),
-            "system": scenario.system, "workload": workload.engine, "command": own.command if own else [],
+            "system": scenario.system, "workload": workload.engine, "command": own.arguments if own else [],
             "seed": sub_seed(scenario.seed, host), "duration_s": scenario.duration,
             "closed": True, "levels": [[0.0, users], [scenario.duration, users]], "requested_peak": users,
             "think_time_s": workload.think_time, "keys": 1, "operations_per_key": 1, "mix": {},

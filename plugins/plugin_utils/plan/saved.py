@@ -160,7 +160,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             own = tests_of(system, cluster)
             if (
                 not own.has_load
-                or (part.system, part.command) != (system, own.load.command if own.load else [])
+                or (part.system, part.command) != (system, own.load.arguments if own.load else [])
                 or part.host not in load_hosts(system, cluster)
             ):
                 yield f"load[{i}].command: given {quoted(part.command)}; allowed: the load of system.yml"

@@ -14,6 +14,7 @@ from ..records.anomaly_kinds import KINDS
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .load import generator_hosts
+from .own_tests import shell_warnings_of
 from .unused import unused_parts
 
 
@@ -30,7 +31,7 @@ def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]
 def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
     """Yield the warnings about a plan's system, and about client options that may have no effect."""
     system = plan["scenario"]["system"]
-    yield from cluster.warnings.get(system, ())
+    yield from dict.fromkeys([*cluster.warnings.get(system, ()), *shell_warnings_of(cluster)])
     options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}
     if options and not cluster.checks_client_options(system):
         yield (

@@ -22,12 +22,14 @@ from ansible.inventory.manager import InventoryManager
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ...module_utils.agent.resetting import Step
 from ...module_utils.fault import ClusterView
 from ...module_utils.lab import copies
 from ...module_utils.lab.command import LabError
 from ..campaign.activity import RUNNING, deploying
 from ..campaign.episode import Lab, LabUnusable, ScenarioData
 from ..cluster.hosts import LAB_COPY
+from ..cluster.placed_commands import PlacedCommands
 from ..cluster.system_options import role_variables
 from ..cluster.systems import read_system
 from ..cluster.view import cluster_view
@@ -48,17 +50,21 @@ Variables = Mapping[str, Any]
 
 def reset_steps(variables: Variables, cluster: ClusterView) -> list[ResetStep]:
     """Return the steps of all systems, one system after the other."""
-    commands: dict[tuple[str, int], dict[str, list[str]]] = {}
-    steps = {name: read_system(name).reset for name in cluster.workloads}
+    commands: dict[tuple[str, int], dict[str, Step]] = {}
+    in_order = {
+        name: [ordered for _step, ordered in PlacedCommands(read_system(name), cluster.members(name)).reset()]
+        for name in cluster.workloads
+    }
     for node, systems in sorted(cluster.systems.items(), key=lambda item: -len(item[1])):
-        places = [(system, place) for system in systems for place in range(len(steps[system]))]
-        for key, command in zip(places, variables["hostvars"][node]["testbed_reset"], strict=True):
-            commands.setdefault(key, {})[node] = shlex.split(command)
+        places = [(system, place) for system in systems for place in range(len(in_order[system]))]
+        for key, step in zip(places, variables["hostvars"][node]["testbed_reset"], strict=True):
+            by_node = commands.setdefault(key, {})
+            if isinstance(step, str):
+                by_node[node] = shlex.split(step)
+            elif node in step["nodes"]:
+                by_node[node] = {"argv": list(map(str, step["argv"]))}
     return [
-        ResetStep(
-            {node: own[node] for node in cluster.nodes if node in own},
-            not isinstance(steps[name][place], str),
-        )
+        ResetStep({node: own[node] for node in cluster.nodes if node in own}, in_order[name][place])
         for (name, place), own in commands.items()
     ]
 

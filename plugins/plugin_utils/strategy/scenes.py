@@ -50,7 +50,9 @@ class Scenes:
         self._space, endpoints = space, space.cluster.endpoints(space.subject.parsed.system)
         self._servers = [name for name in space.members if name in endpoints] or space.members
         variants = [space.choices[name].variant for name in space.variants]
-        self._actions = [each.name for each in variants if each.is_action]
+        self._actions = [
+            each.name for each in variants if each.is_action and space.fits_any_server(each.name)
+        ]
         self._kill = next((each.name for each in variants if each.measures == RESTART), "")
         cuts = (each for each in variants if POWER in space.choices[each.name].kind.disables)
         self._cut = next((each.name for each in cuts if not each.is_outage), "")

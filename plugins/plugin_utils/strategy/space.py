@@ -207,7 +207,12 @@ class Space:
         is_single = not (
             choice.variant.aim or choice.variant.is_outage or choice.variant.count(len(self.members)) > 1
         )
-        return self.has_leader and choice.kind.on_node and is_single
+        return self.has_leader and choice.kind.on_node and is_single and self.fits_any_server(name)
+
+    def fits_any_server(self, name: str) -> bool:
+        """Return whether a variant can be drawn on every server; the `in` of an action may rule some out."""
+        among = self.choices[name].variant.among
+        return not among or set(among) >= set(self.cluster.endpoints(self.subject.parsed.system))
 
     def is_outage(self, plan: FaultPlan) -> bool:
         """Return whether a plan has more nodes down at once than the cluster tolerates."""

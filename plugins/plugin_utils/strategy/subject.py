@@ -18,7 +18,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
 from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
-from ..plan.own_tests import tests_of
+from ..plan.own_tests import shell_warnings_of, tests_of
 from ..plan.warnings import scenario_warnings
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search
@@ -138,6 +138,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
     if parsed.workload.runs_commands and (unsent := cluster.workloads[parsed.system]):
         notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
+    notes += shell_warnings_of(cluster)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
     subject = Subject(name, keys, parsed, source, notes, warnings, workloads)

@@ -7,7 +7,9 @@ from __future__ import annotations
 import asyncio
 import json
 import sys
+import threading
 import time
+from dataclasses import replace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import comeback
@@ -21,19 +23,31 @@ def unit(active="active", sub="running", invocation="a"):
     return UnitState("db.service", "loaded", active, sub, 0, 0, invocation, 0.0, False)
 
 
+FAILED = unit("failed", "failed")
+
+
+def server(system, step=()):
+    return {"system": system, "units": [f"{system}.service"], "step": list(step)}
+
+
 @pytest.fixture
 def events(tmp_path, monkeypatch):
     """A function that waits for a server that is healthy once the file `up` exists; returns the ledger."""
-    health = lambda _name, short: {"healthy": (tmp_path / "up").exists(), "error": "refused"}  # noqa: E731
-    monkeypatch.setattr(comeback.systems, "status", health)
-    monkeypatch.setattr(comeback.service_units, "show", lambda _units: [unit("failed", "failed")])
 
-    def wait(step=(), ended_s=1.0, runs=("run",)):
+    def health(name, short):
+        return {"healthy": (tmp_path / ("up" if name == "db" else name)).exists(), "error": "refused"}
+
+    monkeypatch.setattr(comeback.systems, "status", health)
+    monkeypatch.setattr(
+        comeback.service_units, "show", lambda names: [replace(FAILED, name=n) for n in names]
+    )
+
+    def wait(step=(), ended_s=1.0, runs=("run",), others=(), wait_s=0.0, helped_s=0.0):
         monkeypatch.setattr(comeback, "active_units", lambda: map(comeback.unit_name, runs))
         start_wall_ns = int((time.time() - 10 - ended_s) * 1e9)
         program = {"run": "run", "node": "n1", "duration_s": 10, "start_wall_ns": start_wall_ns}
         (tmp_path / "program.json").write_text(json.dumps(program))
-        comeback.await_comeback(tmp_path, "db", ["db.service"], 0.0, list(step))
+        comeback.Comeback(tmp_path, [server("db", step), *others], wait_s, helped_s).await_health()
         return Lines(tmp_path / "ledger.jsonl").records()
 
     return wait
@@ -99,9 +113,47 @@ def test_after_an_outage_the_step_runs_once_waiting_is_of_no_use(
     monkeypatch.setattr(comeback.service_units, "show", lambda _units: [unit(state)])
     ledger = Ledger(tmp_path / "ledger.jsonl", "n1", RunClock(time.time_ns()))
     asyncio.run(comeback.recover_from_outage(ledger, 0.0, "db", ["db.service"], wait_s, ["true"]))
-    assert [entry["in_run"] for entry in Lines(ledger.path).records()] == [True] * steps
+    assert [(entry["in_run"], entry["system"]) for entry in Lines(ledger.path).records()] == [
+        (True, "db")
+    ] * steps
 
 
 def test_a_step_that_ran_after_an_outage_is_not_repeated(events, tmp_path):
-    Lines(tmp_path / "ledger.jsonl").append({"event": "recovery_step", "t_s": 10.5, "in_run": True})
+    Lines(tmp_path / "ledger.jsonl").append(
+        {"event": "recovery_step", "system": "db", "t_s": 10.5, "in_run": True}
+    )
     assert [entry["event"] for entry in events(["true"])] == ["recovery_step", "unhealthy"]
+
+
+def test_a_second_system_that_stays_down_is_recorded_with_its_own_units(events, tmp_path):
+    (tmp_path / "up").touch()
+    (entry,) = events(others=[server("cache")])
+    assert (entry["event"], entry["system"], entry["exited"]) == ("unhealthy", "cache", ["cache.service"])
+
+
+def test_only_the_system_that_is_down_gets_its_step(events, tmp_path):
+    (tmp_path / "up").touch()
+    (entry,) = events(["false"], others=[server("cache", ["touch", str(tmp_path / "cache")])])
+    assert (entry["event"], entry["system"], entry["outcome"]) == ("recovery_step", "cache", "exit status 0")
+
+
+def test_the_step_of_one_system_does_not_use_up_that_of_another(events, tmp_path):
+    entries = events(["touch", str(tmp_path / "up")], others=[server("cache", ["false"])])
+    assert [(entry["event"], entry["system"]) for entry in entries] == [
+        ("recovery_step", "db"), ("recovery_step", "cache"), ("unhealthy", "cache"),
+    ]  # fmt: skip
+
+
+def test_a_server_may_come_back_through_the_step_of_a_later_system(events, tmp_path):
+    step = ["touch", str(tmp_path / "up"), str(tmp_path / "cache")]
+    assert [entry["event"] for entry in events(others=[server("cache", step)])] == ["recovery_step"]
+
+
+@pytest.mark.parametrize(("helped_s", "expected"), [(0.0, ["unhealthy"]), (110.0, [])])
+def test_a_step_on_another_node_starts_the_wait_again(events, tmp_path, monkeypatch, helped_s, expected):
+    monkeypatch.setattr(comeback, "LEAST_WAIT_S", 0.0)
+    recovery = threading.Timer(0.5, (tmp_path / "up").touch)
+    recovery.start()
+    entries = events(ended_s=100.0, wait_s=60.0, helped_s=helped_s)
+    recovery.cancel()
+    assert [entry["event"] for entry in entries] == expected

@@ -68,7 +68,7 @@ def collect(node, folder, monkeypatch, /, **answer):
     action = ActionModule(task, node, None, None, None, None)
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
     monkeypatch.setattr(Run, "state", RunState(start_wall_ns=0))
-    monkeypatch.setattr(collecting, "_comeback", lambda *_: {})
+    monkeypatch.setattr(collecting, "_servers", lambda *_: [])
 
     def execute(command, in_data=None):
         return {"rc": 0, "stdout": f"Welcome{BEGIN}{node.execute(command, answer)}{END}Bye", "stderr": ""}

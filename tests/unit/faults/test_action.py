@@ -52,7 +52,7 @@ def test_an_unknown_action_is_named_with_the_closest():
 @pytest.mark.parametrize(
     ("keys", "error"),
     [
-        ({}, "allowed: one of command, operation"),
+        ({}, "allowed: one of command, shell, operation"),
         ({"command": "echo 'x"}, "allowed: a command"),
         ({"command": " "}, "not empty"),
         ({"command": "x", "changes_members": True}, "undo: is required"),

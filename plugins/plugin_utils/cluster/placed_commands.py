@@ -1,0 +1,80 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Work out where the operator's commands of a system run: its reset, its actions and its `recovery_step`.
+
+Without `in`, such a command runs on the node itself. With it, the command runs only on the named nodes,
+and inside their containers if the system is made from images.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ..images.containers import STEPS
+from .commands import Command, nodes_in, text_of
+from .reset_steps import KILL, InventoryStep
+from .system_model import System
+
+
+class PlacedCommands:
+    """The commands of a system that has these `members`."""
+
+    def __init__(self, system: System, members: Sequence[str]):
+        self._system = system
+        self._members = list(members)
+        self._services: dict[str, list[str]] = {}
+        containers = system.containers.nodes if system.containers else {}
+        for node in members:
+            container = containers.get(node)
+            if not (container and container.is_job):
+                self._services.setdefault((container and container.service) or node, []).append(node)
+
+    def problems(self) -> Iterator[str]:
+        """Yield a line for each command whose `in` names no service or node of the system."""
+        for key, command in self._system.operator_commands.items():
+            try:
+                nodes_in(f"{key}.in", command.in_, self._services)
+            except ValueError as error:
+                yield str(error)
+
+    def reset(self) -> Iterator[tuple[InventoryStep, bool]]:
+        """Yield each step, and whether it runs on one node after the other. All nodes get the same list."""
+        for step in self._system.reset:
+            nodes = self._nodes_of(step)
+            in_container = self._is_in_container(step) and step.line != KILL
+            if in_container:
+                yield {"argv": shlex.split(STEPS["wait"]), "nodes": nodes}, False
+            yield step.for_inventory(self._system.units, nodes, in_container), step.in_order is not None
+
+    def recovery_step(self, node: str) -> str:
+        """Return a node's step; empty if it has none."""
+        step = self._system.recovery_step
+        if step is None or node not in self._nodes_of(step):
+            return ""
+        return step.for_inventory(self._is_in_container(step))
+
+    def actions(self) -> dict[str, dict[str, Any]]:
+        """Return the actions for the planner: each command is text, and `nodes` are those of `in`."""
+        actions = {}
+        for name, action in self._system.actions.items():
+            declared = action.model_dump(exclude={"shell", "in_"})
+            declared["command"] = text_of(action.line)
+            declared["undo"] = text_of(action.undo)
+            if action.in_:
+                declared["nodes"] = self._nodes_of(action)
+            if "in_container" not in action.model_fields_set:
+                declared["in_container"] = self._is_in_container(action)
+            actions[name] = declared
+        return actions
+
+    def _is_in_container(self, command: Command) -> bool:
+        return bool(command.in_ and self._system.containers)
+
+    def _nodes_of(self, command: Command) -> list[str]:
+        """Return the nodes that run a command. A wrong name is left out: it must not block `testbed down`."""
+        if not command.in_:
+            return self._members
+        named = {node for name in command.in_ for node in self._services.get(name, [name])}
+        return [node for node in self._members if node in named]

@@ -1,0 +1,102 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""On real nodes: commands do what they look like, every system must come back, and a killed `Lab` heals."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+import yaml
+from own_project import call, cluster
+from support import ROOT
+from witnessing import write_yaml
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+CLUSTER = {
+    "plugin": "foundation.testbed.cluster", "testbed_id": "icommands", "subnet": "10.102.0.0/24",
+    "node_count": 2, "partition_tolerance": 1, "allow_outages": True,
+    "nodes": [{"name": "n1", "applications": ["kv", "side"]}, {"name": "n2", "applications": ["side"]}],
+}  # fmt: skip
+KEYS = {
+    "kv": {
+        "actions": {
+            "plain": "echo a | tee /srv/plain",
+            "piped": {"shell": "echo a | tee /srv/piped", "undo": {"shell": "echo $TESTBED_NODE >/srv/undo"}},
+        }
+    },
+    "side": {
+        "reset": [
+            "rm -rf /srv/kept/*",
+            {"shell": "HOME=/srv/erased; rm -rf $HOME/*", "in": "n2"},
+            "systemctl restart side.service",
+        ],
+        "recovery_step": {"shell": "systemctl is-active side.service | tee /srv/state"},
+    },
+}  # fmt: skip
+REBOOT = {"type": "power", "action": "crash", "nodes": ["n2"], "at": "1s", "for": "2s"}
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    """A project with the example's server twice: `kv` gets the load, and `side` is a second system."""
+    folder = tmp_path_factory.mktemp("commands")
+    for name, port in (("kv", "7000"), ("side", "7001")):
+        role = shutil.copytree(ROOT / "examples/roles/kv", folder / "roles" / name)
+        for path in role.rglob("*.yml"):
+            path.write_text(path.read_text().replace("kv", name).replace("7000", port))
+        write_yaml(role / "system.yml", yaml.safe_load((role / "system.yml").read_text()) | KEYS[name])
+    write_yaml(folder / "inventories/icommands/cluster.yml", CLUSTER)
+    with cluster(folder, "icommands") as output:
+        assert "reset[0]: `*` is not expanded" in " ".join(output.split())
+        yield folder
+
+
+def on(folder, node, script):
+    return call(folder, "ssh", node, script).split()
+
+
+def run(folder, *faults, status=0):
+    scenario = {
+        "name": "s", "system": "kv", "duration": "8s", "recovery_wait": "8s", "excuse_starvation": False,
+        "workload": {"type": "register", "rate": 30}, "conditions": list(faults),
+        "success_criteria": {"data_consistency": 1.0},
+    }  # fmt: skip
+    write_yaml(folder / "s.yml", scenario)
+    return " ".join(call(folder, "run", "s.yml", status=status).split())
+
+
+def recovery_events(folder):
+    entries = map(json.loads, (folder / "runs/latest/ledger.jsonl").read_text().splitlines())
+    return [
+        (e["event"], e["node"], e["system"]) for e in entries if e["event"] in ("recovery_step", "unhealthy")
+    ]
+
+
+def test_a_reset_expands_a_pattern_only_with_a_shell_and_only_on_its_nodes(folder):
+    for node in ("n1", "n2"):
+        on(folder, node, "mkdir -p /srv/kept /srv/erased && touch /srv/kept/a /srv/erased/a")
+    assert "write {shell: rm -rf /srv/kept/*}" in " ".join(call(folder, "reset").split())
+    assert on(folder, "n1", "ls /srv/*/a") == ["/srv/erased/a", "/srv/kept/a"]
+    assert on(folder, "n2", "ls /srv/*/a") == ["/srv/kept/a"]
+
+
+def test_a_pipe_acts_only_with_a_shell_and_the_run_keeps_the_warnings(folder):
+    action = {"type": "action", "nodes": ["n1"], "for": "2s"}
+    run(folder, action | {"name": "plain", "at": "1s"}, action | {"name": "piped", "at": "4s"})
+    assert on(folder, "n1", "test ! -e /srv/plain && cat /srv/piped /srv/undo") == ["a", "n1"]
+    of_action, of_reset = json.loads((folder / "runs/latest/run.json").read_text())["warnings"]
+    assert "actions.plain: `|` is only an argument" in of_action and "reset[0]: `*`" in of_reset
+
+
+def test_a_second_system_must_come_back_after_a_reboot(folder):
+    run(folder, REBOOT)
+    assert recovery_events(folder) == []
+    on(folder, "n2", "systemctl disable side.service")
+    try:
+        output = run(folder, REBOOT, status=10)
+        assert recovery_events(folder) == [("recovery_step", "n2", "side"), ("unhealthy", "n2", "side")]
+        assert "side on n2 did not come back" in output
+    finally:
+        on(folder, "n2", "systemctl enable --now side.service")
