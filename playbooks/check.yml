@@ -17,4 +17,4 @@
         rename: "{{ rename | default(omit) }}"
         order_by: "{{ order_by | default(omit) }}"
         export: "{{ export | default(omit) }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"

@@ -19,7 +19,7 @@
         testbed_id: "{{ testbed_id }}"
         systems: "{{ testbed_applications }}"
         only: "{{ contract.split(',') if contract is defined else [] }}"
-        results_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        results_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
       register: testbed_contracts
 
     - name: Show how many clauses are met

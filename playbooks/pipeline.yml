@@ -7,8 +7,8 @@
   tasks:
     - name: Run the stages, each with its own cluster
       foundation.testbed.pipeline:
-        pipeline: "{{ pipeline | default(lookup('ansible.builtin.env', 'PWD') ~ '/pipeline.yml') }}"
+        pipeline: "{{ pipeline | default(('.' | realpath) ~ '/pipeline.yml') }}"
         context: "{{ context | default('feature') }}"
         start: "{{ from | default(omit) }}"
         limit_scale: "{{ limit_scale | default(omit) }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"

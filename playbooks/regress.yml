@@ -15,5 +15,5 @@
         after: "{{ testbed_after | default(omit) }}"
         runs: "{{ testbed_compared_runs | default(omit) }}"
         labs: "{{ labs | default(omit) }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
-        findings_dir: "{{ testbed_findings_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/findings') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
+        findings_dir: "{{ testbed_findings_dir | default(('.' | realpath) ~ '/findings') }}"

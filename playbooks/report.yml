@@ -5,7 +5,7 @@
   gather_facts: false
   vars:
     testbed_folder: >-
-      {{ ((testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs')) ~ '/' ~ (run | default('latest'))) | realpath }}
+      {{ ((testbed_runs_dir | default(('.' | realpath) ~ '/runs')) ~ '/' ~ (run | default('latest'))) | realpath }}
   tasks:
     - name: Collect records and logs
       foundation.testbed.collect: {folder: "{{ testbed_folder }}"}
@@ -21,4 +21,4 @@
     - name: Judge the records and write the report
       foundation.testbed.judge:
         run: "{{ run | default('latest') }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"

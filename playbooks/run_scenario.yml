@@ -13,7 +13,7 @@
         experiment_nodes: "{{ experiment_nodes | default(omit) }}"
         seed: "{{ seed | default(omit) }}"
         time_scale: "{{ time_scale | default(omit) }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
       register: testbed_run
 
 - name: Carry out the plan

@@ -12,5 +12,5 @@
         seed: "{{ seed | default(omit) }}"
         time_scale: "{{ time_scale | default(omit) }}"
         repeat: "{{ repeat | default(omit) }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
         playbook: "{{ playbook_dir }}/run_scenario.yml"

@@ -16,5 +16,5 @@
         shard: "{{ shard | default(omit) }}"
         resume: "{{ resume | default(omit) }}"
         labs: "{{ labs | default(omit) }}"
-        runs_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
-        findings_dir: "{{ testbed_findings_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/findings') }}"
+        runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
+        findings_dir: "{{ testbed_findings_dir | default(('.' | realpath) ~ '/findings') }}"

@@ -10,7 +10,7 @@
       foundation.testbed.verify:
         systems: "{{ testbed_systems }}"
         inventory: "{{ ansible_inventory_sources }}"
-        junit_dir: "{{ testbed_runs_dir | default(lookup('ansible.builtin.env', 'PWD') ~ '/runs') }}"
+        junit_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
 
 - name: Report the result
   hosts: localhost

@@ -37,7 +37,7 @@ class Fault:
 
 
 class Lab:
-    """The lab that `testbed up -i INVENTORY` has created in the folder `project`."""
+    """The lab that `testbed up -i INVENTORY` has created in the folder `project`, or in one above it."""
 
     def __init__(self, inventory: str | Path = "", project: str | Path = ".") -> None:
         __tracebackhide__ = True

@@ -14,15 +14,17 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 import click
+from click.core import ParameterSource
 
 from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from ..version import VERSION
+from .location import CLUSTERS, RUNS, anchored, enter_project, find_project, runs_with, working_folder
 from .node_access import environment, login, node_names, require_root, show_logs
 
 ROOT = Path(__file__).parents[3]
-RUNS = Path("runs")
+DEMO = ROOT / "inventories/local"
 EPILOG = """Exit status: 0 pass, 10 fail, 11 unknown, 12 bad input, 13 cluster not healthy,
 4 host unreachable, 2 other error.
 
@@ -32,14 +34,48 @@ Completion: eval "$(_TESTBED_COMPLETE=bash_source testbed)", or zsh_source, fish
 
 def find_inventory(context: click.Context, _option: click.Parameter, given: str | None) -> Path:
     """Return the given inventory, or `inventories/local`, or the project's only one, or the demo's."""
-    own = {path.parent.name: path.parent for path in Path("inventories").glob("*/cluster.yml")}
+    own = {path.parent.name: path.parent for path in find_project().glob(CLUSTERS)}
     if given and (given in own or Path(given).exists()):
         return own.get(given, Path(given))
     if given and (ROOT / "gallery" / given / "cluster.yml").is_file():
         return ROOT / "gallery" / given / "cluster.yml"
     if given or (len(own) > 1 and "local" not in own and not context.params.get("merged")):
         raise click.ClickException(f"-i: {not_allowed(given or '', own)}; or the path of an inventory")
-    return own.get("local") or next(iter(own.values()), ROOT / "inventories/local")
+    return own.get("local") or next(iter(own.values()), DEMO)
+
+
+def enter_and_name(inventory: Path, only_if_elsewhere: bool = False) -> Path:
+    """Change to the project's folder, name a cluster that was not given, and return its path from there.
+
+    With `only_if_elsewhere`, standard output stays free for that of a node.
+    """
+    is_elsewhere = working_folder(inventory) != Path()
+    is_default = click.get_current_context().get_parameter_source("inventory") == ParameterSource.DEFAULT
+    inventory = enter_project(inventory)
+    if is_elsewhere:
+        click.echo(f"cluster   {inventory}, of the project in {Path.cwd()}", err=only_if_elsewhere)
+    elif is_default and inventory == DEMO:
+        click.echo(
+            f"cluster   the demo's, as no folder from here upwards has {CLUSTERS}", err=only_if_elsewhere
+        )
+    elif is_default and not only_if_elsewhere:
+        click.echo(f"cluster   {inventory}")
+    return inventory
+
+
+def with_absolute_paths(variables: dict[str, Any], extra: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
+    """Return a command's arguments so that they name the same files from any folder."""
+    paths: dict[str, Any] = {}
+    if scenarios := variables.get("scenario"):
+        paths["scenario"] = ",".join(anchored(name, "scenarios") for name in scenarios.split(","))
+    if findings := variables.get("findings"):
+        paths["findings"] = [anchored(name, "findings") for name in findings]
+    if (run := variables.get("run")) and runs_with(run) == RUNS and (RUNS / run).exists():
+        paths["testbed_runs_dir"] = str(RUNS.absolute())
+    files = [
+        f"@{Path(given[1:]).expanduser().absolute()}" if given.startswith("@") else given for given in extra
+    ]
+    return variables | paths, files
 
 
 def play(
@@ -51,6 +87,10 @@ def play(
     **variables: Any,
 ) -> NoReturn:
     """Replace this process with playbooks of the collection."""
+    if inventory:
+        if working_folder(inventory) != Path():
+            variables, extra = with_absolute_paths(variables, extra)
+        inventory = enter_and_name(inventory)
     if inventory and not check:
         require_root(inventory)
     given = json.dumps({name: value for name, value in variables.items() if value is not None})
@@ -95,10 +135,12 @@ def finish(task: Callable[[], dict[str, Any]]) -> NoReturn:
 
 def names_in(folder: str) -> Callable[[click.Context, click.Parameter, str], list[str]]:
     """Return a function that completes the names in a folder of the project, or else of the collection."""
-    home = Path(folder) if Path(folder).is_dir() else ROOT / folder
-    return lambda _context, _parameter, start: sorted(
-        path.stem for path in home.glob("*") if path.name.startswith(start)
-    )
+
+    def complete(_context: click.Context, _parameter: click.Parameter, start: str) -> list[str]:
+        home = next(filter(Path.is_dir, (Path(folder), find_project() / folder)), ROOT / folder)
+        return sorted(path.stem for path in home.glob("*") if path.name.startswith(start))
+
+    return complete
 
 
 with_inventory = click.option(
@@ -154,6 +196,8 @@ def new(load: str | None, **given: Any) -> None:
 @as_playbook
 def try_client(**given: Any) -> None:
     """Try a system's client against one server, without a lab."""
+    if not Path("roles", given["system"]).is_dir():
+        os.chdir(find_project())
     if needs_ansible(given):
         play("try_client", **given)
     from .trial import try_client as send_operations  # slow import, only needed here
@@ -274,6 +318,7 @@ def check(**given: Any) -> None:
 @with_inventory
 def ssh(inventory: Path, node: str, command: Sequence[str]) -> None:
     """Log in to a node, or run a command there. Put -- before a command with options."""
+    inventory = enter_and_name(inventory, only_if_elsewhere=True)
     os.execvp("ssh", [*login(inventory, node)[0], *(map(shlex.quote, command) if command[1:] else command)])
 
 
@@ -294,19 +339,20 @@ def logs(inventory: Path, node: str | None, merged: bool, **filters: Any) -> Non
     if merged:
         from .merged_logs import show_merged  # slow import, only needed here
 
-        finish(lambda: show_merged(RUNS, node or "latest", **filters))
+        finish(lambda: show_merged(runs_with(node or "latest"), node or "latest", **filters))
     if any(filters.values()):
         raise click.ClickException("--node, --level and --grep need --merged")
-    show_logs(inventory, node, RUNS / "ansible.log")
+    show_logs(enter_and_name(inventory, only_if_elsewhere=True), node, RUNS / "ansible.log")
 
 
 @testbed.command("open")
 @click.argument("name", metavar="[RUN]", default="latest", shell_complete=names_in("runs"))
 def open_report(name: str) -> None:
     """Open the report of the latest run, or of another one."""
-    reports = {path.parent.name: path.resolve() for path in RUNS.glob("*/report.html")}
+    runs = runs_with(Path(name).name)
+    reports = {path.parent.name: path.resolve() for path in runs.glob("*/report.html")}
     if Path(name).name not in reports:
-        raise click.ClickException(f"RUN: {not_allowed(name, sorted(reports)[-5:])}, the newest in {RUNS}/")
+        raise click.ClickException(f"RUN: {not_allowed(name, sorted(reports)[-5:])}, the newest in {runs}/")
     click.echo(address := reports[Path(name).name].as_uri())
     if not webbrowser.open(address):
         click.echo("No browser was found. The report is one file, which you can copy elsewhere.")

@@ -19,6 +19,7 @@ from ...module_utils.remote_shell import framed, unframed
 from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
+from .location import enter_project
 from .settings import HOSTS_ONLY, default_environment, inventory_plugins
 
 LOGS_S = 60
@@ -57,7 +58,9 @@ def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
 def node_names(context: click.Context, _parameter: click.Parameter, start: str) -> list[str]:
     """Complete the name of a host."""
     inventory = context.params.get("inventory")
-    return [name for name in hosts_of(inventory) if name.startswith(start)] if inventory else []
+    return (
+        [name for name in hosts_of(enter_project(inventory)) if name.startswith(start)] if inventory else []
+    )
 
 
 def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:

@@ -11,6 +11,7 @@ import click
 
 from ..inputs.exit_status import ExitStatus
 from ..project.command import with_inventory
+from ..project.location import enter_project
 from ..project.node_access import environment, require_root
 
 
@@ -20,6 +21,7 @@ from ..project.node_access import environment, require_root
 def launch(descriptor: int, inventory: Path) -> None:
     """Replace this process with Ansible, which inherits the socket."""
     os.environ["TESTBED_COMMAND"] = 'env "PATH=$PATH" pytest'
+    inventory = enter_project(inventory)
     require_root(inventory)
     task = ["-m", "foundation.testbed.serve_lab", "-a", f"descriptor={descriptor}", "--task-timeout=0"]
     os.execvpe("ansible", ["ansible", "localhost", "-i", str(inventory), *task], environment())

@@ -143,7 +143,7 @@ def test_the_playbook_needs_no_inventory_and_ends_with_the_status_of_the_verdict
             Path(sys.executable).with_name("ansible-playbook"), REPO / "playbooks" / "check.yml",
             "-e", "history=history.edn", "-e", "model=register",
         ],
-        env={**os.environ, "PWD": str(tmp_path), "ANSIBLE_COLLECTIONS_PATH": str(REPO / ".collections"),
+        env={**os.environ, "PWD": "/nowhere", "ANSIBLE_COLLECTIONS_PATH": str(REPO / ".collections"),
              "ANSIBLE_CALLBACKS_ENABLED": "foundation.testbed.verdict"},
         cwd=tmp_path, capture_output=True, text=True, check=False,
     )  # fmt: skip

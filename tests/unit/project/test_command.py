@@ -80,6 +80,60 @@ def test_a_command_starts_a_playbook_or_says_why_not(testbed, line, words):
     assert words in testbed(line)
 
 
+@pytest.fixture
+def in_subfolder(project, testbed, monkeypatch):
+    """The same function, for the folder `tests` of a project whose only inventory is `lab`."""
+    shutil.rmtree(project / "inventories/kv")
+    (project / "tests").mkdir()
+    monkeypatch.chdir(project / "tests")
+    return testbed
+
+
+@pytest.mark.parametrize("option", ["", "-i lab", "-i ../inventories/lab"])
+def test_from_a_subfolder_a_command_names_the_projects_cluster_and_works_there(project, in_subfolder, option):
+    output = in_subfolder(f"heal {option}")
+    assert output.startswith(f"cluster   inventories/lab, of the project in {project}\n")
+    assert "-i inventories/lab " in output and Path.cwd() == project
+
+
+def test_files_are_still_named_from_the_subfolder(project, in_subfolder):
+    Path("s.yml").touch()
+    output = in_subfolder("run s.yml,other -e @v.yml")
+    assert f'"scenario": "{project}/tests/s.yml,other"' in output and f"=@{project}/tests/v.yml" in output
+
+
+def test_with_an_inventory_from_elsewhere_a_command_stays_in_its_folder(project, in_subfolder):
+    Path("hosts.ini").touch()
+    assert in_subfolder("heal -i hosts.ini").startswith("ansible-playbook -i hosts.ini ")
+    assert Path.cwd() == project / "tests"
+
+
+def test_a_folder_that_anyone_can_write_is_not_taken_for_the_project(project, in_subfolder):
+    project.chmod(0o777)
+    assert "inventories/lab" not in in_subfolder("run s --check")
+
+
+def test_the_demos_cluster_is_named_as_such(in_subfolder, monkeypatch):
+    monkeypatch.setattr(command, "find_project", Path)
+    monkeypatch.setattr(command, "working_folder", lambda _inventory: Path())
+    assert in_subfolder("run s --check").startswith("cluster   the demo's, as no folder from here upwards")
+
+
+def test_the_latest_report_is_the_newer_of_the_subfolders_and_the_projects(
+    project, in_subfolder, monkeypatch
+):
+    monkeypatch.setattr(command.webbrowser, "open", bool)
+    for age, folder in enumerate((project / "tests", project)):
+        (folder / "runs/latest").mkdir(parents=True)
+        (folder / "runs/latest/report.html").touch()
+        os.utime(folder / "runs/latest", (age, age))
+        assert in_subfolder("open") == f"file://{folder}/runs/latest/report.html\n"
+
+
+def test_no_playbook_takes_the_current_folder_from_the_environment():
+    assert [path.name for path in ROOT.glob("playbooks/**/*.yml") if "PWD" in path.read_text()] == []
+
+
 HISTORY = """{:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :ok, :f :write, :value 1}
 {:process 1, :type :invoke, :f :read, :value nil}
