@@ -6,10 +6,15 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from .lab import Lab
+
+# The name of a test's property, which pytest-xdist passes on from its workers.
+CLUSTER = "testbed_inventory"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -24,21 +29,49 @@ def _testbed_lab(pytestconfig: pytest.Config) -> Iterator[Lab]:
     __tracebackhide__ = True
     of_testinfra = pytestconfig.getoption("ansible_inventory", None) or os.environ.get("ANSIBLE_INVENTORY")
     inventory = pytestconfig.getoption("testbed_inventory") or of_testinfra or ""
-    with Lab(inventory, pytestconfig.invocation_params.dir) as connected:
+    folder = pytestconfig.invocation_params.dir
+    if not (_is_in_a_project(folder) or (inventory and (folder / inventory).exists())):
+        folder = pytestconfig.rootpath if _is_in_a_project(pytestconfig.rootpath) else folder
+    with Lab(inventory, folder) as connected:
         yield connected
 
 
+def _is_in_a_project(folder: Path) -> bool:
+    return any(any(parent.glob("inventories/*/cluster.yml")) for parent in (folder, *folder.parents))
+
+
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    """Name the cluster that the tests have used."""
+    reports = (report for group in terminalreporter.stats.values() for report in group)
+    properties = (pair for report in reports for pair in getattr(report, "user_properties", ()))
+    for inventory in sorted({value for name, value in properties if name == CLUSTER}):
+        terminalreporter.write_line(f"the fixture lab used the cluster {inventory}")
+
+
+@pytest.fixture(scope="session")
+def _testbed_turn(_testbed_lab: Lab) -> Iterator[int]:
+    """A descriptor to lock. A forked child drops it, or it would keep the lock of a killed pytest."""
+    descriptors = [os.open(_testbed_lab.inventory, os.O_RDONLY)]
+
+    def close() -> None:
+        while descriptors:
+            os.close(descriptors.pop())
+
+    os.register_at_fork(after_in_child=close)
+    yield descriptors[0]
+    close()
+
+
 @pytest.fixture
-def lab(_testbed_lab: Lab) -> Iterator[Lab]:
+def lab(request: pytest.FixtureRequest, _testbed_lab: Lab, _testbed_turn: int) -> Iterator[Lab]:
     """The running lab, as in `with lab.fault("kill", "db"):`. It is healed after the test."""
     import fcntl  # not on Windows, where other suites must still load this plugin
 
     __tracebackhide__ = True
-    turn = os.open(_testbed_lab.inventory, os.O_RDONLY)
+    request.node.user_properties.append((CLUSTER, str(_testbed_lab.inventory)))
     try:
-        fcntl.flock(turn, fcntl.LOCK_EX)  # the workers of pytest-xdist take turns
+        fcntl.flock(_testbed_turn, fcntl.LOCK_EX)  # the workers of pytest-xdist take turns
         yield _testbed_lab
         _testbed_lab.heal()
     finally:
-        fcntl.flock(turn, fcntl.LOCK_UN)  # a process that the test has forked may still have it open
-        os.close(turn)
+        fcntl.flock(_testbed_turn, fcntl.LOCK_UN)

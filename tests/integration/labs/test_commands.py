@@ -5,10 +5,17 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from own_project import call, cluster
 from support import ROOT
 from witnessing import write_yaml
@@ -35,6 +42,17 @@ KEYS = {
         "recovery_step": {"shell": "systemctl is-active side.service | tee /srv/state"},
     },
 }  # fmt: skip
+FORKS = """
+import multiprocessing, time
+from foundation_testbed import Lab
+
+lab = Lab()
+lab.fault("kill", "n2")
+child = multiprocessing.get_context("fork").Process(target=time.sleep, args=[600])
+child.start()
+print(child.pid, flush=True)
+time.sleep(600)
+"""
 REBOOT = {"type": "power", "action": "crash", "nodes": ["n2"], "at": "1s", "for": "2s"}
 
 
@@ -54,7 +72,8 @@ def folder(tmp_path_factory):
 
 
 def on(folder, node, script):
-    return call(folder, "ssh", node, script).split()
+    """Return the words that a script prints on a node, without the warnings before them."""
+    return call(folder, "ssh", node, f"echo BEGIN; {script}").partition("BEGIN")[2].split()
 
 
 def run(folder, *faults, status=0):
@@ -77,7 +96,7 @@ def recovery_events(folder):
 def test_a_reset_expands_a_pattern_only_with_a_shell_and_only_on_its_nodes(folder):
     for node in ("n1", "n2"):
         on(folder, node, "mkdir -p /srv/kept /srv/erased && touch /srv/kept/a /srv/erased/a")
-    assert "write {shell: rm -rf /srv/kept/*}" in " ".join(call(folder, "reset").split())
+    assert "write {shell: rm -rf /srv/kept/*}" in " ".join(call(folder / "roles", "reset").split())
     assert on(folder, "n1", "ls /srv/*/a") == ["/srv/erased/a", "/srv/kept/a"]
     assert on(folder, "n2", "ls /srv/*/a") == ["/srv/kept/a"]
 
@@ -100,3 +119,22 @@ def test_a_second_system_must_come_back_after_a_reboot(folder):
         assert "side on n2 did not come back" in output
     finally:
         on(folder, "n2", "systemctl enable --now side.service")
+
+
+def test_a_lab_keeps_its_fault_while_it_lives_and_not_for_the_sake_of_a_forked_child(folder):
+    def answers():
+        with socket.socket() as client:
+            return client.connect_ex(("10.102.0.12", 7001)) == 0
+
+    environment = {**os.environ, "PYTHONPATH": f"{ROOT}/.collections:{ROOT}/python"}
+    line = [sys.executable, "-c", FORKS]
+    with subprocess.Popen(line, cwd=folder / "roles", env=environment, stdout=subprocess.PIPE) as owner:
+        child = int(owner.stdout.readline())
+        try:
+            time.sleep(3)
+            assert not answers()
+            owner.kill()
+            assert wait_until(answers, 30)
+        finally:
+            owner.kill()
+            os.kill(child, signal.SIGKILL)

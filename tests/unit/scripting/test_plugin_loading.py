@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import os
+import select
+import signal
 import subprocess
 import sys
 import tomllib
@@ -50,3 +53,47 @@ def test_the_wheel_has_the_plugin_at_its_top_and_all_else_in_the_collection():
     wheel = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
     folders = {name: f"ansible_collections/foundation/testbed/{name}" for name in wheel["only-include"]}
     assert wheel["sources"] == folders | {"python": ""}
+
+
+FORKS = """
+import multiprocessing, time
+from foundation_testbed import Lab
+
+lab = Lab("hosts.ini")
+child = multiprocessing.get_context("fork").Process(target=time.sleep, args=[600])
+child.start()
+print(lab._connection._process.pid, child.pid, flush=True)
+time.sleep(600)
+"""
+
+
+def test_the_process_that_holds_the_faults_ends_with_its_owner_despite_a_forked_child(tmp_path):
+    (tmp_path / "hosts.ini").write_text("db ansible_host=127.0.0.1 testbed_id=mine\n")
+    with subprocess.Popen([sys.executable, "-c", FORKS], cwd=tmp_path, stdout=subprocess.PIPE) as owner:
+        holder, child = map(int, owner.stdout.readline().split())
+        with open(os.pidfd_open(holder)) as end_of_holder:  # noqa: PTH123
+            owner.kill()
+            ended, _, _ = select.select([end_of_holder], [], [], 20)
+        os.kill(child, signal.SIGKILL)
+    assert ended
+
+
+def test_a_lab_in_a_subfolder_uses_the_projects_cluster(tmp_path):
+    cluster = tmp_path / "inventories/mine/cluster.yml"
+    cluster.parent.mkdir(parents=True)
+    cluster.write_text(
+        "{plugin: foundation.testbed.cluster, testbed_id: mine, provider: baremetal, node_count: 2,"
+        " applications: [own], nodes: [{name: a, address: 192.0.2.1}, {name: b, address: 192.0.2.2}],"
+        " baremetal: {observers: [{address: 192.0.2.3}]}}"
+    )
+    (tmp_path / "roles/own").mkdir(parents=True)
+    (tmp_path / "roles/own/system.yml").write_text("{title: own, units: [], load: 'true'}")
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/test_it.py").write_text(
+        "def test_it(lab):\n    assert list(lab.nodes) == ['a', 'b']\n"
+    )
+    (tmp_path / "pytest.ini").touch()
+    line = [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "-pfoundation_testbed.pytest_plugin"]
+    for folder in (tmp_path / "tests", tmp_path.parent):
+        output = subprocess.check_output([*line, str(tmp_path / "tests")], cwd=folder, text=True)
+        assert f"the fixture lab used the cluster {cluster.parent}\n" in output
