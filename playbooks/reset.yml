@@ -12,11 +12,16 @@
       foundation.testbed.confirm_erasing:
       run_once: true
 
+    # Ansible groups hosts by the loop's item. A step's text may differ between nodes, but its name does not.
     - name: Run each step on all nodes before the next one
       ansible.builtin.include_tasks: tasks/reset_step.yml
-      loop: "{{ testbed_reset }}"
+      loop: "{{ testbed_step_names }}"
       loop_control:
-        loop_var: step
+        loop_var: testbed_step_name
+      vars:
+        testbed_step_names: >-
+          {{ testbed_reset_names if testbed_reset_names | default([]) | length == testbed_reset | length else range(testbed_reset | length) | list }}
+        step: "{{ testbed_reset[testbed_step_names.index(testbed_step_name)] }}"
 
 - name: Wait until every system is healthy
   ansible.builtin.import_playbook: healthy.yml

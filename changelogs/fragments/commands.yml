@@ -8,3 +8,4 @@ bugfixes:
   - From a subfolder of a project, the ``testbed`` command and the fixture ``lab`` use the project's cluster instead of the demo's, and name it.
   - Playbooks take the current folder from the process, not from ``PWD``.
   - A killed ``Lab`` reverts its faults even while a process that it has forked lives on.
+  - In ``testbed reset`` and ``testbed up``, a reset step whose ``{{ variables }}`` differ between nodes no longer runs after the later steps.

@@ -7,10 +7,12 @@
 # A member that started empty beside its old peers would look like lost data.
 - name: Start the containers in order, all from scratch if one has changed
   ansible.builtin.include_tasks: reset_step.yml
-  loop: "{{ (testbed_reset if testbed_renewing else testbed_container_start) + [testbed_container.wait] }}"
+  loop: "{{ range(testbed_steps | length) | list }}" # by number, as in reset.yml: a step's text may differ between nodes
   loop_control:
-    loop_var: step
+    loop_var: testbed_step_number
   vars:
+    testbed_steps: "{{ (testbed_reset if testbed_renewing else testbed_container_start) + [testbed_container.wait] }}"
+    step: "{{ testbed_steps[testbed_step_number] }}"
     testbed_renewing: >-
       {{ groups[testbed_applications[0]] | intersect(ansible_play_hosts) | map('extract', hostvars, 'testbed_container') | select('changed') is any }}
   when: not ansible_check_mode

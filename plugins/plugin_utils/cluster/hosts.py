@@ -105,11 +105,16 @@ def expand(
 
 def _command_vars(node: str, systems: dict[str, PlacedCommands]) -> dict[str, Any]:
     """Return the variables with the reset and the recovery steps of a node's systems."""
-    reset = [step for commands in systems.values() for step in commands.reset()]
+    reset = {
+        f"{name} {place}": step
+        for name, commands in systems.items()
+        for place, step in enumerate(commands.reset())
+    }
     recovery = {name: commands.recovery_step(node) for name, commands in systems.items()}
     return {
-        "testbed_reset": [step for step, _in_order in reset],
-        "testbed_reset_in_order": [step for step, in_order in reset if in_order],
+        "testbed_reset": [step for step, _in_order in reset.values()],
+        "testbed_reset_names": list(reset),
+        "testbed_reset_in_order": [step for step, in_order in reset.values() if in_order],
         "testbed_recovery_steps": {name: step for name, step in recovery.items() if step},
     }
 

@@ -18,7 +18,7 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from own_project import call, cluster
 from support import ROOT
-from witnessing import write_yaml
+from witnessing import SYSTEM, run_fault, write_project, write_yaml
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 CLUSTER = {
@@ -37,6 +37,8 @@ KEYS = {
         "reset": [
             "rm -rf /srv/kept/*",
             {"shell": "HOME=/srv/erased; rm -rf $HOME/*", "in": "n2"},
+            "touch /srv/{{ inventory_hostname }}.first",
+            {"shell": "mv /srv/*.first /srv/second"},
             "systemctl restart side.service",
         ],
         "recovery_step": {"shell": "systemctl is-active side.service | tee /srv/state"},
@@ -138,3 +140,26 @@ def test_a_lab_keeps_its_fault_while_it_lives_and_not_for_the_sake_of_a_forked_c
         finally:
             owner.kill()
             os.kill(child, signal.SIGKILL)
+
+
+def test_a_search_takes_the_same_steps_and_keeps_the_warnings(folder):
+    for node in ("n1", "n2"):
+        on(folder, node, "mkdir -p /srv/erased && touch /srv/erased/a")
+    search = {"faults": [{"type": "action", "name": "piped"}], "crash_points": False}
+    write_yaml(folder / "s.yml", {"name": "s", "system": "kv", "workload": {"rate": 30}, "search": search})
+    call(folder, "search", "s.yml", "--budget=30s", "--min-episodes=1", "--labs=1")
+    assert [on(folder, node, "ls /srv/erased") for node in ("n1", "n2")] == [["a"], []]
+    assert "is not expanded" in (folder / "runs/latest/summary.md").read_text()
+
+
+def test_with_in_a_command_runs_inside_the_container_of_its_node(tmp_path):
+    write_project(tmp_path, testbed_id="icommands2", subnet="10.102.1.0/24")
+    keys = {
+        "reset": [{"shell": "ls /witness.py >/tmp/reset", "in": "n1"}, "touch /srv/on-the-node"],
+        "actions": {"look": {"shell": "cat /tmp/reset | grep witness", "in": "n1"}},
+    }
+    write_yaml(tmp_path / "roles/witness/system.yml", SYSTEM | keys)
+    with cluster(tmp_path, "icommands2"):
+        call(tmp_path, "reset")
+        run_fault(tmp_path, {"type": "action", "name": "look"}, seconds=2)
+        assert on(tmp_path, "n1", "test ! -e /tmp/reset && ls /srv") == ["on-the-node"]
