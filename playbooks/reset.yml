@@ -19,8 +19,9 @@
       loop_control:
         loop_var: testbed_step_name
       vars:
-        testbed_step_names: >-
-          {{ testbed_reset_names if testbed_reset_names | default([]) | length == testbed_reset | length else range(testbed_reset | length) | list }}
+        testbed_given_names: "{{ lookup('ansible.builtin.vars', 'testbed_reset_names', default=[]) }}"
+        testbed_step_names: >- # numbers, if the inventory has a testbed_reset of its own
+          {{ testbed_given_names if testbed_given_names | length == testbed_reset | length else range(testbed_reset | length) | list }}
         step: "{{ testbed_reset[testbed_step_names.index(testbed_step_name)] }}"
 
 - name: Wait until every system is healthy

@@ -5,16 +5,13 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from .lab import Lab
-
-# The name of a test's property, which pytest-xdist passes on from its workers.
-CLUSTER = "testbed_inventory"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -40,11 +37,19 @@ def _is_in_a_project(folder: Path) -> bool:
     return any(any(parent.glob("inventories/*/cluster.yml")) for parent in (folder, *folder.parents))
 
 
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    """Note a test's cluster in its report, which pytest-xdist passes on from its workers."""
+    outcome = yield
+    connected = (getattr(item, "funcargs", None) or {}).get("_testbed_lab")
+    if connected and outcome.excinfo is None:
+        outcome.get_result().testbed_inventory = str(connected.inventory)
+
+
 def pytest_terminal_summary(terminalreporter: Any) -> None:
     """Name the cluster that the tests have used."""
     reports = (report for group in terminalreporter.stats.values() for report in group)
-    properties = (pair for report in reports for pair in getattr(report, "user_properties", ()))
-    for inventory in sorted({value for name, value in properties if name == CLUSTER}):
+    for inventory in sorted({getattr(report, "testbed_inventory", "") for report in reports} - {""}):
         terminalreporter.write_line(f"the fixture lab used the cluster {inventory}")
 
 
@@ -63,12 +68,11 @@ def _testbed_turn(_testbed_lab: Lab) -> Iterator[int]:
 
 
 @pytest.fixture
-def lab(request: pytest.FixtureRequest, _testbed_lab: Lab, _testbed_turn: int) -> Iterator[Lab]:
+def lab(_testbed_lab: Lab, _testbed_turn: int) -> Iterator[Lab]:
     """The running lab, as in `with lab.fault("kill", "db"):`. It is healed after the test."""
     import fcntl  # not on Windows, where other suites must still load this plugin
 
     __tracebackhide__ = True
-    request.node.user_properties.append((CLUSTER, str(_testbed_lab.inventory)))
     try:
         fcntl.flock(_testbed_turn, fcntl.LOCK_EX)  # the workers of pytest-xdist take turns
         yield _testbed_lab

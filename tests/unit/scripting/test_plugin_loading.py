@@ -94,6 +94,6 @@ def test_a_lab_in_a_subfolder_uses_the_projects_cluster(tmp_path):
     )
     (tmp_path / "pytest.ini").touch()
     line = [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "-pfoundation_testbed.pytest_plugin"]
-    for folder in (tmp_path / "tests", tmp_path.parent):
-        output = subprocess.check_output([*line, str(tmp_path / "tests")], cwd=folder, text=True)
+    for folder, options in ((tmp_path / "tests", []), (tmp_path.parent, ["-pxdist.plugin", "-n1"])):
+        output = subprocess.check_output([*line, *options, str(tmp_path / "tests")], cwd=folder, text=True)
         assert f"the fixture lab used the cluster {cluster.parent}\n" in output
