@@ -17,6 +17,7 @@ from .log_blocks import lines_of, read_blocks
 from .plan import PlannedLogs
 
 _MESSAGE = re.compile(r"\d\S+ \S+ (?!systemd\[1\])\S+: (.*)")
+_PLAIN_TEXT = re.compile(r"""[\w !"#%&',/:;<=>@`~-]*""", re.ASCII)
 _NOT_LOGGED = (END_PREFIX, GAP_PREFIX, "-- No entries --", "-- Boot ")
 _TURN_OFF_LIMIT = "Log less, or set RateLimitIntervalSec=0 in journald.conf and restart journald"
 _GAP_WORDS: dict[GapCause, str] = {
@@ -88,17 +89,24 @@ def _search(path: Path, patterns: Sequence[re.Pattern[str]], only_messages: bool
         last_line_start = block.rfind(b"\n", 0, -1) + 1
         checksum = zlib.crc32(block[:last_line_start], zlib.crc32(last_line, checksum))
         last_line = block[last_line_start:]
-        lines = list(map(str.rstrip, lines_of(block)))
-        if GAP_PREFIX.encode() in block:
+        possible = [pattern for pattern in patterns if _may_match(pattern, block)]
+        has_gap = GAP_PREFIX.encode() in block
+        lines = list(map(str.rstrip, lines_of(block))) if possible or has_gap else []
+        if has_gap:
             gaps |= dict.fromkeys(_gap_words(line) for line in lines if line.startswith(GAP_PREFIX))
         if only_messages:
             lines = [message[1] for message in map(_MESSAGE.fullmatch, lines) if message]
         # Joining the patterns, or searching the block at once, would change their meaning.
-        found = {line for pattern in patterns for line in filter(pattern.search, lines)}
+        found = {line for pattern in possible for line in filter(pattern.search, lines)}
         found = {line for line in found if line and (only_messages or not line.startswith(_NOT_LOGGED))}
         if found:
             matching += filter(found.__contains__, lines)
     return _Searched(matching, list(gaps), last_line == line_with(checksum))
+
+
+def _may_match(pattern: re.Pattern[str], block: bytes) -> bool:
+    """Whether a block must be searched. Most patterns are plain text, which is much faster to look for."""
+    return not _PLAIN_TEXT.fullmatch(pattern.pattern) or pattern.pattern.encode() in block
 
 
 def _gap_words(line: str) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import math
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from functools import lru_cache
 from itertools import chain
@@ -32,10 +32,7 @@ _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 _JOURNALS_OWN = ("-- No entries --", "-- Boot ", "-- Journal ", END_PREFIX, GAP_PREFIX)
 _Raw = tuple[float, str, str]
 """A line's time, node and text."""
-_Rank = tuple[bool, float]
-"""Whether a line is not wanted, and its distance."""
-_AT_S = _RANK = itemgetter(0)
-_TEXT = itemgetter(2)
+_AT_S = itemgetter(0)
 
 
 class LogLine(NamedTuple):
@@ -45,6 +42,26 @@ class LogLine(NamedTuple):
     node: str
     text: str
     level: str
+
+
+class _Block(NamedTuple):
+    """A piece of a log file. It is read again when its lines are needed, as most are not."""
+
+    path: Path
+    node: str
+    start: int
+    size: int
+    is_unit: bool
+    time_s: float
+    """The Unix time of the last dated line before it; -1 if there is none."""
+
+
+class _Summary(NamedTuple):
+    """How many lines of the run a block has, and in which period."""
+
+    line_count: int
+    first_s: float
+    last_s: float
 
 
 class Logs:
@@ -59,79 +76,113 @@ class Logs:
 
     def in_order(self, nodes: Collection[str] = ()) -> Iterator[LogLine]:
         """Yield all lines, or those of some nodes, the earliest first."""
-        batches = (batch for batch in self._batches() if not nodes or batch[0][1] in nodes)
-        return map(_readable, sorted(chain.from_iterable(batches), key=_AT_S))
+        blocks = (block for block, _summary, _text in self._blocks() if not nodes or block.node in nodes)
+        return map(_readable, sorted(chain.from_iterable(map(self._read, blocks)), key=_AT_S))
 
     def nearest(
         self, distance: Callable[[float], float], is_wanted: Callable[[str], bool] = bool
     ) -> list[LogLine]:
         """Return all lines in order; of too many, the wanted ones and those with the least distance.
 
-        Whole batches are skipped where possible. So `distance` must not change faster than the time, and
+        Whole blocks are skipped where possible. So `distance` must not change faster than the time, and
         `is_wanted` must be true for a text of many lines if it is true for one of them.
         """
-        ranked: list[tuple[_Rank, _Raw]] = []
-        worst: _Rank = (True, math.inf)
-        for batch in self._batches():
-            first_s = min(map(_AT_S, batch))
-            last_s = max(map(_AT_S, batch))
+        candidates = []
+        for number_of_block, (block, (_count, first_s, last_s), text) in enumerate(self._blocks()):
             least_distance = distance((first_s + last_s) / 2) - (last_s - first_s) / 2
-            has_wanted = is_wanted("\n".join(map(_TEXT, batch)))
+            candidates.append((least_distance, number_of_block, is_wanted(text), block))
+        ranked: list[tuple[bool, float, int, int, _Raw]] = []
+        worst = (True, math.inf)
+        for least_distance, number_of_block, has_wanted, block in sorted(candidates):
             if (not has_wanted, least_distance) > worst:
                 continue
-            ranked += (((not (has_wanted and is_wanted(line[2])), distance(line[0])), line) for line in batch)
+            needs_others = (True, least_distance) <= worst
+            for place, line in enumerate(self._read(block)):
+                is_other = not (has_wanted and is_wanted(line[2]))
+                if needs_others or not is_other:
+                    ranked.append((is_other, distance(line[0]), number_of_block, place, line))
             if len(ranked) > 2 * MOST_LINES:
-                ranked = sorted(ranked, key=_RANK)[:MOST_LINES]
-                worst = ranked[-1][0]
-        chosen = [line for _rank, line in sorted(ranked, key=_RANK)[:MOST_LINES]]
+                ranked = sorted(ranked)[:MOST_LINES]
+                worst = ranked[-1][:2]
+        chosen = [entry[-1] for entry in sorted(ranked)[:MOST_LINES]]
         if self.count > len(chosen):
             self.notes.append(f"Of {self.count:,} log lines, only {len(chosen):,} near the failure are used.")
         return list(map(_readable, sorted(chosen, key=_AT_S)))
 
-    def _batches(self) -> Iterator[list[_Raw]]:
-        """Yield all lines in batches, each of one node and not empty."""
+    def _blocks(self) -> Iterator[tuple[_Block, _Summary, str]]:
+        """Yield each block that has lines of the run, with its text."""
         for path in sorted(self._top.glob("*/**/*")):
             if path.is_file() and path.name != Path(AGENT_LOG).name and UNIT_PREFIX not in path.name:
                 with contextlib.suppress(OSError):
-                    yield from filter(None, self._of_file(path))
+                    yield from self._of_file(path)
 
-    def _of_file(self, path: Path) -> Iterator[list[_Raw]]:
-        """Yield the lines of this run: a journal has no others, even if a fault has moved the clock."""
+    def _of_file(self, path: Path) -> Iterator[tuple[_Block, _Summary, str]]:
         node, before, is_empty = path.relative_to(self._top).parts[0], self.count, True
-        start_s, length_s = _start_s(self._run, node), number(self._run.get("wall_s"), math.inf)
-        for dated in _dated(path):
-            is_empty = is_empty and not dated
-            batch = [
-                (time_s - start_s, node, text)
-                for time_s, is_journal, text in dated
-                if is_journal or 0 <= time_s - start_s <= length_s
-            ]
-            self.count += len(batch)
-            yield batch
+        start_s = _start_s(self._run, node)
+        block = _Block(path, node, 0, 0, _is_of_unit(path), -1.0)
+        for content in read_blocks(path):
+            block = block._replace(start=block.start + block.size, size=len(content))
+            lines = lines_of(content)
+            if block.is_unit and (period := _period_of_entries(lines)):
+                summary = _Summary(len(lines), period[0] - start_s, period[1] - start_s)
+                dated = _dated(block, lines[-1:])
+            else:
+                dated = _dated(block, lines)
+                times = [at_s for at_s, _node, _text in self._of_run(block, dated)]
+                summary = _Summary(len(times), min(times, default=0.0), max(times, default=0.0))
+            self.count += summary.line_count
+            if summary.line_count:
+                yield block, summary, "\n".join(lines)
+            if dated:
+                is_empty = False
+                block = block._replace(time_s=dated[-1][0])
         if self.count == before and not is_empty:
             name = printable(path.relative_to(self._top.parent))
             self.notes.append(f"{name} has no line that is dated within the run, in UTC.")
 
+    def _read(self, block: _Block) -> list[_Raw]:
+        with contextlib.suppress(OSError), block.path.open("rb") as file:
+            file.seek(block.start)
+            return self._of_run(block, _dated(block, lines_of(file.read(block.size))))
+        return []
 
-def _dated(path: Path) -> Iterator[list[tuple[float, bool, str]]]:
-    """Yield batches of each line's Unix time, whether it is a journal's, and its text.
+    def _of_run(self, block: _Block, dated: Iterable[tuple[float, str]]) -> list[_Raw]:
+        """Return the lines of this run: a journal has no others, even if a fault has moved the clock."""
+        start_s = _start_s(self._run, block.node)
+        length_s = number(self._run.get("wall_s"), math.inf)
+        return [
+            (time_s - start_s, block.node, text)
+            for time_s, text in dated
+            if (block.is_unit and time_s != -1) or 0 <= time_s - start_s <= length_s
+        ]
 
-    Undated lines continue others.
-    """
-    time_s, is_journal, is_unit = -1.0, False, _is_of_unit(path)
-    for block in read_blocks(path):
-        dated = []
-        for line in lines_of(block):
-            if is_unit and (prefix := _JOURNAL.match(line)):
-                time_s = _unix_time(prefix[1], time_s)
-                is_journal = True
-                dated.append((time_s, True, line[prefix.end() : LONGEST_LINE]))
-                continue
-            if not is_unit and (stamp := _TIME.search(line, 0, 100)):
-                time_s = _unix_time(stamp[1], time_s)
-            if line.strip() and not line.startswith(_JOURNALS_OWN):
-                dated.append((time_s, is_journal, line[:LONGEST_LINE]))
-        yield dated
+
+def _dated(block: _Block, lines: Iterable[str]) -> list[tuple[float, str]]:
+    """Return the Unix time and the text of a block's lines. Undated lines continue others."""
+    time_s = block.time_s
+    dated = []
+    for line in lines:
+        if block.is_unit and (prefix := _JOURNAL.match(line)):
+            time_s = _unix_time(prefix[1], time_s)
+            dated.append((time_s, line[prefix.end() : LONGEST_LINE]))
+            continue
+        if not block.is_unit and (stamp := _TIME.search(line, 0, 100)):
+            time_s = _unix_time(stamp[1], time_s)
+        if line.strip() and not line.startswith(_JOURNALS_OWN):
+            dated.append((time_s, line[:LONGEST_LINE]))
+    return dated
+
+
+def _period_of_entries(lines: Sequence[str]) -> tuple[float, float] | None:
+    """Return the earliest and the latest Unix time of a journal's lines, if each starts with its time."""
+    first = _JOURNAL.match(min(lines))
+    last = _JOURNAL.match(max(lines))
+    if not (first and last):
+        return None
+    first_s = _unix_time(first[1], math.inf)
+    last_s = _unix_time(last[1], -math.inf)
+    has_one_zone = first[1][-5:] == last[1][-5:]
+    return (first_s, last_s) if has_one_zone and first_s <= last_s else None
 
 
 def _is_of_unit(path: Path) -> bool:
@@ -156,7 +207,9 @@ def _start_s(run: Mapping[str, Any], node: str) -> float:
 def _unix_time(stamp: str, default: float) -> float:
     """Return the time of a stamp; one without a zone is in UTC."""
     try:
-        time = datetime.fromisoformat(stamp.replace("/", "-").replace(" +", "+").replace(" -", "-"))
+        if "/" in stamp or " " in stamp:
+            stamp = stamp.replace("/", "-").replace(" +", "+").replace(" -", "-")
+        time = datetime.fromisoformat(stamp)
         return (time if time.tzinfo else time.replace(tzinfo=UTC)).timestamp()
     except ValueError:
         return default

@@ -41,7 +41,13 @@ class Focus:
 
     def is_named_in(self, text: str) -> bool:
         """Whether a text has one of the terms, other than as a part of a number, a time or an identifier."""
-        return any(map(text.__contains__, self.terms)) and bool(self._pattern.search(text))
+        for term in self.terms:  # much faster than a search with the pattern
+            place = text.find(term)
+            while place >= 0:
+                if self._pattern.match(text, place):
+                    return True
+                place = text.find(term, place + 1)
+        return False
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:

@@ -104,7 +104,7 @@ def test_a_server_cannot_print_a_gap_and_the_testbeds_own_lines_match_nothing(ru
 
 
 def test_a_log_is_searched_line_by_line_wherever_its_blocks_end(run, monkeypatch):
-    rng, patterns = random.Random(1), ["^a", "b$", r"a\sb", "c[^x]*c"]
+    rng, patterns = random.Random(1), ["^a", "b$", r"a\sb", "c[^x]*c", "b c", "é"]
     logs = PlannedLogs(nodes=["n1"], units=["etcd.service"], errors=patterns)
     for _ in range(200):
         monkeypatch.setattr(log_blocks, "BLOCK_BYTES", rng.randint(1, 80))

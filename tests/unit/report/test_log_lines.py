@@ -152,16 +152,18 @@ def test_lines_with_another_status_have_another_template(form):
     assert template_of(message_first(form % 200)) != template_of(message_first(form % 500))
 
 
-def test_skipping_batches_does_not_change_which_lines_are_kept(tmp_path, monkeypatch):
+@pytest.mark.parametrize(
+    ("name", "form"),
+    [("a.log", "2026-01-01 00:00:{:.6f} {}"), ("a.service.log", "2026-01-01T00:00:{:.6f}+0000 n1 a[7]: {}")],
+)
+def test_skipping_blocks_does_not_change_which_lines_are_kept(tmp_path, monkeypatch, name, form):
     rng = random.Random(1)
     monkeypatch.setattr(log_lines, "MOST_LINES", 5)
     monkeypatch.setattr(log_blocks, "BLOCK_BYTES", 100)
     for _ in range(50):
         times = {node: sorted(rng.uniform(10, 59) for _ in range(60)) for node in ("n1", "n2")}
         files = {
-            f"{node}/a.log": [
-                f"2026-01-01 00:00:{at:.6f} {'x' if rng.random() < 0.03 else 'y'}" for at in own
-            ]
+            f"{node}/{name}": [form.format(at, "x" if rng.random() < 0.03 else "y") for at in own]
             for node, own in times.items()
         }
         logs, focus_s = logs_of(tmp_path, files), rng.uniform(0, 70)
