@@ -14,7 +14,7 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any
 
 from ..linux import journal, main_exits, memory_kills, service_units, unit_exits
 from ..linux.files import Lines
@@ -52,19 +52,28 @@ def mark(clock: RunClock, with_units: bool = False) -> Mark:
 def _journal_files(clock: RunClock, only_active: bool) -> Mark:
     """Return the journal's files of this boot, each with the time of its last entry; None while it grows."""
     boot = current_boot()
-    files: dict[str, Optional[float]] = {}
-    for root in (journal.PERSISTENT, journal.VOLATILE):
-        for file in journal.files_in(root, only_active):
-            last_entry_s = (file.last_entry_mono_ns - clock.start_mono_ns) / 1e9
-            if file.boot_id != boot or not file.entry_count:
-                continue
-            if file.is_active:
-                files[file.file_id] = None
-            elif last_entry_s <= clock.now_s():  # or the entry is from an earlier boot
-                files[file.file_id] = round(last_entry_s, 3)
-        if files:
-            break
-    return {"files": files, "is_volatile": root == journal.VOLATILE}
+    persistent, volatile = (
+        [
+            file
+            for file in journal.files_in(root, only_active)
+            # A file that journald has only opened in this boot may end with an entry of an earlier one.
+            if file.boot_id == boot and file.entry_count and file.last_entry_mono_ns <= time.monotonic_ns()
+        ]
+        for root in (journal.PERSISTENT, journal.VOLATILE)
+    )
+    # Both have files if journald has changed its storage during this boot.
+    is_volatile = _last_entry_ns(volatile) > _last_entry_ns(persistent)
+    files = {
+        file.file_id: None
+        if file.is_active
+        else round((file.last_entry_mono_ns - clock.start_mono_ns) / 1e9, 3)
+        for file in (volatile if is_volatile else persistent)
+    }
+    return {"files": files, "is_volatile": is_volatile}
+
+
+def _last_entry_ns(files: Iterable[journal.JournalFile]) -> int:
+    return max((file.last_entry_mono_ns for file in files), default=-1)
 
 
 async def note_main_exits(folder: Path) -> None:

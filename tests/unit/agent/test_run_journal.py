@@ -77,22 +77,41 @@ def test_plain_text_has_the_same_lines_and_no_control_character(text):
     assert plain.count(b"\n") == text.count(b"\n") and all(byte >= 32 for byte in plain.replace(b"\n", b""))
 
 
-def test_a_mark_lists_the_files_of_this_boot_that_have_entries(tmp_path, monkeypatch):
-    monkeypatch.setattr(journal, "PERSISTENT", tmp_path)
-    monkeypatch.setattr(journal, "MACHINE_ID", tmp_path / "id")
-    (tmp_path / "id").write_text("machine\n")
-    (tmp_path / "machine").mkdir()
-    (tmp_path / "machine/cut off.journal").write_bytes(b"LPKSHHRH")
-    boot, clock = exits.current_boot(), RunClock(0)
-    files = [("system", boot, 5), ("system@1", boot, 5), ("user-1000", "00" * 16, 5), ("user-1001", boot, 0)]
-    for number, (name, own_boot, entry_count) in enumerate(files):
+@pytest.fixture
+def write_file(tmp_path, monkeypatch):
+    """Return a function that writes the header of a journal file, whose id repeats a byte."""
+    for name in ("PERSISTENT", "VOLATILE", "MACHINE_ID"):
+        monkeypatch.setattr(journal, name, tmp_path / name)
+    journal.MACHINE_ID.write_text("machine\n")
+
+    def write(root, name, byte, boot=None, entry_count=5, last_entry_us=1):
         header = bytearray(b"LPKSHHRH".ljust(256, b"\0"))
-        header[24:40] = bytes([number]) * 16
-        header[56:72] = bytes.fromhex(own_boot)
+        header[24:40] = bytes([byte]) * 16
+        header[56:72] = bytes.fromhex(boot or exits.current_boot())
         struct.pack_into("<Q", header, 152, entry_count)
-        (tmp_path / f"machine/{name}.journal").write_bytes(header)
-    assert exits.mark(clock)["journal"] == {"files": {"00" * 16: None}, "is_volatile": False}
-    assert set(exits.mark(clock, with_units=True)["journal"]["files"]) == {"00" * 16, "01" * 16}
+        struct.pack_into("<Q", header, 200, last_entry_us)
+        (root / "machine").mkdir(parents=True, exist_ok=True)
+        (root / f"machine/{name}.journal").write_bytes(header)
+
+    return write
+
+
+def test_a_mark_lists_the_files_of_this_boot_that_have_entries(write_file):
+    write_file(journal.PERSISTENT, "system", 0)
+    write_file(journal.PERSISTENT, "system@1", 1)
+    write_file(journal.PERSISTENT, "user-1000", 2, boot="00" * 16)
+    write_file(journal.PERSISTENT, "user-1001", 3, entry_count=0)
+    (journal.PERSISTENT / "machine/cut off.journal").write_bytes(b"LPKSHHRH")
+    assert exits.mark(RunClock(0))["journal"] == {"files": {"00" * 16: None}, "is_volatile": False}
+    assert set(exits.mark(RunClock(0), with_units=True)["journal"]["files"]) == {"00" * 16, "01" * 16}
+
+
+@pytest.mark.parametrize(("last_entry_us", "is_volatile"), [(1, False), (3, True)])
+def test_a_mark_lists_the_storage_that_journald_has_used_last(write_file, last_entry_us, is_volatile):
+    write_file(journal.PERSISTENT, "system", 0, last_entry_us=2)
+    write_file(journal.VOLATILE, "system", 1, last_entry_us=last_entry_us)
+    files = {("01" if is_volatile else "00") * 16: None}
+    assert exits.mark(RunClock(0))["journal"] == {"files": files, "is_volatile": is_volatile}
 
 
 GAPS = {
