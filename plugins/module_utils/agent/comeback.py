@@ -17,7 +17,7 @@ from ..linux.service_units import UnitState
 from ..paths import unit_name
 from . import system as systems
 from .heal import active_units
-from .ledger import STOPPED_EARLY, Ledger
+from .ledger import ASKED_AGAIN, STOPPED_EARLY, Ledger
 from .recover import ledger_of, read_program
 from .unit import STEP_TIMEOUT_S
 
@@ -117,10 +117,12 @@ class Comeback:
         ]
 
     def _since_s(self) -> float:
-        """Return the end of the load, of the last fault or of the last step, whichever is latest."""
+        """Return the latest of: the end of the load, of a fault or of a step; the start of a second wait."""
         faults_s = [fault["end_s"] for fault in self._program.get("faults", ())]
         steps_s = [entry["t_s"] for entry in self._steps()]
-        return float(max(self._program["duration_s"], self._helped_s, *faults_s, *steps_s))
+        entries = Lines(self._ledger.path).records()
+        again_s = [entry["t_s"] for entry in entries if entry.get("event") == ASKED_AGAIN]
+        return float(max(self._program["duration_s"], self._helped_s, *faults_s, *steps_s, *again_s))
 
     def _left_s(self) -> float:
         """Return what is left of the wait; the generators may have spent some of it."""

@@ -19,7 +19,7 @@ from typing import Any
 from ..linux import journal, main_exits, memory_kills, service_units, unit_exits
 from ..linux.files import Lines
 from ..run_clock import RunClock
-from .ledger import Ledger
+from .ledger import ASKED_AGAIN, Ledger
 
 MARKS = "marks.jsonl"
 MAIN_EXITS = "main_exits.jsonl"
@@ -86,9 +86,10 @@ async def note_main_exits(folder: Path) -> None:
 def record_exits(
     folder: Path, ledger: Ledger, units: Sequence[str], until_now: bool, since_s: float = 0.0
 ) -> None:
-    """Add the event `exits`, once. Unless `until_now`, it ends where the ledger does."""
+    """Add the event `exits`, once for each wait. Unless `until_now`, it ends where the ledger does."""
     events = Lines(ledger.path).records()
-    if not units or any(event.get("event") == "exits" and "error" not in event for event in events):
+    of_last_wait = takewhile(lambda event: event.get("event") != ASKED_AGAIN, reversed(events))
+    if not units or any(event.get("event") == "exits" and "error" not in event for event in of_last_wait):
         return
     try:
         marks = [*Lines(folder / MARKS).records(), mark(ledger.clock, with_units=True)]

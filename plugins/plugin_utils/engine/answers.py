@@ -19,6 +19,8 @@ RETURNED = {
     "objection": ("objection",),
     "vacant": ("taken",),
     "reset": (),
+    "mark_second_wait": (),
+    "resume_load": (),
     "container": ("has_image", "keeps_data", "shortfalls"),
     "update": (),
     "keep_variables": (),

@@ -57,6 +57,7 @@ class Symptom(StrEnum):
     NEEDED_STEP = "needed the recovery_step"
     UNANSWERED = "no answer at the end"
     UNSETTLED = "check still violated"
+    CHECK_ERROR = "error of a check"
     MISSING_WRITES = "writes not arrived"
     SLOW = "slow or failed requests"
 

@@ -115,6 +115,8 @@ def _facts(results: Results) -> list[str]:
             facts.append("no data was lost or contradicted")
     if held := sum(one.result == "held" for one in results.named_checks):
         facts.append(f"{counted(held, 'check')} held")
+    if erring := sum(bool(one.errors) for one in results.named_checks):
+        facts.append(f"{counted(erring, 'check')} sometimes ended in an error")
     if weaker:
         facts.append(f"it kept the promise{'s' * (len(weaker) > 1)} {listed(weaker)}")
     return facts

@@ -137,7 +137,7 @@ def test_a_command_that_sends_nothing_is_no_load(counter):
 
 def test_a_command_that_never_ends_has_not_succeeded(counter):
     load = "while :; do curl -s server; sleep 0.1; done"
-    assert "`endless: true`" in " ".join(run_counter(counter, 11, load=load)[0]["reasons"])
+    assert "`endless: true`" in run_counter(counter, 11, load=load)[0]["reasons"][0]
 
 
 def test_a_suite_that_fails_in_each_run_of_the_load_passes_if_it_succeeds_afterwards(counter):

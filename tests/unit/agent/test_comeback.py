@@ -157,3 +157,9 @@ def test_a_step_on_another_node_starts_the_wait_again(events, tmp_path, monkeypa
     entries = events(ended_s=100.0, wait_s=60.0, helped_s=helped_s)
     recovery.cancel()
     assert [entry["event"] for entry in entries] == expected
+
+
+def test_a_second_wait_is_never_too_late(events, tmp_path):
+    too_late_s = 2 * comeback.TOO_LATE_S
+    Lines(tmp_path / "ledger.jsonl").append({"event": "asked_again", "t_s": 10 + too_late_s})
+    assert [entry["event"] for entry in events(ended_s=too_late_s)] == ["asked_again", "unhealthy"]

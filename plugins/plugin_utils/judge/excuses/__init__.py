@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator
 
 from ...records.judgement import Excuse, Judgement, gravest
 from ..evidence import RunEvidence
-from . import damage, faults, recovery_step, uncertainty
+from . import check_errors, damage, faults, recovery_step, uncertainty
 
 # The first excuse that fits is used, so those that explain come before those that only may.
-SOURCES = (faults, damage, recovery_step, uncertainty)
+SOURCES = (faults, check_errors, damage, recovery_step, uncertainty)
 
 
 def all_excuses(evidence: RunEvidence) -> list[Excuse]:

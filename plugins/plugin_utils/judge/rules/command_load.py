@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A load of commands reaches the system during each fault, and works afterwards."""
+"""A load of commands works at the end."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from ....module_utils.load.schedule import NS
 from ....module_utils.words import duration
 from ...inputs.printable import printable
 from ...records.judgement import (
-    Doubt,
     Judgement,
     undecided,
 )
@@ -45,14 +44,9 @@ class _Report(BaseModel):
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
-    """Yield why the commands did not test the system, and whether they work again after the faults."""
-    plan = evidence.plan
-    if not (plan.runs_commands and evidence.is_whole):
-        return
-    for problem in command_problems(plan, evidence.records, evidence.faults):
-        yield undecided(problem, Doubt.LITTLE_LOAD)
-    if is_worth_probing(evidence):
-        yield from judge_rerun(plan, evidence.records, evidence.faults)
+    """Yield whether the commands work again after the faults."""
+    if evidence.plan.runs_commands and is_worth_probing(evidence):
+        yield from judge_rerun(evidence.plan, evidence.records, evidence.faults)
 
 
 def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[str]:

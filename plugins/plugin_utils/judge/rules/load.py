@@ -20,6 +20,7 @@ from ...records.results import JudgedFault
 from ..client_errors import program_errors, untested
 from ..evidence import RunEvidence
 from ..load_proof import by_generator, history_gaps, overloaded
+from .command_load import command_problems
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
@@ -28,7 +29,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     yield from map(note, program_errors(evidence.records.operations))
     if not evidence.is_whole:
         return
-    if not plan.runs_commands:
+    if plan.runs_commands:
+        yield from _with_doubt(command_problems(plan, evidence.records, evidence.faults), Doubt.LITTLE_LOAD)
+    else:
         yield from _with_doubt(untested(plan, evidence.records.operations), Doubt.LITTLE_LOAD)
     yield from _of_generators(evidence)
     if not plan.runs_commands:

@@ -45,8 +45,7 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         criterion.kinds = [log_error_kind(pattern) for pattern in matched]
         criterion.nodes = sorted({line["node"] for line in unexcused})
     unread = [log.reason for log in evidence.records.unread_logs] if evidence.is_whole else []
-    if criterion.summary in unread:
-        unread.remove(criterion.summary)
+    if unread and criterion.verdict == "unknown":
         criterion.doubt = Doubt.BAD_RECORD
     yield criterion
     yield from (undecided(reason, Doubt.BAD_RECORD) for reason in unread)

@@ -22,12 +22,11 @@ from ...records.plan import Plan, PlannedCheck
 from ...records.results import NamedCheck
 from ...records.sightings import AFTER, BEFORE, DURING, Seen
 from ..evidence import RunEvidence
+from ..excuses import apply_excuses
 
 ONLY_CRASHES = "Only crashes and recovery were judged: system.yml has no check under always or eventually."
 # A system is still catching up if a check found less within this last share of its time.
 LAST_SHARE = 1 / 3
-# A fault may explain an error so many seconds before its start, because clocks and observations differ.
-EARLY_S = 1.0
 MAX_ERROR_TEXTS = 5
 
 
@@ -96,23 +95,14 @@ def _judge_check(
 
 
 def _unexplained(errors: Sequence[Seen], evidence: RunEvidence) -> Seen | None:
-    """Return the first error of the load's time that may be a violation, and that no fault explains.
-
-    A check may depend on any node, so every fault explains errors until the system has had time to recover.
-    """
-    plan = evidence.plan
-    windows = []
-    for fault in evidence.faults:
-        planned = plan.fault(fault.id)
-        from_s, to_s = fault.window(planned)
-        windows.append(
-            (min(from_s, planned.start_s) - EARLY_S, max(to_s, planned.end_s) + plan.recovery_wait_s)
-        )
-    for error in errors:
-        is_explained = any(from_s <= error.t_s <= to_s for from_s, to_s in windows)
-        if error.phase == DURING and error.may_be_violation and not is_explained:
-            return error
-    return None
+    """Return the first error of the load's time that may be a violation, and has no excuse."""
+    suspects = [error for error in errors if error.phase == DURING and error.may_be_violation]
+    judgements = (
+        Judgement(verdict="unknown", symptom=Symptom.CHECK_ERROR, nodes=[error.node], at_s=error.t_s)
+        for error in suspects
+    )
+    pairs = zip(suspects, apply_excuses(judgements, evidence), strict=True)
+    return next((error for error, judgement in pairs if judgement.verdict != "pass"), None)
 
 
 def _error_texts(errors: Sequence[Seen]) -> list[str]:
