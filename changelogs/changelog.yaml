@@ -1012,8 +1012,8 @@ releases:
           and has rewritten it. Such episodes of the variant ``damage`` were void.
         - A missed criterion of the load is ``unknown``, not a failure, if a client's
           library could not start a thread on the observer.
-        - The tracer of a crash point serves all threads in turn. If it could not keep up,
-          some stood still and never reached their point.
+        - The tracer of a crash point serves all threads in turn. If it could not
+          keep up, some stood still and never reached their point.
       minor_changes:
         - The gallery's PostgreSQL, Galera and RabbitMQ declare actions.
         - foundation's option ``slow_link`` moves etcd's leadership to a member with
@@ -1022,4 +1022,97 @@ releases:
         on slow links, and two corrected verdicts.
     fragments:
       - leadership.yml
+    release_date: '2026-12-30'
+  0.16.0:
+    changes:
+      breaking_changes:
+        - After the faults, every replica must hold the load's own keys, as far as
+          the promise demands. A replica that skipped what it had missed now fails
+          as ``replica differs``.
+        - After the faults, the load's keys must take writes again, through every
+          node whose present role took writes before. The new failures are ``locked
+          keys`` and ``refuses writes``. These writes are in the history, in phase
+          ``rewrite``, but not in the load's figures.
+      bugfixes:
+        - A Go program that exits with status 2 after SIGSEGV or a similar signal
+          has crashed by that signal.
+        - A backlog inside a JSON object, or in JSON that a command prints, counts
+          as shrinking.
+        - A command load must work at the end, even if it succeeded once after the
+          last fault.
+        - A count of 0, ``false`` or an object of empty lists no longer satisfies
+          ``sometimes``.
+        - A fault excuses errors in a node's log only while it lasts.
+        - A full stop in the name of a check no longer cuts the headline of its finding,
+          and a name in other letters no longer becomes ``unnamed``.
+        - A killed ``Lab`` reverts its faults even while a process that it has forked
+          lives on.
+        - A node no longer holds its journal in memory to collect it. A journal of
+          260 MB had killed the collector.
+        - A pause, a kill, a restart, a stop or a reboot no longer excuses a segfault.
+        - A run is ``unknown`` if unanswered operations excuse nine in ten planted
+          losses.
+        - After a run, every system of the cluster must be healthy again, not only
+          the scenario's. Each gets its own ``recovery_step``.
+        - An SQL check whose query never ran no longer holds. The rows of all its
+          statements count, and the clients use UTF-8.
+        - Control characters of a node no longer reach the page's table of the ledger.
+        - Damage to a minority no longer excuses the other nodes.
+        - From a subfolder of a project, the ``testbed`` command and the fixture ``lab``
+          use the project's cluster instead of the demo's, and name it.
+        - In ``testbed reset`` and ``testbed up``, a reset step whose ``{{ variables
+          }}`` differ between nodes no longer runs after the later steps.
+        - Needing the ``recovery_step`` is a failure, except after an outage or a
+          fault under ``recovery_step_after``.
+        - Playbooks take the current folder from the process, not from ``PWD``.
+        - The crash of a unit with ``ExecStart=-``, such as Debian's ``postgresql@.service``,
+          is no longer taken for a clean exit.
+        - The first process of a container now dies of its segfault while a crash
+          point traces it.
+        - '``log_errors`` is ``unknown`` if journald has rotated lines of the run
+          away, has dropped some at its rate limit, or has lost them in a reboot because
+          it keeps them only in memory.'
+        - '``log_errors`` now sees lines with control characters or invalid UTF-8,
+          lines from the time when a fault had set the clock back, and the lines of
+          a unit that ``units`` names by an alias. It no longer matches the checksum
+          line of a log.'
+        - '``regress`` is ``unknown`` if the check or the log pattern of a finding
+          is gone.'
+      major_changes:
+        - A search asks a hung system again, while the other labs are idle and before
+          any reset. It no longer repeats the plan.
+        - The judge is a list of rules. ``results.json`` has their ``judgements``,
+          each with its excuse. An error in one rule makes only that rule ``unknown``.
+      minor_changes:
+        - A named check shows the number and the texts of its errors with the verdict.
+          An ``always`` command or endpoint that reports an error which no fault explains
+          makes the run ``unknown``.
+        - A search of a ``queue`` mostly sends only enqueues, and every search keeps
+          the scenario's ``detection_power``.
+        - A workload of your own can set ``can_be_revisited`` and define ``rewrite``
+          to have its keys checked after the faults.
+        - Assertions are read from ``$ANTITHESIS_OUTPUT_DIR/sdk.jsonl``, from images
+          that have ``/usr/lib/libvoidstar.so``, and from the C++ SDK under a service's
+          ``user``. The run is ``unknown`` if they would be lost.
+        - Campaigns and findings have format 7.
+        - Large logs cost several times less CPU time to judge, to put on a page,
+          and to print with ``testbed logs --merged``.
+        - The ``system.yml`` that ``testbed new --compose --load`` writes has ``log_errors``
+          for bugs in Go programs and for crashed workers.
+        - Whatever was excused or not checked is shown with the verdict of a run,
+          a search and ``regress``.
+        - '``system.yml`` has the keys ``recovery_step_after`` and ``failover``.'
+        - 'system.yml - ``load``, named checks, ``reset``, ``actions`` and ``recovery_step``
+          take the same forms of a command: text, a list of arguments, or ``{shell:
+          TEXT}``, each with ``in``. Plain text keeps its meaning.'
+        - system.yml - shell syntax in a command that runs without a shell gets a
+          warning with file and line, at the start and with the verdict.
+      release_summary: One judge, made of rules, that excuses only what a fault explains.
+        ``docs/upgrading.md`` lists what no longer passes.
+    fragments:
+      - checks.yml
+      - commands.yml
+      - judge.yml
+      - logs.yml
+      - recovery.yml
     release_date: '2026-12-30'
