@@ -42,7 +42,7 @@ def _sighting(given: Any) -> Iterator[Sighting]:
     name, kind, must_hit = str(given["message"])[:200], given["assert_type"], given["must_hit"]
     rule = {"always": ALWAYS, "sometimes": SOMETIMES, "reachability": SOMETIMES if must_hit else ALWAYS}[kind]
     if not given["hit"]:
-        yield from [Sighting(name, rule, UNREACHED)] * bool(must_hit)
+        yield Sighting(name, rule, UNREACHED if must_hit else NOTHING)
     elif kind == "reachability" or bool(given["condition"]) == (rule == SOMETIMES):
         evidence = {key: given[key] for key in ("details", "location") if given.get(key)}
         yield Sighting(name, rule, FOUND, json.dumps(evidence, ensure_ascii=False)[:MOST_OUTPUT])

@@ -87,6 +87,8 @@ class Convergence:
         await self._sweep(sorted(self._behind), OVERDUE, self._in(OVERDUE_S))
         unread = sorted(f"{key} ({', '.join(nodes)})" for key, nodes in self._silent.items() if nodes)
         final = {"keys": len(self._silent), "read": len(self._silent) - len(unread), "unread": unread}
+        if unread:
+            final["silent_nodes"] = sorted({node for nodes in self._silent.values() for node in nodes})
         is_arriving = self._behind and self._changed_since(deadline_ns - int(ARRIVING_SHARE * timeout_s * NS))
         return {**final, "still_arriving": True} if is_arriving else final
 

@@ -118,16 +118,16 @@ class Recovery:
             return {"skipped": NOT_RECOVERED}
         replicas = [node for node, state in states.items() if state == RECOVERED]
         report = await self._compare(replicas, engine.workload.keys)
-        if BEHIND in states.values() or report.get("comparison", {}).get("differing"):
+        comparison = report.get("comparison", {})
+        if {BEHIND, SILENT} & set(states.values()) or comparison.get("differing") or comparison.get("silent"):
             return {**report, "skipped": NOT_RECOVERED}
         keys = keys_to_rewrite(engine)
         if not keys:
             return {**report, "skipped": UNSUPPORTED}
-        nodes = [node for node, state in states.items() if state != SILENT]
-        rewriting = Rewriting(engine, self._probes, nodes, keys, self._find_writer)
+        rewriting = Rewriting(engine, self._probes, list(states), keys, self._find_writer)
         report["rewrite"] = await rewriting.run(self._deadline_s)
         self.rewritten = list(rewriting.touched)
-        if not report.get("comparison", {}).get("open"):
+        if not comparison.get("open"):
             again = await self._compare(replicas, self.rewritten)
             if again.get("comparison", {}).get("open"):
                 report.update(again)

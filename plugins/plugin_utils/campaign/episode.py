@@ -45,6 +45,7 @@ from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState
 from ..scenario.scenario import Scenario
+from ..strategy.hangs import after_second_wait, still_hung
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
 from .chain import Chain, can_be_chained, extended
 from .earlier_keys import sample
@@ -155,12 +156,10 @@ class Lab:
         run, first = self._hung
         self._hung = None
         if problem := ask_again(run, self.hosts, self.user, first.reason):
-            reason = printable(f"{first.reason} It could not be asked again: {problem}", 500)
-            return first.model_copy(update={"reason": reason}), run.folder
-        outcome = outcome_of(*_judge(run, plant=False))
-        outcome.follows = first.follows
+            return still_hung(first, f"It could not be asked again: {problem}"), run.folder
+        second = outcome_of(*_judge(run, plant=False))
         run_folder.remove_parts(run.folder)
-        return outcome, run.folder
+        return after_second_wait(first, second), run.folder
 
     def restore(self) -> None:
         """Leave the system as `testbed up` would: without the options and the damage of the last episode."""

@@ -24,7 +24,7 @@ from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .load import compile_load, default_criteria, load_problems
 from .own_tests import naming_problems, planned_checks, tests_of
-from .tolerance import expected_steps, replica_groups
+from .tolerance import damaged_systems, expected_steps, replica_groups
 from .value_size import value_size_problems
 
 
@@ -94,6 +94,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         "recovery_wait_s": scenario.recovery_wait,
         **({"recovery_step_in_run": True} if needs_step else {}),
         **({"expected_steps": steps} if steps else {}),
+        **({"damaged_systems": owners} if (owners := damaged_systems(faults, cluster)) else {}),
         **({"replica_groups": groups} if (groups := replica_groups(scenario.system, cluster)) else {}),
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),

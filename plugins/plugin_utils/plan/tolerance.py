@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from pathlib import PurePosixPath
 
 from ...module_utils.fault import ClusterView
 from .faults import Entry, has_outage
@@ -25,6 +26,17 @@ def expected_steps(faults: Sequence[Entry], cluster: ClusterView) -> dict[str, s
         elif named:
             causes[system] = f"fault {named[0]}"
     return causes
+
+
+def damaged_systems(faults: Sequence[Entry], cluster: ClusterView) -> dict[str, list[str]]:
+    """Return, by fault, the systems whose `data_paths` hold the file that it damages, if any do."""
+    owners = {}
+    for fault in faults if len(cluster.workloads) > 1 else ():
+        file = PurePosixPath(fault["params"].get("file") or "")
+        systems = [name for name, paths in cluster.data_paths.items() if any(map(file.is_relative_to, paths))]
+        if systems:
+            owners[fault["id"]] = systems
+    return owners
 
 
 def replica_groups(system: str, cluster: ClusterView) -> list[list[str]]:

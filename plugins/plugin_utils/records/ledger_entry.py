@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Mapping
 from typing import Any
 
@@ -13,8 +14,9 @@ LEDGER_KEYS = ("node", "fault", "type", "event", "wall_ns", "mono_ns", "t_s")
 
 
 def number(value: Any, default: float) -> float:
-    """Return ``value`` if it is a number, else ``default``."""
-    return float(value) if isinstance(value, (int, float)) and not isinstance(value, bool) else default
+    """Return ``value`` if it is a finite number, else ``default``."""
+    is_number = isinstance(value, (int, float)) and not isinstance(value, bool)
+    return float(value) if is_number and abs(value) <= sys.float_info.max else default
 
 
 def total(value: Any) -> float:

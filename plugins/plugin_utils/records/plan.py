@@ -319,6 +319,8 @@ class Plan(Strict):
     """Whether the system may need the operator's step, so that the final read waits for it."""
     expected_steps: dict[str, str] = Field(default={})
     """By system, the cause for which it may need its `recovery_step`, such as `an outage`."""
+    damaged_systems: dict[str, list[str]] = Field(default={})
+    """By the id of a fault that damages a file, the systems whose data that is; only if there are several."""
     replica_groups: list[list[Name]] = Field(default=[])
     """The system works only while a majority of each group does; by default, the members are one group."""
     recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S

@@ -30,7 +30,8 @@ COLLECTED = "collected"
 
 def run_name(scenario: str, now: datetime) -> str:
     """Return the name of a run: its UTC time and its scenario."""
-    return f"{now.astimezone(UTC):%Y%m%dT%H%M%SZ}-{scenario}"
+    in_ascii = re.sub(r"[^\x00-\x7f]+", "-", scenario)  # it becomes part of the names of units
+    return f"{now.astimezone(UTC):%Y%m%dT%H%M%SZ}-{in_ascii}"
 
 
 def create(

@@ -6,9 +6,22 @@ from __future__ import annotations
 
 from pydantic import BaseModel
 
+from ..inputs.printable import printable
 from ..records.judgement import Doubt
 from .limits import Count
 from .outcome import Outcome
+
+
+def after_second_wait(first: Outcome, second: Outcome) -> Outcome:
+    """Return the outcome of an episode that hung. A second wait that cannot be judged explains nothing."""
+    if not second.failures and second.void in (Doubt.BAD_RECORD, Doubt.UNDECIDED):
+        return still_hung(first, f"After the second wait: {second.reason}")
+    return second.model_copy(update={"follows": first.follows})
+
+
+def still_hung(first: Outcome, why: str) -> Outcome:
+    """Return the outcome of the first wait, with the reason why no other replaces it."""
+    return first.model_copy(update={"reason": printable(f"{first.reason} {why}", 700)})
 
 
 class Hang(BaseModel):

@@ -15,6 +15,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.mergin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.hangs import after_second_wait
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     UNHEALTHY,
     Outcome,
@@ -128,3 +129,11 @@ def test_a_search_shows_what_was_excused_or_not_checked_even_beside_a_finding(tm
         publish.page(summary, tmp_path),
     ):
         assert line in text
+
+
+@pytest.mark.parametrize(
+    ("void", "stays_open"),
+    [("", False), ("unproved fault", False), ("undecided", True), ("incomplete records", True)],
+)
+def test_a_second_wait_that_cannot_be_judged_leaves_the_hang_open(void, stays_open):
+    assert after_second_wait(FULL, Outcome(void=void)).hung == stays_open

@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
+
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_run_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import finding_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks import judgement_of, run_checks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide, judge
@@ -14,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
     note,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import ServerExit
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_folder import run_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import (
     RunRecords,
     read_run,
@@ -142,3 +146,7 @@ def test_a_full_stop_in_the_name_of_a_check_does_not_end_its_headline():
 )
 def test_a_finding_is_named_in_the_letters_of_its_check(kind, name):
     assert finding_name(kind) == name
+
+
+def test_a_finding_with_such_a_name_can_be_run():
+    assert parse_run_name(run_name(f"shop-{finding_name('check: Größe stimmt')}", datetime.now(UTC)))

@@ -134,7 +134,7 @@ def assertion(kind="always", must_hit=True, hit=True, condition=False):
         (assertion(), [("always", "found")]),
         (assertion(condition=True), [("always", "nothing")]),
         (assertion(hit=False), [("always", "unreached")]),
-        (assertion(hit=False, must_hit=False), []),
+        (assertion(hit=False, must_hit=False), [("always", "nothing")]),
         (assertion("sometimes"), [("sometimes", "nothing")]),
         (assertion("sometimes", condition=True), [("sometimes", "found")]),
         (assertion("reachability", condition=True), [("sometimes", "found")]),

@@ -176,6 +176,8 @@ def test_a_kill_at_the_own_limit_fails_and_one_by_the_host_is_unknown_even_if_ex
     pressure = [fault("pressure", {"resource": "memory"})]
     assert verdicts(ended(**KILLED), kills=host, faults=pressure) == ["unknown"]
     assert not judged(ended(**KILLED), kills=own, faults=pressure)
+    either = [{"from_s": 10, "to_s": 12, "limit_hits": 40, "stalls": 7}]
+    assert not judged(ended(**KILLED), kills=either, faults=pressure)
 
 
 @pytest.mark.parametrize(

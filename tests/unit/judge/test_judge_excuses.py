@@ -266,3 +266,32 @@ def test_a_second_wait_replaces_the_first_only_on_a_host_that_took_part(passed, 
     second_wait = [reading | {"asked_again": True} for reading in readings(run.plan.hosts, *IDLE)]
     run.records.cpu = [*readings(run.plan.hosts, *STARVED), *second_wait]
     assert run.verdict == verdict
+
+
+@pytest.mark.parametrize(("silent", "doubt"), [(["n1"], "undecided"), (["n1", "n3"], "no answer")])
+def test_damage_does_not_hide_that_an_intact_replica_hangs(passed, silent, doubt):
+    run = damaged(passed, "n1").plant("unread key", "n1")
+    run.report["final_read"]["silent_nodes"] = silent
+    assert [one.doubt for one in run.results.judgements if one.verdict != "pass"] == [doubt]
+
+
+def test_damage_does_not_excuse_another_system_on_its_node(passed):
+    run = damaged(passed, "n1")
+    run.plan.damaged_systems = {"one": ["etcd"]}
+    assert run.verdict == "pass"
+    assert run.plant("unhealthy", "n1", system="cache").verdict == "fail"
+
+
+@pytest.mark.parametrize("defect", ["SIGSEGV", "panic", "stays down", "no writes"])
+@pytest.mark.parametrize("odd", [{"final_read": "x"}, {"earlier": [1]}, {"lateness_ms": [1]}])
+def test_an_odd_report_of_a_generator_erases_no_failure(passed, defect, odd):
+    run = Run(passed).plant(defect, "n2")
+    run.report.update(odd)
+    assert run.verdict == "fail"
+
+
+def test_results_can_be_written_whatever_numbers_and_texts_a_node_sends(passed, tmp_path):
+    run = Run(passed).plant("needs step", "n2", began_s=1e999).plant("unhealthy", "n3", waited_s=1e999)
+    run.records.ledger.append({"event": "error", "node": "n1", "message": "\x1b[2J\udcff"})
+    run.results.write(tmp_path)
+    assert all(reason.isprintable() for reason in run.results.reasons)

@@ -102,7 +102,9 @@ def test_a_replica_that_answers_only_for_new_keys_is_silent(store, after_the_fau
         return REFUSED if node == "n2" and "probe" not in key else None
 
     after_the_faults(lambda: setattr(store, "trouble", old_keys_fail))
-    assert list(store.load([LEADER]).summary["recovery"]["comparison"]["silent"]) == ["n2"]
+    report = store.load([LEADER]).summary["recovery"]
+    assert list(report["comparison"]["silent"]) == ["n2"]
+    assert "rewrite" not in report, "new values could hide the defect from a second wait"
 
 
 @pytest.mark.parametrize("outcome", [REFUSED, ("fail", "conflict"), ("info", "timeout")])

@@ -54,3 +54,16 @@ def test_a_system_without_failover_needs_each_node():
 def test_an_application_needs_a_majority_of_each_service():
     groups = replica_groups("own", application())
     assert ["main-db"] in groups and ["app-1", "app-2"] in groups
+
+
+def test_damage_belongs_to_the_system_whose_data_it_hits():
+    flip = {
+        "type": "storage",
+        "action": "bit_flip",
+        "file": "/srv/a/db",
+        "nodes": ["n1"],
+        "at": "2s",
+        "for": "2s",
+    }
+    paths = {"etcd": ["/srv/a"], "minikv": ["/srv/ab"]}
+    assert planned(flip, data_paths=paths)["damaged_systems"] == {"storage-1": ["etcd"]}

@@ -4,37 +4,45 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache
 
-from ...records.judgement import Excuse, Judgement, gravest
+from ...records.judgement import Excuse, Judgement, Symptom, gravest
 from ..evidence import RunEvidence
 from . import check_errors, damage, faults, recovery_step, uncertainty
 
-# The first excuse that fits is used, so those that explain come before those that only may.
-SOURCES = (faults, check_errors, damage, recovery_step, uncertainty)
-
-
-def all_excuses(evidence: RunEvidence) -> list[Excuse]:
-    """Return every excuse that a run offers."""
-    return [excuse for source in SOURCES for excuse in source.excuses(evidence)]
+Source = Callable[[RunEvidence], Iterable[Excuse]]
+# Each source with the symptoms for which it is asked, so that a damaged record of one source cannot touch
+# other failures. The first excuse that fits is used: those that explain come before those that only may.
+SOURCES: dict[Source, Sequence[Symptom]] = {
+    faults.excuses: [Symptom.EXIT, Symptom.LOG_LINE],
+    check_errors.excuses: [Symptom.CHECK_ERROR],
+    damage.excuses: [*damage.DOWN, Symptom.UNANSWERED],
+    recovery_step.excuses: [Symptom.NEEDED_STEP, Symptom.EXIT, Symptom.NOT_RECOVERED],
+    uncertainty.leftover_faults: uncertainty.AFTER_FAULTS,
+    uncertainty.short_wait: uncertainty.UNHEALTHY,
+    uncertainty.arriving_writes: [Symptom.MISSING_WRITES],
+    uncertainty.overloaded_generator: [Symptom.SLOW],
+    uncertainty.starved_machine: uncertainty.OF_STARVATION,
+    uncertainty.single_wait: [Symptom.UNANSWERED],
+}
 
 
 def apply_excuses(judgements: Iterable[Judgement], evidence: RunEvidence) -> Iterator[Judgement]:
     """Yield the judgements, each with the first excuse that covers it, and the verdict that this leaves."""
-    excuses = None
+
+    @cache
+    def offered(symptom: Symptom | None) -> list[Excuse]:
+        sources = (source for source, symptoms in SOURCES.items() if symptom in symptoms)
+        return [excuse for source in sources for excuse in source(evidence)]
+
     for judgement in judgements:
-        if judgement.symptom is None or judgement.excuse:
-            yield judgement
-            continue
-        if excuses is None:  # a damaged record of an excuse must not touch what has no symptom
-            excuses = all_excuses(evidence)
-        excuse = next((excuse for excuse in excuses if covers(excuse, judgement)), None)
-        if excuse is None:
-            yield judgement
+        fitting = (excuse for excuse in offered(judgement.symptom) if covers(excuse, judgement))
+        if judgement.excuse is None and (excuse := next(fitting, None)):
+            changes = {"verdict": excuse.verdict, "doubt": excuse.doubt, "excuse": excuse}
+            yield judgement.model_copy(update=changes)
         else:
-            yield judgement.model_copy(
-                update={"verdict": excuse.verdict, "doubt": excuse.doubt, "excuse": excuse}
-            )
+            yield judgement
 
 
 def covers(excuse: Excuse, judgement: Judgement) -> bool:

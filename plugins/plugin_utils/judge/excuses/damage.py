@@ -21,25 +21,30 @@ DOWN = [Symptom.STAYS_DOWN, Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP]
 def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
     """Yield an excuse for the nodes of each fault, and one for the others if they cannot do without them."""
     plan = evidence.plan
+    system = plan.scenario.system
     damaged: list[str] = []
     for fault in evidence.faults:
         planned = plan.fault(fault.id)
         nodes = list(fault.evidence.nodes)
         if nodes and planned.kind.corrupts_data(planned.params):
-            damaged += [node for node in nodes if node not in damaged]
-            sentence = f"That is excused, as fault {fault.id} damaged data on purpose."
-            yield Excuse(name=NAME, sentence=sentence, covers=DOWN, nodes=nodes, from_s=planned.start_s)
+            owners = plan.damaged_systems.get(fault.id)
+            if owners is None or system in owners:
+                damaged += [node for node in nodes if node not in damaged]
+            yield Excuse(
+                name=NAME, sentence=f"That is excused, as fault {fault.id} damaged data on purpose.",
+                covers=DOWN, nodes=nodes, subjects=owners, from_s=planned.start_s,
+            )  # fmt: skip
     if not damaged:
         return
-    needs_damaged_nodes = _is_too_few_without(damaged, plan)
-    if needs_damaged_nodes:
+    affected = damaged
+    if _is_too_few_without(damaged, plan):
+        affected = plan.members
         sentence = f"That is excused, as too few intact nodes remain after the damage to {listed(damaged)}."
-        yield Excuse(name=NAME, sentence=sentence, covers=DOWN, nodes=plan.members)
-    if needs_damaged_nodes or any(part.replicas for part in plan.load):  # the final read asks every replica
-        yield Excuse(
-            name=NAME, sentence=f"The damage to {listed(damaged)} may be the cause.",
-            covers=[Symptom.UNANSWERED], nodes=plan.members, verdict="unknown", doubt=Doubt.UNDECIDED,
-        )  # fmt: skip
+        yield Excuse(name=NAME, sentence=sentence, covers=DOWN, nodes=affected, subjects=[system])
+    yield Excuse(
+        name=NAME, sentence=f"The damage to {listed(damaged)} may be the cause.", covers=[Symptom.UNANSWERED],
+        nodes=affected, verdict="unknown", doubt=Doubt.UNDECIDED,
+    )  # fmt: skip
 
 
 def _is_too_few_without(damaged: Collection[str], plan: Plan) -> bool:

@@ -16,46 +16,67 @@ from ..load_proof import may_have_measured_itself
 from ..machine import MAX_OUTSIDE_SHARE, is_starved, is_starved_severely
 
 LATE = [Symptom.NOT_RECOVERED, Symptom.UNANSWERED]
+UNHEALTHY = [Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP]
+AFTER_FAULTS = [*LATE, Symptom.STAYS_DOWN, Symptom.NEEDED_STEP, Symptom.UNSETTLED]
+OF_STARVATION = [*LATE, Symptom.SLOW, Symptom.NEEDED_STEP, Symptom.MISSING_WRITES, Symptom.UNSETTLED]
 STILL_ARRIVING = "Writes were still arriving at final_read_timeout; give the system more time."
 
 
-def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield the circumstances of a run; each applies to all of its hosts."""
-    plan = evidence.plan
-
-    def maybe(name: str, sentence: str, covers: Sequence[Symptom], doubt: Doubt) -> Excuse:
-        return Excuse(
-            name=name,
-            sentence=sentence,
-            covers=list(covers),
-            nodes=plan.hosts,
-            verdict="unknown",
-            doubt=doubt,
-        )
-
+def leftover_faults(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield each fault that may not have ended."""
     for fault in filter(may_not_have_ended, evidence.faults):
-        covers = [*LATE, Symptom.STAYS_DOWN, Symptom.NEEDED_STEP, Symptom.UNSETTLED]
-        yield maybe(
-            "a fault left over", f"Fault {fault.id} may not have ended.", covers, Doubt.UNPROVED_FAULT
-        )
-    if plan.recovery_wait_s > LONGEST_WAIT_S:
-        sentence = f"The testbed waits no longer, although recovery_wait is {plan.recovery_wait_s:g} s."
-        excuse = maybe("a short wait", sentence, [Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP], Doubt.HANG)
+        sentence = f"Fault {fault.id} may not have ended."
+        yield _maybe(evidence, "a fault left over", sentence, AFTER_FAULTS, Doubt.UNPROVED_FAULT)
+
+
+def short_wait(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield that the testbed waited less than the scenario asks for."""
+    wait_s = evidence.plan.recovery_wait_s
+    if wait_s > LONGEST_WAIT_S:
+        sentence = f"The testbed waits no longer, although recovery_wait is {wait_s:g} s."
+        excuse = _maybe(evidence, "a short wait", sentence, UNHEALTHY, Doubt.HANG)
         yield excuse.model_copy(update={"subjects": _systems(evidence)})
+
+
+def arriving_writes(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield the checks whose writes were still arriving when the final read gave up."""
     if checks := _checks_with_arriving_writes(evidence):
-        excuse = maybe("arriving writes", STILL_ARRIVING, [Symptom.MISSING_WRITES], Doubt.UNDECIDED)
+        excuse = _maybe(
+            evidence, "arriving writes", STILL_ARRIVING, [Symptom.MISSING_WRITES], Doubt.UNDECIDED
+        )
         yield excuse.model_copy(update={"subjects": checks})
-    if may_have_measured_itself(plan, evidence.records):
+
+
+def overloaded_generator(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield that a generator may have measured itself."""
+    if may_have_measured_itself(evidence.plan, evidence.records):
         sentence = "The generator was overloaded and may be the cause."
-        yield maybe("an overloaded generator", sentence, [Symptom.SLOW], Doubt.OVERLOADED)
+        yield _maybe(evidence, "an overloaded generator", sentence, [Symptom.SLOW], Doubt.OVERLOADED)
+
+
+def starved_machine(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield that others took the CPU time, during the load or in the last wait."""
     for load, covers, doubt in _starvations(evidence):
         sentence = (
             f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its "
             f"CPU time and its hypervisor {load.steal:.0%}; the limit is {MAX_OUTSIDE_SHARE:.0%} together."
         )
-        yield maybe("a starved machine", sentence, covers, doubt)
+        yield _maybe(evidence, "a starved machine", sentence, covers, doubt)
+
+
+def single_wait(evidence: RunEvidence) -> Iterator[Excuse]:
+    """Yield that a system without an answer was not asked again."""
     if evidence.asked_again is None:
-        yield maybe("a single wait", "", [Symptom.UNANSWERED], Doubt.HANG)
+        yield _maybe(evidence, "a single wait", "", [Symptom.UNANSWERED], Doubt.HANG)
+
+
+def _maybe(
+    evidence: RunEvidence, name: str, sentence: str, covers: Sequence[Symptom], doubt: Doubt
+) -> Excuse:
+    hosts = evidence.plan.hosts
+    return Excuse(
+        name=name, sentence=sentence, covers=list(covers), nodes=hosts, verdict="unknown", doubt=doubt
+    )
 
 
 def _starvations(evidence: RunEvidence) -> Iterator[tuple[MachineLoad, list[Symptom], Doubt]]:

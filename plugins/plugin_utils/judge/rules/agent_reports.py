@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.agent.ledger import STOPPED_EARLY
+from ...inputs.printable import printable
 from ...records.judgement import (
     Judgement,
     undecided,
@@ -24,7 +25,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     for entry in evidence.events("error"):
         message = entry.get("message") or entry.get("error")
         if not (evidence.aborted and message == STOPPED_EARLY):
-            yield undecided(f"The agent of {entry.get('node')} reported an error: {message}.")
+            yield undecided(
+                printable(f"The agent of {entry.get('node')} reported an error: {message}", 2000) + "."
+            )
     if evidence.is_whole and not evidence.plan.runs_commands:
         for node in _silent_nodes(evidence.plan, evidence.records.samples):
             yield undecided(f"{node} recorded no health samples of its system.")

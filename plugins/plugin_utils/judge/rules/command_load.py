@@ -14,6 +14,7 @@ from ....module_utils.load.schedule import NS
 from ....module_utils.words import duration
 from ...inputs.printable import printable
 from ...records.judgement import (
+    Doubt,
     Judgement,
     undecided,
 )
@@ -80,7 +81,8 @@ def judge_rerun(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) 
     elif failed:
         yield undecided(
             f"The load's command failed after the end ({printable(failed[0].error, 200)}), "
-            "and its last try needed more time. Raise recovery_wait."
+            "and its last try needed more time. Raise recovery_wait.",
+            Doubt.HANG,
         )
     elif None in reruns and plan.load[0].endless:
         yield unchecked("The load is endless, so only a check can tell whether its requests have succeeded.")

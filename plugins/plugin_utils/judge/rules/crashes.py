@@ -48,10 +48,10 @@ def _of_node(node: str, record: NodeExits, evidence: RunEvidence) -> Iterator[Ju
     for judgement, (one, cause) in zip(singles, ends, strict=True):
         excuse = judgement.excuse.name if judgement.excuse else ""
         alike.setdefault((one.unit, cause, excuse), []).append((judgement, one, cause))
-    for group in alike.values():
-        yield _counted(*group[0], len(group))
+    judgements = [_counted(*group[0], len(group)) for group in alike.values()]
+    yield from judgements
     by_host = [kills.to_s for kills, killer in killers if killer == "host"]
-    if by_host and not any(cause.verdict == "unknown" for _one, cause in ends):
+    if by_host and not any(judgement.doubt == Doubt.HOST_MEMORY for judgement in judgements):
         reason = f"A process on {node} was killed by {HOST_KILLER}."
         part = ServerExit(node=node, server="", at_s=by_host[0], verdict="unknown", reason=reason)
         title = f"a process on {node} keeps running"
@@ -70,8 +70,8 @@ def _single(node: str, one: Exit, cause: Cause) -> Judgement:
     )  # fmt: skip
     if cause.verdict == "unknown" and one.is_hidden and one.result != "oom-kill":
         return judgement.model_copy(update={"doubt": Doubt.UNDECIDED})
-    if cause.verdict == "unknown":  # no fault explains that the host ran out of memory
-        return judgement.model_copy(update={"symptom": None, "doubt": Doubt.HOST_MEMORY})
+    if cause.verdict == "unknown":
+        return judgement.model_copy(update={"doubt": Doubt.HOST_MEMORY})
     return judgement
 
 

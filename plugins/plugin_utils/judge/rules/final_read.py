@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.words import counted
+from ...inputs.printable import printable
 from ...records.judgement import (
     NO_ANSWER,
     Judgement,
@@ -37,17 +38,19 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         read = int(number(final.get("read"), 0.0))
         unread = [str(key) for key in final.get("unread") or []]
         if unread or read < keys:
-            yield _incomplete(evidence.plan, f"generator {name} read {read} of {keys} keys", unread)
+            silent = [node for node in evidence.plan.members if node in (final.get("silent_nodes") or ())]
+            yield _incomplete(evidence.plan, f"generator {name} read {read} of {keys} keys", unread, silent)
     reads = earlier_reads(evidence.records)
     if reads and reads.unread:
         unread = sorted({one.name for one in reads.unread})
         yield _incomplete(evidence.plan, f"it missed {counted(len(unread), 'key')}{SUFFIX}", unread)
 
 
-def _incomplete(plan: Plan, what: str, unread: Sequence[str]) -> Judgement:
+def _incomplete(plan: Plan, what: str, unread: Sequence[str], silent: Sequence[str] = ()) -> Judgement:
+    """Return that keys were not read; `silent` are the nodes at fault, if the final read asked each one."""
     shown = [*unread[:SHOWN_KEYS], "…"] if unread[SHOWN_KEYS:] else unread
-    named = f"; not read: {', '.join(shown)}" if shown else ""
+    named = f"; not read: {printable(', '.join(shown), 500)}" if shown else ""
     return Judgement(
         verdict="fail", summary=f"The final read is incomplete: {what}{named}.", kinds=[NO_ANSWER],
-        symptom=Symptom.UNANSWERED, nodes=plan.members or plan.hosts, at_s=plan.duration_s,
+        symptom=Symptom.UNANSWERED, nodes=[*silent] or plan.members or plan.hosts, at_s=plan.duration_s,
     )  # fmt: skip

@@ -79,7 +79,8 @@ def _judge_check(
     elif unable:
         judgement = undecided(f"{start} could not ask on {unable.node}: {unable.start}")
     elif planned and any(node not in last or last[node].result != NOTHING for node in planned.nodes):
-        judgement = undecided(f"{start} was not asked after the recovery.", Doubt.HANG)
+        doubt = Doubt.UNDECIDED if evidence.unhealthy else Doubt.HANG  # `comeback` judges such a server
+        judgement = undecided(f"{start} was not asked after the recovery.", doubt)
     elif rule == ALWAYS and (error := _unexplained(errors, evidence)):
         judgement = undecided(
             f"{start} ended in an error on {error.node} at {error.t_s:.1f} s that no fault explains "

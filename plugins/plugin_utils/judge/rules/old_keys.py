@@ -24,7 +24,7 @@ REFUSES_WRITES = "refuses writes"
 SKIPPED_BECAUSE = {
     UNSUPPORTED: "the workload has no `rewrite` for this load",
     UNSETTLED: "the final read was incomplete, or the nodes did not agree",
-    NOT_RECOVERED: "the system took no writes, or a replica had not caught up",
+    NOT_RECOVERED: "the system took no writes, or a node served no reads or had not caught up",
 }
 
 
@@ -51,7 +51,6 @@ class _Comparison(BaseModel):
 class _Rewrite(BaseModel):
     keys: int
     open: int
-    through: list[str]
     refusing: dict[str, str]
     unchecked: list[str]
     locked: _Keys | None = None
@@ -117,7 +116,7 @@ def _judge_rewrite(rewrite: _Rewrite, after: str, plan: Plan) -> Iterator[Judgem
         yield not_recovered(REFUSES_WRITES, summary, [node], plan)
     if rewrite.locked:
         summary = f"{system} still took no writes {after} to {rewrite.locked.out_of(rewrite.keys)}."
-        yield not_recovered(LOCKED_KEYS, summary, _of_plan(rewrite.through, plan) or plan.members, plan)
+        yield not_recovered(LOCKED_KEYS, summary, plan.members, plan)
     elif rewrite.open:
         yield unchecked(
             f"{rewrite.open} of {rewrite.keys} keys of the load were not written again: "
