@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 from collections.abc import Generator, Iterator
 from pathlib import Path
@@ -27,14 +28,21 @@ def _testbed_lab(pytestconfig: pytest.Config) -> Iterator[Lab]:
     of_testinfra = pytestconfig.getoption("ansible_inventory", None) or os.environ.get("ANSIBLE_INVENTORY")
     inventory = pytestconfig.getoption("testbed_inventory") or of_testinfra or ""
     folder = pytestconfig.invocation_params.dir
-    if not (_is_in_a_project(folder) or (inventory and (folder / inventory).exists())):
-        folder = pytestconfig.rootpath if _is_in_a_project(pytestconfig.rootpath) else folder
+    if not (inventory and (folder / inventory).exists()):
+        folder = _start_of_project(folder, pytestconfig.rootpath)
     with Lab(inventory, folder) as connected:
         yield connected
 
 
-def _is_in_a_project(folder: Path) -> bool:
-    return any(any(parent.glob("inventories/*/cluster.yml")) for parent in (folder, *folder.parents))
+def _start_of_project(current: Path, root: Path) -> Path:
+    """Return the current folder or pytest's root, whichever is fewer levels below a project."""
+
+    def levels(folder: Path) -> float:
+        folders = enumerate((folder, *folder.parents))
+        return next((up for up, parent in folders if any(parent.glob("inventories/*/cluster.yml"))), math.inf)
+
+    is_outside = not current.is_relative_to(root)
+    return root if is_outside and levels(root) < levels(current) else current
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -13,7 +13,6 @@ from typing import Any
 import numpy as np
 
 from ...module_utils.words import rounded
-from ..inputs.printable import printable
 from ..records.columns import Bools, Columns, Floats, quantile_ms
 from ..records.plan import Plan
 from ..records.results import JudgedCheck, JudgedFault
@@ -241,9 +240,8 @@ def log_errors(evidence: Evidence) -> Measurement:
     if not evidence.plan.logs.nodes:
         return Measurement(None, "No node's log was checked.")
     lines = evidence.records.log_errors
-    example = f"{lines[0]['node']} logged: {printable(lines[0]['text'], 300)}" if lines else ""
     unread = evidence.records.unread_logs
-    return Measurement(float(len(lines)), example=example, doubt=unread[0].reason if unread else "")
+    return Measurement(float(len(lines)), doubt=unread[0].reason if unread else "")
 
 
 def detection_power(evidence: Evidence) -> Measurement:

@@ -35,8 +35,10 @@ Completion: eval "$(_TESTBED_COMPLETE=bash_source testbed)", or zsh_source, fish
 def find_inventory(context: click.Context, _option: click.Parameter, given: str | None) -> Path:
     """Return the given inventory, or `inventories/local`, or the project's only one, or the demo's."""
     own = {path.parent.name: path.parent for path in find_project().glob(CLUSTERS)}
-    if given and (given in own or Path(given).exists()):
-        return own.get(given, Path(given))
+    if given and Path(given).exists() and not Path("inventories", given, "cluster.yml").exists():
+        return Path(given)  # what is here goes before a project further up
+    if given in own:
+        return own[given]
     if given and (ROOT / "gallery" / given / "cluster.yml").is_file():
         return ROOT / "gallery" / given / "cluster.yml"
     if given or (len(own) > 1 and "local" not in own and not context.params.get("merged")):

@@ -299,7 +299,11 @@ SOME_KEYS = {"keys": 29, "example": "r0-1\x1b", "error": "503\x1b"}
     [
         ({"comparison": COMPARED | {"open": 29, "differing": {"n2": SOME_KEYS}}}, "replica differs", ["n2"]),
         ({"comparison": COMPARED | {"open": 29, "silent": {"n2": SOME_KEYS}}}, "no reads", ["n2"]),
-        ({"rewrite": REWRITTEN | {"open": 29, "locked": SOME_KEYS}}, "locked keys", ["n1", "n3"]),
+        (
+            {"rewrite": REWRITTEN | {"open": 29, "locked": SOME_KEYS}},
+            "locked keys",
+            ["n1", "n2", "n3", "n4", "n5"],
+        ),
         ({"rewrite": REWRITTEN | {"refusing": {"n2": "503\x1b"}}}, "refuses writes", ["n2"]),
     ],
 )

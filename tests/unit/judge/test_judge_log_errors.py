@@ -48,7 +48,8 @@ def test_a_panic_fails_the_run_and_is_quoted(run):
     write_log(run, "n2", "all is well\n" + PANIC)
     results = judge(run)
     assert results.verdict == "fail"
-    assert results.reasons == [f"log_errors 1 lines, allowed 0 lines. n2 logged: {PANIC.strip()}"]
+    (reason,) = results.reasons
+    assert reason.startswith("n2 logged: index out of range") and reason.endswith("allowed 0 lines.")
 
 
 def test_the_log_of_a_node_that_the_plan_leaves_out_is_not_judged(run):

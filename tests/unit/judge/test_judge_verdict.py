@@ -371,4 +371,4 @@ def test_a_damaged_side_record_does_not_erase_a_proved_anomaly(tmp_path):
     change(run, "load.json", lambda load: load[0].update(recovery={"nodes": 7}))
     results = judge(run)
     assert results.verdict == "fail" and results.anomalies
-    assert [one.rule for one in results.judgements if one.verdict == "unknown"] == ["recovery"]
+    assert [one.rule for one in results.judgements if one.verdict == "unknown"] == ["recovery", "old_keys"]

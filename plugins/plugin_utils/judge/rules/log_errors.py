@@ -18,7 +18,7 @@ from ...records.judgement import (
     undecided,
 )
 from ...records.ledger_entry import Entry
-from ...records.log_lines import journal_line
+from ...records.log_lines import LogLine, journal_line
 from ..evidence import RunEvidence
 from ..excuses import apply_excuses
 from ..thresholds import judge_criterion, planned
@@ -44,6 +44,10 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         matched = [one for one in patterns if any(re.search(one, line["text"]) for line in unexcused)]
         criterion.kinds = [log_error_kind(pattern) for pattern in matched]
         criterion.nodes = sorted({line["node"] for line in unexcused})
+        if example := next((line for line in unexcused if re.search(matched[0], line["text"])), None):
+            criterion.evidence = criterion.summary
+            dated = journal_line(evidence.records.run, example["node"], example["text"])
+            criterion.summary = f"{example['node']} logged: {_message(example, dated).rstrip('.')}."
     unread = [log.reason for log in evidence.records.unread_logs] if evidence.is_whole else []
     if unread and criterion.verdict == "unknown":
         criterion.doubt = Doubt.BAD_RECORD
@@ -58,6 +62,10 @@ def _of_line(line: Entry, evidence: RunEvidence) -> Judgement:
     dated = journal_line(evidence.records.run, node, line["text"])
     has_wrong_clock = any(fault.kind.sets_clock and node in fault.targets for fault in evidence.plan.faults)
     return Judgement(
-        verdict="fail", evidence=f"The first: {printable(dated.text if dated else line['text'], 300)}",
-        symptom=Symptom.LOG_LINE, nodes=[node], at_s=None if has_wrong_clock or not dated else dated.at_s,
+        verdict="fail", evidence=f"The first: {_message(line, dated)}", symptom=Symptom.LOG_LINE,
+        nodes=[node], at_s=None if has_wrong_clock or not dated else dated.at_s,
     )  # fmt: skip
+
+
+def _message(line: Entry, dated: LogLine | None) -> str:
+    return printable(dated.text if dated else line["text"], 300)
