@@ -1025,7 +1025,7 @@ releases:
     release_date: '2026-12-30'
   0.16.0:
     changes:
-      breaking_changes:
+      bugfixes:
         - After the faults, every replica must hold the load's own keys, as far as
           the promise demands. A replica that skipped what it had missed now fails
           as ``replica differs``.
@@ -1033,7 +1033,6 @@ releases:
           node whose present role took writes before. The new failures are ``locked
           keys`` and ``refuses writes``. These writes are in the history, in phase
           ``rewrite``, but not in the load's figures.
-      bugfixes:
         - A Go program that exits with status 2 after SIGSEGV or a similar signal
           has crashed by that signal.
         - A backlog inside a JSON object, or in JSON that a command prints, counts

@@ -14,9 +14,9 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import default_environment
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import SERVER_CRASHED
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
-    SERVER_CRASHED,
     UNHEALTHY,
     Outcome,
 )
@@ -70,7 +70,7 @@ def test_a_correct_system_passes_a_chain_of_kills_and_partitions(project, tmp_pa
         job(CUT, chain=4, promise="eventual"), job(KILL | {"nodes": ["n1"]}, keys=3),
         job(KILL | {"nodes": ["n2"]}, promise="eventual", rate=80), job(CUT), job(), job(chain=1), job(),
     )  # fmt: skip
-    assert [(each.failures, each.was_answered) for each in outcomes] == [({}, True)] * 7
+    assert [(each.failures, each.void) for each in outcomes] == [({}, "")] * 7
     assert [each.follows for each in outcomes] == ["", "e0", "e1", "e2", "", "", ""]
     _own, earlier = Results.read(tmp_path / "e3").checks
     assert (earlier.verdict, earlier.detail.keys > 15) == ("pass", True)
