@@ -56,7 +56,11 @@ def test_a_primary_that_answers_nothing_is_a_finding(project):
 def test_a_hang_of_the_final_read_alone_is_asked_again_and_becomes_a_finding(project):
     assert "no-answer" in search(project, "hang", {"defects": "large_reads_hang"}, "--budget=2m", status=10)
     (path,) = project.glob("runs/*-search-hang/episodes.jsonl")
-    failed = [json.loads(line)["outcome"] for line in path.read_text().splitlines() if '"failures"' in line]
+    failed = [
+        json.loads(line)["outcome"]
+        for line in path.read_text().splitlines()
+        if '"failures":{"no answer' in line
+    ]
     assert failed and all(outcome["was_asked_again"] for outcome in failed)
 
 
