@@ -20,7 +20,8 @@ def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[st
     return [
         {
             "name": name,
-            "address": hostvars[name]["testbed_address"],
+            "address": hostvars[name].get("testbed_lab_address") or hostvars[name]["testbed_address"],
+            **({"site": hostvars[name]["testbed_site"]} if "testbed_site" in hostvars[name] else {}),
             "packages": hostvars[name]["testbed_packages"],
             "optional_packages": hostvars[name].get("testbed_optional_packages", []),
             "declared": hostvars[name].get("testbed_declared", {}),

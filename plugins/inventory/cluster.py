@@ -204,6 +204,7 @@ from ..plugin_utils.cluster.service_nodes import (
 )
 from ..plugin_utils.cluster.system_model import System
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
+from ..plugin_utils.cluster.twin_hosts import TWIN_LABS, TwinLab
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.images.notes import new_notes
@@ -242,6 +243,7 @@ class InventoryModule(BaseInventoryPlugin):
     def _add_cluster(self, inventory, loader, path):
         folder, roles = path.resolve().parent, all_systems()
         data, source = read_source(path)
+        original_id = data.get("testbed_id") if isinstance(data, dict) else None
         if LAB_COPY in os.environ:
             data |= json.loads(os.environ[LAB_COPY])
         cluster, systems, fixed = read_cluster(data, source, roles, folder)
@@ -251,6 +253,9 @@ class InventoryModule(BaseInventoryPlugin):
         for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
             Display().warning(warning)
         CLUSTER_SYSTEMS.update({short_name(name): system for name, system in systems.items()})
+        if cluster.site:
+            twin_folder = (folder / Path(cluster.twin.folder).expanduser()).resolve()
+            TWIN_LABS[cluster.testbed_id] = TwinLab(cluster, cluster.site, twin_folder, str(original_id))
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         lab["testbed_monitored"] = LAB_COPY not in os.environ

@@ -26,6 +26,7 @@ FIXED = {
     "gateway": "subnet",
     "prefix_length": "subnet",
     "disk_bytes": "resource_limits.disk",
+    "site": "the twin's hosts, networks or users",
 }
 # Declared settings that leave no trace in an image, apart from packages.
 PACKAGES_ONLY = ("applications", "system.yml")
@@ -113,7 +114,7 @@ def decide(
 def _changes(node: Wanted, old: Existing) -> list[str]:
     """Return the user's changes that need a new node."""
     identity = {**node.spec.identity(), "disk_bytes": _disk(node, old)}
-    changes = [words for key, words in FIXED.items() if identity[key] != old.identity.get(key)]
+    changes = [words for key, words in FIXED.items() if identity.get(key) != old.identity.get(key)]
     if old.request and identity["images"] not in (old.identity["images"], old.request["images"]):
         changes += _different(node.declared, old.request["declared"])
     return list(dict.fromkeys(changes))

@@ -19,6 +19,7 @@ from .command import LabError
 from .keys import ensure_key, known_hosts_line, write_known_hosts
 from .node import Node, NodeSpec, answers_ssh
 from .paths import LabPaths
+from .site_network import SiteNetwork
 
 
 @dataclass(eq=False)
@@ -125,6 +126,10 @@ class Lab:
             bridge.ensure(self.paths.testbed_id, specs[0].gateway, subnet)
             for name in change.remove:
                 Node(self.paths, name).destroy()
+            if specs[0].site:
+                SiteNetwork(self.paths).ensure(specs[0].site)
+            else:
+                SiteNetwork(self.paths).remove()
             self._create([spec for spec in specs if spec.name in change.create], specs)
             starting = [spec for spec in specs if spec.name in change.start]
             self._start(starting)
@@ -145,6 +150,7 @@ class Lab:
         with ThreadPoolExecutor(max_workers=8) as pool:
             list(pool.map(lambda name: Node(self.paths, name).destroy(), names))
         bridge.remove(self.paths.testbed_id)
+        SiteNetwork(self.paths).remove()
         shared_mount.remove(self.paths.home)
         if self.paths.home.exists():
             shutil.rmtree(self.paths.home)

@@ -22,6 +22,8 @@ from .command import LabError, run, wait_until
 from .disk_limit import DiskLimit, can_limit
 from .keys import ensure_key
 from .paths import LabPaths, unpacked_images
+from .site_network import ContainerLinks
+from .site_node import SiteNode, site_files
 from .systemd_limits import limit_properties, systemd_view
 
 REBOOTED = 133
@@ -39,6 +41,7 @@ class NodeSpec:
     """What a node is made from; `images` are folders of root file systems, the topmost first.
 
     Without `disk_bytes` the node writes to this machine's own file system, without a limit.
+    A node of a twin has a part in the `site`; its `address` is then only that in the lab's network.
     """
 
     name: str
@@ -48,13 +51,15 @@ class NodeSpec:
     limits: Limits
     images: tuple[str, ...]
     disk_bytes: Optional[int] = None
+    site: Optional[SiteNode] = None
 
     def identity(self) -> dict[str, Any]:
         """Return everything that cannot change without recreating the node; limits can."""
         record = asdict(self)
         del record["limits"]
-        record["images"] = list(self.images)
-        return record
+        if self.site is None:
+            del record["site"]
+        return dict(json.loads(json.dumps(record)))
 
 
 def node_specs(params: dict[str, Any]) -> list[NodeSpec]:
@@ -74,6 +79,7 @@ def node_specs(params: dict[str, Any]) -> list[NodeSpec]:
             ),
             images=tuple(node["images"]),
             disk_bytes=int(node["disk_bytes"]) if node.get("disk_bytes") else None,
+            site=SiteNode.of(node["site"]) if node.get("site") else None,
         )
         for node in params["nodes"]
     ]
@@ -149,8 +155,22 @@ class Node:
                 ]
             )
 
+    def site_links(self) -> Optional[ContainerLinks]:
+        """Return the links of a node in a twin; None in any other lab."""
+        site = (self.made_from() or {}).get("site")
+        return ContainerLinks(self.lab, self.name, SiteNode.of(site)) if site else None
+
     def boot_command(self) -> list[str]:
-        """Return the command that runs the node."""
+        """Return the command that runs the node; in a twin, this writes the script that it names."""
+        links = self.site_links()
+        if links is None:
+            return self._nspawn(f"--network-bridge={bridge.bridge_name(self.lab.testbed_id)}")
+        nspawn = self._nspawn("--private-network", "--network-namespace-path=/proc/self/ns/net")
+        script = self.paths.home / "boot.sh"
+        _write(script, links.boot_script(nspawn), 0o600)
+        return ["sh", "-e", str(script)]
+
+    def _nspawn(self, *network: str) -> list[str]:
         return [
             "systemd-nspawn",
             "--quiet",
@@ -159,7 +179,7 @@ class Node:
             "--register=no",
             "--keep-unit",
             "--boot",
-            f"--network-bridge={bridge.bridge_name(self.lab.testbed_id)}",
+            *network,
             "--console=read-only",
             "--link-journal=no",
             "--resolv-conf=off",
@@ -295,9 +315,12 @@ class Node:
 
     def destroy(self) -> None:
         """Remove every trace of the node from this machine, whatever state it is in; raises LabError."""
-        link = self._let_network_die()
+        site_links = self.site_links()
+        link = None if site_links else self._let_network_die()
         self.kill()
-        if link is not None:
+        if site_links:
+            site_links.remove()
+        elif link is not None:
             bridge.remove_port(link)
         self.unmount()
         if self.group is not None:
@@ -351,6 +374,10 @@ def answers_ssh(
 
 def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -> dict[str, tuple[str, int]]:
     """Return the text and mode of the files with the node's identity, by path below its root."""
+    root_key = {"root/.ssh/authorized_keys": (f"{authorized_key}\n", 0o600)}
+    if spec.site:
+        lab_address = f"{spec.address}/{spec.prefix_length}"
+        return {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
     host_lines = "".join(f"{address} {name}\n" for name, address in sorted(hosts.items()))
     runs_images = all(
         any(Path(each, "usr/bin", name).exists() for each in spec.images) for name in ("crun", "umoci")
@@ -364,7 +391,7 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
         "etc/hostname": (f"{spec.name}\n", 0o644),
         "etc/hosts": (f"127.0.0.1 localhost\n{host_lines}", 0o644),
         "etc/systemd/network/10-testbed.network": (network, 0o644),
-        "root/.ssh/authorized_keys": (f"{authorized_key}\n", 0o600),
+        **root_key,
     }
 
 

@@ -105,6 +105,16 @@ class LabPaths:
         return self.home / "ssh"
 
     @property
+    def site_namespace(self) -> Path:
+        """The file that holds the network namespace of a twin's site."""
+        return self.home / "site.net"
+
+    @property
+    def secrets(self) -> Path:
+        """What a twin has read of the user's inventory and vault; below /run, so that no disk has it."""
+        return Path("/run/foundation-testbed-twins", self.testbed_id)
+
+    @property
     def failures(self) -> Path:
         """Console logs of nodes that did not start; kept when the lab is removed."""
         return self.state_dir / "failures" / self.testbed_id

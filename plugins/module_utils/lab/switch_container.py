@@ -117,16 +117,22 @@ class ContainerSwitch(Switch):
         Peers must hear nothing, neither of closed connections nor of a failed disk. The disk follows at once,
         so that a sync in flight does not finish. What a server logs about that is lost with the disk.
         """
-        link, count = self.node._let_network_die(), len(self.node.pids())
+        site_links = self.node.site_links()
+        link = None if site_links else self.node._let_network_die()
+        count = len(self.node.pids())
         stops_disk = lose_unsynced and os.path.ismount(self.node.paths.disk)
         await_others()
-        if link is not None:
+        if site_links:
+            site_links.silence()
+        elif link is not None:
             bridge.silence_port(link)
         try:
             if stops_disk:
                 disk.shut_down(self.node.paths)
         finally:
-            if link is not None:
+            if site_links:
+                site_links.remove()
+            elif link is not None:
                 bridge.cut_port(link)
             self.node.kill()
         return count

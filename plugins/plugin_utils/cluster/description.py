@@ -10,35 +10,26 @@ from functools import cached_property
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-import netaddr
 from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
 from ...module_utils.quantities import as_number
 from ...module_utils.values import not_allowed, parse_node_name, parse_size, parse_testbed_id, quoted
 from ..inputs.fields import Duration, short_name
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Source, parse_model
+from ..inputs.validation import Mistakes, Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .image import Image
 from .link_spec import Kind, LinkOrPair, NetworkLatency
+from .site import Site, keys_without_twin, lay_out_site
+from .subnet import Subnet
 from .topology import Topology, lay_out
+from .twin import DnsName, InterfaceName, Twin
 
 # The smallest disk of a node: room for the file system's journal and the logs.
 MIN_DISK = 256 * 2**20
 # Names that already have a meaning in Ansible or in the testbed's playbooks.
 RESERVED_NAMES = ("all", "ungrouped", "localhost", "nodes", "observers")
-
-
-def _subnet(value: object) -> netaddr.IPNetwork:
-    try:
-        network = netaddr.IPNetwork(value if isinstance(value, str) else "")
-    except (netaddr.AddrFormatError, ValueError):
-        raise ValueError(f"given {quoted(value)}; allowed: an IPv4 network such as 10.77.0.0/24") from None
-    if network.version != 4 or network.ip != network.network:
-        example = network.cidr if network.version == 4 else "10.77.0.0/24"
-        raise ValueError(f"given {quoted(value)}; allowed: an IPv4 network such as {example}")
-    return network
 
 
 def parse_system_name(value: object, *, collection: str = r"(\w+\.\w+\.)?") -> str:
@@ -79,7 +70,6 @@ SystemName = Annotated[str, BeforeValidator(parse_system_name)]
 TestbedId = Annotated[str, BeforeValidator(parse_testbed_id)]
 Memory = Annotated[int, BeforeValidator(_memory)]
 Disk = Annotated[int, BeforeValidator(_disk)]
-Subnet = Annotated[Any, BeforeValidator(_subnet)]
 Tolerance = Annotated[bool | int, BeforeValidator(_tolerance)]
 
 
@@ -110,6 +100,10 @@ class NodeSpec(cluster_baremetal.ExistingHost):
     config_overrides: dict[str, Any] = Field(default={})
     image: Image = Image()
     resource_limits: ResourceLimits = ResourceLimits()
+    groups: list[str] = Field(default=[])
+    # Only in a twin: the address of each interface, and further names of the host.
+    interfaces: dict[InterfaceName, cluster_baremetal.Address] = Field(default={}, max_length=8)
+    aliases: list[DnsName] = Field(default=[])
 
 
 class Cluster(HandWritten):
@@ -120,6 +114,7 @@ class Cluster(HandWritten):
     provider: Literal["container", "vm", "baremetal"] = "container"
     vm: cluster_vm.Vm | None = None
     baremetal: cluster_baremetal.BareMetal | None = None
+    twin: Twin | None = None
     node_count: Annotated[int, Field(ge=2, le=250)]
     topology: Kind = "mesh"
     links: list[LinkOrPair] | None = None
@@ -139,8 +134,19 @@ class Cluster(HandWritten):
     observer_count: Annotated[int, Field(ge=1, le=8)] = 1
     observer_resource_limits: ResourceLimits = ResourceLimits()
 
+    @model_validator(mode="before")
+    @classmethod
+    def _count_nodes_of_twin(cls, given: Any) -> Any:
+        """Let a twin's list of nodes stand for `node_count`."""
+        if isinstance(given, dict) and given.get("twin") is not None:
+            nodes = given.get("nodes")
+            return {"node_count": max(2, len(nodes)) if isinstance(nodes, list) else 2, **given}
+        return given
+
     @model_validator(mode="after")
     def _consistent(self) -> Cluster:
+        if not self.site and (problems := list(keys_without_twin(self))):
+            raise Mistakes(problems)
         cluster_baremetal.check(self)
         cluster_vm.check(self)
         names = [node.name for node in self.nodes]
@@ -185,6 +191,11 @@ class Cluster(HandWritten):
         """The topology; raises Mistakes."""
         names = [node.name for node in self.node_specs()]
         return lay_out(self.topology, names, self.testbed_id, self.links, self.hub, self.network_latency)
+
+    @cached_property
+    def site(self) -> Site | None:
+        """The addresses of a twin, or None for any other cluster; raises Mistakes."""
+        return lay_out_site(self) if self.twin else None
 
     @property
     def observer_names(self) -> list[str]:

@@ -18,6 +18,7 @@ from .placed_commands import PlacedCommands
 from .service_nodes import Addresses, add_container_vars, with_room
 from .system_model import System
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
+from .twin_hosts import add_twin_vars
 
 STATE_DIR = "/var/lib/foundation-testbed"
 
@@ -99,6 +100,8 @@ def expand(
         hosts.append(host)
     for name, existing in cluster.existing_hosts().items():
         next(host for host in hosts if host["name"] == name)["vars"].update(existing.own_variables())
+    if cluster.site:
+        add_twin_vars(hosts, cluster.site)
     add_container_vars(hosts, {short_name(name): system for name, system in systems.items()})
     return hosts
 
@@ -169,6 +172,8 @@ def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
         "testbed_min_operation_timeout_s": cluster.min_operation_timeout,
         "testbed_scrape_interval_s": cluster.scrape_interval,
         **_subnet_vars(cluster),
+        **({"testbed_floating_addresses": cluster.twin.floating_addresses} if cluster.twin else {}),
+        **({"testbed_is_twin": True} if cluster.twin else {}),
         "testbed_systems": list(map(short_name, cluster.system_names())),
     }
 

@@ -123,7 +123,7 @@ def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]
     for host in (hostvars[name] for name in (*groups["nodes"], *groups["observers"])):
         if (
             host["testbed_id"] != own["testbed_id"]
-            or {host["ansible_host"], host["testbed_address"]} - addresses
+            or {host["ansible_host"], host.get("testbed_lab_address", host["testbed_address"])} - addresses
         ):
             raise LabUnusable("the inventory sets testbed_id or addresses outside cluster.yml")
     try:

@@ -27,3 +27,4 @@
     peers: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'testbed_address'))) }}"
     expected: "{{ testbed_expected | default({}) }}"
     timeout_s: "{{ network_timeout_s }}"
+  when: not testbed_is_twin | default(false) # the site's own firewalls decide that

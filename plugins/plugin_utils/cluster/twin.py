@@ -1,0 +1,90 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The key `twin` of `cluster.yml`: a user's Ansible repository, and the networks of their site."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from typing import Annotated, Any
+
+from pydantic import BeforeValidator, Field, model_validator
+
+from ...module_utils.values import quoted, text
+from ..inputs.hand_written import HandWritten
+from .baremetal import Address
+from .subnet import Subnet
+
+MAX_NETWORKS = 8
+# Options of ansible-playbook that a twin cannot take, with what to do instead.
+REFUSED_ARGUMENTS = {
+    ("-i", "--inventory", "--inventory-file"): "list inventories under twin.inventories",
+    ("-C", "--check", "--syntax-check", "--list-hosts", "--list-tasks", "--list-tags"): "it deploys nothing",
+    ("--step",): "the playbooks run without a terminal",
+}
+
+InterfaceName = Annotated[
+    str,
+    BeforeValidator(
+        text(r"(?!lo$)[A-Za-z][A-Za-z0-9_.-]{0,14}", "the name of an interface other than lo, such as eth1")
+    ),
+]
+DnsName = Annotated[str, BeforeValidator(text(r"\w[\w.-]{0,252}", "a host name, such as db1.example.com"))]
+UserName = Annotated[
+    str, BeforeValidator(text(r"[A-Za-z_][A-Za-z0-9_.-]{0,31}", "the name of a user, such as deploy"))
+]
+DownloadHost = Annotated[
+    str,
+    BeforeValidator(
+        text(
+            r"(\*\.)?[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:([1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}))?",
+            "a host without scheme and path, such as pypi.org, *.github.com or mirror.example.com:8080",
+        )
+    ),
+]
+FilePath = Annotated[str, Field(pattern=r"^[^\x00]+$")]
+
+
+class Network(HandWritten):
+    """One network of the site. By default, its router has the first address that no host has."""
+
+    subnet: Subnet
+    gateway: Address | None = None
+
+
+class Twin(HandWritten):
+    """How the user deploys the site.
+
+    `folder` is where they run Ansible, from the folder of `cluster.yml`. The other paths start there.
+    """
+
+    folder: FilePath = "../.."
+    inventories: Annotated[list[FilePath], Field(min_length=1)]
+    playbooks: Annotated[list[FilePath], Field(min_length=1)]
+    arguments: list[str] = Field(default=[])
+    ansible_playbook: FilePath | None = None
+    users: list[UserName] = Field(default=[])
+    networks: Annotated[list[Network], Field(min_length=1, max_length=MAX_NETWORKS)]
+    floating_addresses: list[Address] = Field(default=[])
+    downloads: list[DownloadHost] = Field(default=[])
+
+    @model_validator(mode="before")
+    @classmethod
+    def _split_arguments(cls, given: Any) -> Any:
+        """Take `arguments` also as one line, which is split as a shell would split it."""
+        line = given.get("arguments") if isinstance(given, dict) else None
+        if not isinstance(line, str):
+            return given
+        try:
+            return {**given, "arguments": shlex.split(line)}
+        except ValueError:
+            raise ValueError(f"arguments: given {quoted(line)}; allowed: closed quotes") from None
+
+
+def argument_problems(arguments: list[str]) -> Iterator[str]:
+    """Yield a problem for each option of ansible-playbook that a twin cannot take."""
+    for argument in arguments:
+        option = argument.partition("=")[0] if argument.startswith("--") else argument[:2]
+        for options, reason in REFUSED_ARGUMENTS.items():
+            if option in options:
+                yield f"given {quoted(argument)}; allowed: arguments without {option}: {reason}"

@@ -1,0 +1,46 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn the hosts of a lab into those of a twin, and tell this process's plugins about the twin."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from .description import Cluster
+from .site import Site
+
+OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
+SERVER_PACKAGES = ("curl", "sudo")
+
+
+@dataclass(frozen=True)
+class TwinLab:
+    """A twin as `cluster.yml` describes it. In a search's copy, `original_id` names the copied lab."""
+
+    cluster: Cluster
+    site: Site
+    folder: Path
+    """Where the user runs Ansible."""
+    original_id: str
+
+
+TWIN_LABS: dict[str, TwinLab] = {}
+"""The twins that this process has read, by `testbed_id`. As variables, their texts would become templates."""
+
+
+def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:
+    """Give each host its address in the site; `ansible_host` stays the one in the lab's network."""
+    for host in hosts:
+        name = host["name"]
+        variables = host["vars"]
+        is_observer = name in site.observers
+        variables["testbed_lab_address"] = variables["testbed_address"]
+        variables["testbed_address"] = site.hosts[name].address
+        variables["testbed_site"] = site.node_request(name)
+        variables["testbed_exporter_address"] = (
+            variables["testbed_lab_address"] if is_observer else "127.0.0.1"
+        )
+        packages = OBSERVER_PACKAGES if is_observer else SERVER_PACKAGES
+        variables["testbed_packages"] = sorted({*variables["testbed_packages"], *packages})
