@@ -301,7 +301,9 @@ def many(one: Parser) -> Parser:
     return parse
 
 
-name = text(r"[A-Za-z0-9][A-Za-z0-9._-]{0,62}", "a name of letters, digits, dots, hyphens")
+# Safe as an argument, and as the name of a file even with a prefix and a suffix.
+_NAME = r"[A-Za-z0-9_][A-Za-z0-9._-]{0,199}"
+name = text(_NAME, "a name of letters, digits, dots, hyphens")
 names = many(name)
 parse_run_name = text(
     r"[A-Za-z0-9][A-Za-z0-9._-]{0,199}", "the name of a run: letters, digits, dots, hyphens, underscores"
@@ -310,9 +312,9 @@ parse_testbed_id = text(
     r"[a-z][a-z0-9-]{0,10}", "at most 11 lower-case letters, digits, hyphens, starting with a letter"
 )
 parse_node_name = text(
-    r"[a-z]([a-z0-9-]{0,29}[a-z0-9])?",
-    "a lower-case host name: at most 31 letters, digits and hyphens, starting with a letter, not ending "
-    "with a hyphen",
+    _NAME,
+    "a host name or an IPv4 address, as text: at most 200 letters, digits, dots, hyphens and underscores, "
+    "not starting with a dot or a hyphen",
 )
 
 

@@ -167,7 +167,7 @@ class Lab:
             list(
                 pool.map(lambda spec: Node(self.paths, spec.name).create(spec, authorized_key, hosts), fresh)
             )
-        keys = {spec: self.paths.ssh / "hosts" / spec.name for spec in everyone}
+        keys = {spec: self.paths.host_key(spec.name) for spec in everyone}
         write_known_hosts(
             self.paths.ssh / "known_hosts",
             [

@@ -15,6 +15,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, Optional
 
+from ..node_names import is_address, kernel_host_name, node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES
 from . import bridge, disk, nspawn_remains
 from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
@@ -91,10 +92,11 @@ class Node:
     def __init__(self, lab: LabPaths, name: str):
         self.lab = lab
         self.name = name
-        self.machine = f"tb-{lab.testbed_id}-{name}"
         self.paths = lab.node(name)
-        self.unit = f"foundation-testbed-{lab.testbed_id}-{name}.service"
-        self.group = None if systemd_is_init() else NodeGroup(lab.testbed_id, name)
+        label = node_label(name)
+        self.machine = f"tb-{lab.testbed_id}-{label}"
+        self.unit = f"foundation-testbed-{lab.testbed_id}-{label}.service"
+        self.group = None if systemd_is_init() else NodeGroup(lab.testbed_id, label)
 
     def pids(self) -> set[int]:
         """Return every process of the node, including its supervisor."""
@@ -128,7 +130,7 @@ class Node:
         self.mount(spec.images)
         for name, (text, mode) in identity_files(spec, authorized_key, hosts).items():
             _write(self.paths.root / name, text, mode)
-        host_key = self.lab.ssh / "hosts" / self.name
+        host_key = self.lab.host_key(self.name)
         ensure_key(host_key, self.machine)
         for suffix, mode in (("", 0o600), (".pub", 0o644)):
             text = host_key.with_name(host_key.name + suffix).read_text(encoding="utf-8")
@@ -378,7 +380,7 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
     if spec.site:
         lab_address = f"{spec.address}/{spec.prefix_length}"
         return {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
-    host_lines = "".join(f"{address} {name}\n" for name, address in sorted(hosts.items()))
+    host_lines = "".join(_host_line(name, address, spec.name) for name, address in sorted(hosts.items()))
     runs_images = all(
         any(Path(each, "usr/bin", name).exists() for each in spec.images) for name in ("crun", "umoci")
     )
@@ -388,11 +390,19 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
     )
     return {
         **({AS_IN_DOCKER[0]: (AS_IN_DOCKER[1], 0o644)} if runs_images else {}),
-        "etc/hostname": (f"{spec.name}\n", 0o644),
+        "etc/hostname": (f"{kernel_host_name(spec.name)}\n", 0o644),
         "etc/hosts": (f"127.0.0.1 localhost\n{host_lines}", 0o644),
         "etc/systemd/network/10-testbed.network": (network, 0o644),
         **root_key,
     }
+
+
+def _host_line(name: str, address: str, reader: str) -> str:
+    """Return a host's line in the /etc/hosts of `reader`, which must also resolve its own `hostname`."""
+    names = [] if is_address(name) else [name]
+    if name == reader and kernel_host_name(name) != name:
+        names.append(kernel_host_name(name))
+    return f"{address} {' '.join(names)}\n" if names else ""
 
 
 def unit_properties(limits: Limits, console: Path) -> list[str]:

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..node_names import node_label
 from ..values import Parser, parse_node_name, parse_testbed_id, quoted
 from .command import LabError
 
@@ -127,6 +128,10 @@ class LabPaths:
     def node(self, name: str) -> NodePaths:
         """Return the files of a node; raises LabError if `name` is not a valid node name."""
         return NodePaths(self.home / "nodes" / _checked("node", parse_node_name, name))
+
+    def host_key(self, node: str) -> Path:
+        """Return the file of a node's private host key; the public one has `.pub` appended."""
+        return self.ssh / "hosts" / node_label(node)
 
     def node_names(self) -> list[str]:
         """Return the nodes that have a folder, running or not."""

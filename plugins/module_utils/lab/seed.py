@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Optional
 
+from ..node_names import kernel_host_name
 from .command import run
 
 # File on the machine with the result of its first boot: "ok", or what failed.
@@ -62,7 +63,7 @@ def user_data(
     """Return the machine's identity; `host_key` is the private and the public key. Pure."""
     written = {**files, _SCRIPT.lstrip("/"): (script, 0o755)}
     config: dict[str, Any] = {
-        "hostname": name,
+        "hostname": kernel_host_name(name),
         "manage_etc_hosts": False,
         "preserve_hostname": False,
         "disable_root": False,
@@ -89,7 +90,7 @@ def user_data(
 
 def meta_data(instance: str, name: str) -> str:
     """Return the instance id and host name; a new instance id causes a new first boot. Pure."""
-    return json.dumps({"instance-id": instance, "local-hostname": name}) + "\n"
+    return json.dumps({"instance-id": instance, "local-hostname": kernel_host_name(name)}) + "\n"
 
 
 def network_config(mac: str, address: str, gateway: Optional[str], nameservers: Sequence[str]) -> str:

@@ -10,11 +10,11 @@ own, where systemd listens for an ssh server with a configuration of its own. So
 from __future__ import annotations
 
 import hashlib
-import ipaddress
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ..node_names import kernel_host_name
 from ..paths import EXPORTER_PORT
 
 OUTSIDE_ADDRESS = "192.88.99.1"
@@ -78,7 +78,7 @@ def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str)
         "etc/systemd/system/multi-user.target.d/foundation-testbed.conf": (
             f"[Unit]\nWants={' '.join(started)}\n"
         ),
-        "etc/hostname": f"{_host_name(name)}\n",
+        "etc/hostname": f"{kernel_host_name(name)}\n",
         "etc/hosts": _lines("127.0.0.1 localhost", "::1 localhost ip6-localhost", *site.host_lines),
         "etc/resolv.conf": f"nameserver {site.nameserver}\n",
     }
@@ -88,15 +88,6 @@ def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str)
 def _starts_at_boot(path: str) -> bool:
     """Return whether a file is a unit that no socket starts."""
     return path.startswith(UNITS) and not path.endswith(("@.service", "-metrics.service"))
-
-
-def _host_name(name: str) -> str:
-    """Return the kernel's host name for a name in the inventory, which may be an address."""
-    try:
-        ipaddress.ip_address(name)
-    except ValueError:
-        return name.partition(".")[0].replace("_", "-")
-    return "host-" + name.replace(".", "-")
 
 
 def _network_unit(site: SiteNode, lab_address: str) -> str:

@@ -187,7 +187,7 @@ class VmLab:
         self.paths.node(spec.name).spec.write_text(json.dumps(made, sort_keys=True), encoding="utf-8")
 
     def _host_key(self, name: str) -> Path:
-        return self.paths.ssh / "hosts" / name
+        return self.paths.host_key(name)
 
     def await_ready(self, specs: Sequence[NodeSpec], timeout_s: float) -> dict[str, str]:
         """Wait until all machines answer ssh and have finished their first boot; returns what failed.

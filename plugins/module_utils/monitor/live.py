@@ -27,7 +27,7 @@ def live_metrics(now_s: float, runs: Path = RUNS, journals: Sequence[Path] = (VO
             if entry["since_wall_ns"] <= now_s * 1e9:
                 lines.append(_line("fault_active", 1, fault=entry["fault"], type=entry["type"]))
         for path in _being_written(runs, "progress.*.json", now_s):
-            lines += _load(path.name.split(".")[1], json.loads(path.read_bytes()))
+            lines += _load(path.stem.partition(".")[2], json.loads(path.read_bytes()))
         for path in _being_written(runs, "probes.jsonl", now_s):
             lines += _provider_faults(json.loads(path.with_name("program.json").read_bytes()), now_s)
     return "".join(sorted(set(lines)))

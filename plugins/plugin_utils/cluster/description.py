@@ -155,6 +155,7 @@ class Cluster(HandWritten):
             raise ValueError(
                 f"nodes: given the name {double[0]!r} {names.count(double[0])} times; allowed: each name once"
             )
+        _refuse_other_case([*self.observer_names, *names])
         if len(names) > self.node_count:
             raise ValueError(
                 f"nodes: given {len(names)} nodes; allowed: at most node_count ({self.node_count})"
@@ -229,10 +230,21 @@ class Cluster(HandWritten):
 
     def node_specs(self) -> list[NodeSpec]:
         """Return the given nodes, filled up to node_count with unused names n1, n2, …."""
-        taken = {node.name for node in self.nodes} | set(self.observer_names)
+        taken = {node.name.lower() for node in self.nodes} | set(self.observer_names)
         fresh = (name for i in range(1, 2 * self.node_count + 1) if (name := f"n{i}") not in taken)
         missing = self.node_count - len(self.nodes)
         return [*self.nodes, *(NodeSpec(name=next(fresh)) for _ in range(missing))]
+
+
+def _refuse_other_case(names: list[str]) -> None:
+    """Raise ValueError for two names that differ only in case: to a resolver they are the same host."""
+    spellings: dict[str, str] = {}
+    for name in names:
+        first = spellings.setdefault(name.lower(), name)
+        if first != name:
+            raise ValueError(
+                f"nodes: given the names {first!r} and {name!r}; allowed: names that differ in more than case"
+            )
 
 
 def parse_cluster(

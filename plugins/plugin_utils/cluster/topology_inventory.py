@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...module_utils.node_names import node_label
 from .topology import Topology
 
 MOST_GROUPS = 300
@@ -29,7 +30,7 @@ def group_names(topology: Topology) -> dict[str, list[str]]:
     for one, other in topology.links:
         there, back = topology.latency_ms.get((one, other), 0.0), topology.latency_ms.get((other, one), 0.0)
         held = [_short(there)] + ([] if there == back else [_short(back)])
-        ends = [name.replace("-", "_") for name in (one, other)]
+        ends = [node_label(name).replace("-", "_") for name in (one, other)]
         groups["__".join(["link", *ends, *(held if there or back else [])])] = [one, other]
     return groups
 

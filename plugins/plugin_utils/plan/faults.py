@@ -12,6 +12,7 @@ from itertools import pairwise
 from typing import Any
 
 from ...module_utils.fault import ClusterView, Targets, fault_class
+from ...module_utils.node_names import node_label
 from ...module_utils.values import not_allowed
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import joined, reasons_of
@@ -81,7 +82,7 @@ def _turns(
     edges_s = [round(span_s[0] + (span_s[1] - span_s[0]) * i / len(nodes), 3) for i in range(len(nodes) + 1)]
     for node, own_s in zip(nodes, pairwise(edges_s), strict=True):
         own = condition.model_copy(update={"nodes": [node], "affected_percentage": None})
-        yield f"-{node}" * (len(nodes) > 1), own_s, own
+        yield f"-{node_label(node)}" if len(nodes) > 1 else "", own_s, own
 
 
 def _fault(

@@ -24,10 +24,10 @@ from .format_1 import converted_plan
 Seconds = Annotated[float, Field(ge=0, le=365 * 24 * 3600)]
 Name = Annotated[str, Field(pattern=r"^[^/\x00-\x1f]{1,255}$")]
 """The name of a host or a scenario, which becomes part of paths."""
-# The id from the scenario, or the fault type and a number; repetitions append their number.
+# The id from the scenario, or the fault type and a number; repetitions and turns append to it.
 planned_id = text(
-    r"[a-z][a-z0-9_-]{0,39}",
-    "a lower-case letter, then at most 39 lower-case letters, digits, hyphens, underscores",
+    r"[a-z][a-z0-9_-]{0,63}",
+    "a lower-case letter, then at most 63 lower-case letters, digits, hyphens, underscores",
 )
 RECOVERY_WINDOW_S = 5.0
 """Seconds for which requests must keep succeeding after a fault, unless the scenario sets another time."""

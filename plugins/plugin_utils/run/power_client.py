@@ -106,7 +106,7 @@ class PowerClient:
     def fetch_ledgers(self, run: str, records: Path) -> None:
         """Copy the ledgers of a run's program next to those of the nodes; raises LabError."""
         for name, text in self.ask("ledgers", run=run)["ledgers"].items():
-            if not re.fullmatch(r"power-[a-z0-9-]+", name):
+            if not re.fullmatch(r"power-[A-Za-z0-9._-]+", name):
                 raise LabError(f"it names a ledger {name!r}")
             (records / name).mkdir(parents=True, exist_ok=True)
             (records / name / "ledger.jsonl").write_text(text, encoding="utf-8")

@@ -10,6 +10,7 @@ from typing import Any
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.switch import Switch
 from ...module_utils.lab.switches import switch_of
+from ...module_utils.node_names import node_label
 from ...module_utils.run_clock import iso
 from ..cluster.power_switches import switch_settings, unreadable_settings
 from ..inputs.exit_status import ExitStatus
@@ -93,7 +94,7 @@ class ProviderAction(FaultAction):
 
 def run_prefix(fault: str, node: str) -> str:
     """Return how the name of an ad hoc fault's run starts."""
-    return f"adhoc-{fault}-{node}"
+    return f"adhoc-{fault}-{node_label(node)}"
 
 
 def start_program(

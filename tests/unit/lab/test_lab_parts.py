@@ -204,7 +204,7 @@ def test_a_lab_whose_id_could_lead_elsewhere_has_no_paths(name):
 
 @pytest.mark.parametrize("name", ["", "..", "../../other", "/", "n1/..", "n1\n"])
 def test_a_node_whose_name_could_lead_elsewhere_has_no_paths(name):
-    with pytest.raises(LabError, match=r"node: given .*; allowed: a lower-case host name"):
+    with pytest.raises(LabError, match=r"node: given .*; allowed: a host name"):
         LabPaths(Path("/state"), "t").node(name)
 
 
