@@ -11,6 +11,10 @@
         build: "{{ testbed_build | default(omit) }}"
       when: testbed_has_images | default(false) or testbed_build | default(false) | bool
 
+    - name: Read the inventory of the twin's site, and unlock its vault
+      foundation.testbed.twin_inputs:
+      when: testbed_is_twin | default(false)
+
     - name: Create the nodes with this inventory's provider
       ansible.builtin.include_role:
         name: "foundation.testbed.lab_{{ testbed_provider }}"

@@ -6,6 +6,11 @@
     state: started
     systems: "{{ testbed_deploying }}"
 
+- name: Run the site's own playbooks
+  foundation.testbed.twin_playbooks:
+  run_once: true # noqa: run-once[task]
+  when: testbed_is_twin | default(false)
+
 - name: Deploy each of the node's systems
   ansible.builtin.include_role:
     name: "{{ testbed_roles[system] }}"

@@ -204,7 +204,7 @@ from ..plugin_utils.cluster.service_nodes import (
 )
 from ..plugin_utils.cluster.system_model import System
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
-from ..plugin_utils.cluster.twin_hosts import TWIN_LABS, TwinLab
+from ..plugin_utils.cluster.twin_hosts import TWIN_LABS, twin_lab
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.images.notes import new_notes
@@ -254,8 +254,8 @@ class InventoryModule(BaseInventoryPlugin):
             Display().warning(warning)
         CLUSTER_SYSTEMS.update({short_name(name): system for name, system in systems.items()})
         if cluster.site:
-            twin_folder = (folder / Path(cluster.twin.folder).expanduser()).resolve()
-            TWIN_LABS[cluster.testbed_id] = TwinLab(cluster, cluster.site, twin_folder, str(original_id))
+            own_roles = [roles[name] for name in systems]
+            TWIN_LABS[cluster.testbed_id] = twin_lab(cluster, cluster.site, path, own_roles, str(original_id))
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         lab["testbed_monitored"] = LAB_COPY not in os.environ

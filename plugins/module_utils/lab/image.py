@@ -118,13 +118,13 @@ def recipe_hash(wanted: Recipe) -> str:
     return hashlib.sha256(json.dumps(wanted, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def require_tools() -> None:
+def require_tools(tools: Mapping[str, str] = TOOLS) -> None:
     """Raise LabError with what to type if this machine or this user cannot build a lab."""
     if os.geteuid() != 0:
         raise LabError('a lab needs root; repeat the command after: sudo env "PATH=$PATH"')
     add_system_tools()
     missing = [
-        package for tool, package in TOOLS.items() if not (shutil.which(tool) or Path("/", tool).exists())
+        package for tool, package in tools.items() if not (shutil.which(tool) or Path("/", tool).exists())
     ]
     if missing:
         raise LabError(f"packages are missing; run: apt-get install {' '.join(missing)}")

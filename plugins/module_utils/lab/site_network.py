@@ -22,6 +22,9 @@ from .command import LabError, run
 from .paths import LabPaths
 from .site_node import SiteNode
 
+TWIN_TOOLS = {"nft": "nftables", "setpriv": "util-linux", "sysctl": "procps"}
+"""The programs that a twin needs besides those of any lab, with their packages."""
+
 
 def site_bridge(network: int) -> str:
     """Return the name of a network's bridge in the site's namespace."""

@@ -14,6 +14,7 @@ import yaml
 
 from ..inputs.fields import short_name
 from .description import Cluster
+from .twin_hosts import TWIN_LABS
 
 DEPLOYED_PARTS = ("defaults", "files", "handlers", "meta", "tasks", "templates", "vars")
 # The variables that only provisioning applies.
@@ -29,13 +30,16 @@ def add_checksums(
 ) -> None:
     """Give each host the checksums of its `node` settings and of the `variables` that its roles may read."""
     files = _files_checksum(folder, _files(folder, ("group_vars", "host_vars")))
+    if cluster.twin:
+        files += TWIN_LABS[cluster.testbed_id].checksum
     overrides = {node.name: node.config_overrides for node in cluster.node_specs()}
     for host in hosts:
         variables = {**lab, **host["vars"]}
         # The containers of a system are deployed together.
         own = overrides if "testbed_serves" in variables else overrides.get(host["name"])
+        addresses = [*variables.get("testbed_host_lines", ()), *variables.get("testbed_site", {}).values()]
         host["vars"]["testbed_checksums"] = {
-            "node": _checksum([*map(variables.get, OF_A_NODE), *variables.get("testbed_host_lines", ())]),
+            "node": _checksum([*map(variables.get, OF_A_NODE), *addresses]),
             "variables": _checksum([own, files]),
         }
 

@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from .description import Cluster
+from .repository_checksum import repository_checksum
 from .site import Site
 
 OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
@@ -21,13 +24,25 @@ class TwinLab:
 
     cluster: Cluster
     site: Site
+    file: str
+    """The name of `cluster.yml`, for messages."""
     folder: Path
     """Where the user runs Ansible."""
+    checksum: str
+    """That of the user's repository."""
     original_id: str
 
 
 TWIN_LABS: dict[str, TwinLab] = {}
 """The twins that this process has read, by `testbed_id`. As variables, their texts would become templates."""
+
+
+def twin_lab(cluster: Cluster, site: Site, file: Path, roles: Iterable[Path], original_id: str) -> TwinLab:
+    """Return the twin in a cluster's `file`; `roles` are those of the cluster's systems."""
+    folder = (file.resolve().parent / Path(site.twin.folder).expanduser()).resolve()
+    own_files = [file.resolve(), *(role / "system.yml" for role in roles)]
+    checksum = repository_checksum(folder, site.twin, own_files)
+    return TwinLab(cluster, site, os.path.relpath(file), folder, checksum, original_id)
 
 
 def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:

@@ -108,7 +108,7 @@ def play(
         *(f"foundation.testbed.{name}" for name in playbooks),
     ]
     quiet = {} if verbose else {"ANSIBLE_STDOUT_CALLBACK": "foundation.testbed.quiet"}
-    os.execvpe(command[0], command, environment() | quiet)
+    os.execvpe(command[0], command, environment(inventory) | quiet)
 
 
 def as_text(given: str) -> dict[str, str]:

@@ -20,36 +20,44 @@ from ...module_utils.values import not_allowed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from .location import enter_project
-from .settings import HOSTS_ONLY, default_environment, inventory_plugins
+from .settings import HOSTS_ONLY, default_environment, inventory_plugins, twin_environment
 
 LOGS_S = 60
+_TWIN_KEY = re.compile(r"""^[^\w#\n]*twin["']?\s*:""", re.MULTILINE)
 
 
 def require_root(inventory: Path) -> None:
     """Say what to type if a lab's keys and containers are out of this user's reach."""
-    file = inventory / "cluster.yml" if inventory.is_dir() else inventory
-    text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
-    if (
-        os.geteuid() != 0
-        and file.name == "cluster.yml"
-        and not re.search(r"^[^#\n]*(baremetal|hypervisor)", text, re.M)
-    ):
+    text = _cluster_text(inventory)
+    if os.geteuid() != 0 and text and not re.search(r"^[^#\n]*(baremetal|hypervisor)", text, re.M):
         again = os.environ.get("TESTBED_COMMAND") or shlex.join(sys.argv)
         raise click.ClickException(f"A lab on this machine needs root; run: sudo {again}")
 
 
-def environment() -> dict[str, str]:
+def _cluster_text(inventory: Path | None) -> str:
+    """Return the text of an inventory's `cluster.yml`; empty if it has none."""
+    file = inventory / "cluster.yml" if inventory and inventory.is_dir() else inventory
+    if not (file and file.name == "cluster.yml" and file.is_file()):
+        return ""
+    return file.read_text(encoding="utf-8-sig", errors="replace").replace("\0", "")  # as in UTF-16
+
+
+def environment(inventory: Path | None = None) -> dict[str, str]:
     """Return the environment for the Ansible that is installed with this command."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
-    own = {**inventory_plugins(), "PATH": path, "PWD": str(Path.cwd())}
-    return {**default_environment(), **quiet, **os.environ, **own}
+    own = {"PATH": path, "PWD": str(Path.cwd())}
+    if _TWIN_KEY.search(_cluster_text(inventory)):
+        return {**quiet, **twin_environment(), **own}
+    return {**default_environment(), **quiet, **os.environ, **inventory_plugins(), **own}
 
 
 def hosts_of(inventory: Path) -> dict[str, dict[str, Any]]:
     """Return the variables of each host."""
     listing = ["ansible-inventory", "-i", str(inventory), "--list"]
-    done = subprocess.run(listing, env=environment() | {HOSTS_ONLY: "1"}, stdout=subprocess.PIPE, check=False)
+    done = subprocess.run(
+        listing, env=environment(inventory) | {HOSTS_ONLY: "1"}, stdout=subprocess.PIPE, check=False
+    )
     if done.returncode != 0:
         sys.exit(done.returncode)
     return dict(json.loads(done.stdout)["_meta"]["hostvars"])

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import configparser
 import contextlib
+import json
 import os
 import stat
 from itertools import groupby
@@ -35,12 +36,43 @@ SETTINGS = (
 USERS_KEYS = ("forks", "pipelining")
 # Set in the environment by commands that need the hosts, but not their systems.
 HOSTS_ONLY = "TESTBED_HOSTS_ONLY"
+# Set in the environment by commands for a twin: the user's own values of what they replace, as JSON.
+USERS_ENVIRONMENT = "TESTBED_USERS_ENVIRONMENT"
+# Where Ansible finds the testbed, and how its output looks.
+KEPT_FOR_A_TWIN = ("ANSIBLE_COLLECTIONS_PATH", "ANSIBLE_NOCOLOR", "ANSIBLE_FORCE_COLOR")
 
 
 def default_environment() -> dict[str, str]:
     """Return the settings as environment variables, which Ansible prefers to its configuration file."""
     own = {key for section in _users_config().values() for key in section if key in USERS_KEYS}
     return {variable: value for _section, key, variable, value in SETTINGS if key not in own}
+
+
+def twin_environment() -> dict[str, str]:
+    """Return this environment with only the testbed's settings of Ansible.
+
+    The user's are made for their site: they may name a jump host, a vault's script, or a log file.
+    """
+    users = users_environment()
+    kept = {name: value for name, value in users.items() if name in KEPT_FOR_A_TWIN or not _is_setting(name)}
+    return {
+        **kept,
+        **{variable: value for _section, _key, variable, value in SETTINGS},
+        "ANSIBLE_CONFIG": str(Path(__file__).with_name("no_settings.cfg")),
+        USERS_ENVIRONMENT: json.dumps({name: value for name, value in users.items() if _is_setting(name)}),
+    }
+
+
+def users_environment() -> dict[str, str]:
+    """Return the environment in which the user has started the command for a twin."""
+    if USERS_ENVIRONMENT not in os.environ:
+        return dict(os.environ)
+    others = {name: value for name, value in os.environ.items() if not _is_setting(name)}
+    return others | json.loads(others.pop(USERS_ENVIRONMENT))
+
+
+def _is_setting(variable: str) -> bool:
+    return variable.startswith(("ANSIBLE_", "_ANSIBLE_"))
 
 
 def ansible_cfg() -> str:

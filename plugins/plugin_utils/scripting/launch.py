@@ -24,7 +24,7 @@ def launch(descriptor: int, inventory: Path) -> None:
     inventory = enter_project(inventory)
     require_root(inventory)
     task = ["-m", "foundation.testbed.serve_lab", "-a", f"descriptor={descriptor}", "--task-timeout=0"]
-    os.execvpe("ansible", ["ansible", "localhost", "-i", str(inventory), *task], environment())
+    os.execvpe("ansible", ["ansible", "localhost", "-i", str(inventory), *task], environment(inventory))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,35 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.twin_inputs`."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.utils.display import Display
+
+from ..module_utils.lab.image import TOOLS, require_tools
+from ..module_utils.lab.site_network import TWIN_TOOLS
+from ..plugin_utils.run.twin_action import TwinAction
+from ..plugin_utils.twin.inputs import left_out
+from ..plugin_utils.twin.users_ansible import find_ansible
+
+
+class ActionModule(TwinAction):
+    """Read the user's inventory and unlock their vault, before any node changes."""
+
+    def carry_out(self) -> dict[str, Any]:
+        if self.paths != self.original:  # a search's copy has the inputs of its original
+            return {"changed": False}
+        require_tools(TOOLS | TWIN_TOOLS)
+        twin = self.lab.site.twin
+        ansible = find_ansible(self.lab.folder, twin.ansible_playbook)
+        inputs = self.read_inputs(ansible)
+        if sentence := left_out(self.lab, inputs.inventory):
+            Display().display(sentence)
+        if twin.downloads:
+            Display().warning(
+                f"The playbooks can also send data to {', '.join(twin.downloads)}. If they have real secrets "
+                "for one of these, such as a token for an API, they can change real things there."
+            )
+        return {"changed": False}

@@ -1,0 +1,71 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the action plugins of a twin share: its description, its inputs, and the form of its errors."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+from ...module_utils.lab.command import LabError
+from ...module_utils.lab.paths import LabPaths
+from ..cluster.twin_hosts import TWIN_LABS, TwinLab
+from ..inputs.exit_status import ExitStatus
+from ..inputs.validation import InputError
+from ..twin.inputs import Inputs, read_inputs, store
+from ..twin.users_ansible import UsersAnsible
+
+ANSWER_S = 600
+
+
+class TwinAction(ActionBase):  # type: ignore[misc]
+    """A task on the controller that works on the inventory's twin."""
+
+    def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
+        """Carry out the task, and turn its errors into a result."""
+        result = super().run(tmp, task_vars)
+        self.validate_argument_spec({})
+        self.variables = task_vars
+        try:
+            if task_vars.get("testbed_id") not in TWIN_LABS:
+                raise InputError(["inventory: given none with a twin; allowed: a cluster.yml with `twin`"])
+            self.lab: TwinLab = TWIN_LABS[task_vars["testbed_id"]]
+            state_dir = Path(task_vars["testbed_state_dir"])
+            self.paths = LabPaths(state_dir, str(task_vars["testbed_id"]))
+            self.original = LabPaths(state_dir, self.lab.original_id)
+            return {**result, **self.carry_out()}
+        except InputError as error:
+            return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        except (LabError, OSError) as error:
+            return {
+                **result,
+                "failed": True,
+                "msg": str(error),
+                "testbed_exit": int(ExitStatus.TESTBED_FAILED),
+            }
+
+    def carry_out(self) -> dict[str, Any]:
+        """Do the work; returns the task's result."""
+        raise NotImplementedError
+
+    def read_inputs(self, ansible: UsersAnsible) -> Inputs:
+        """Unlock the vault and read the inventory, and keep both for the lab; raises InputError."""
+        inputs = read_inputs(self.lab, ansible, _ask_password)
+        if not self._task.check_mode:
+            store(inputs, self.original.secrets)
+        return inputs
+
+
+def _ask_password(question: str) -> str:
+    try:
+        answer = Display().prompt_until(question, private=True, seconds=ANSWER_S)
+    except (AnsiblePromptNoninteractive, AnsiblePromptInterrupt):
+        answer = b""
+    if not answer:
+        raise InputError(["vault: given no password; allowed: one at a terminal, or --vault-password-file"])
+    return os.fsdecode(answer)

@@ -1,0 +1,93 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a twin reads outside the seal: the inventory and the vault's passwords. The lab keeps both in /run."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from ...module_utils.values import not_allowed
+from ...module_utils.words import listed
+from ..cluster.twin_hosts import TwinLab
+from ..inputs.validation import InputError
+from .inventory import SiteInventory, read_inventory
+from .users_ansible import UsersAnsible
+from .vault import Ask, VaultPassword, split_vault_arguments, unlock
+
+FILE = "inputs.json"
+
+
+@dataclass(frozen=True)
+class Inputs:
+    """The inventory and the passwords; `checksum` is that of the repository when they were read."""
+
+    inventory: SiteInventory
+    passwords: list[VaultPassword]
+    checksum: str
+
+
+def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask) -> Inputs:
+    """Unlock the vault and read the inventory; raises InputError, also if `cluster.yml` contradicts it."""
+    twin = lab.site.twin
+    missing = [
+        name
+        for name in twin.playbooks
+        if name.endswith((".yml", ".yaml")) and not (lab.folder / name).is_file()
+    ]
+    if missing:
+        raise InputError(
+            [
+                f"{lab.file}: twin.playbooks: given {name}; allowed: a file, from {lab.folder}"
+                for name in missing
+            ]
+        )
+    sources, _others = split_vault_arguments(twin.arguments, ansible.settings)
+    passwords = unlock(sources, ansible, ask)
+    inventory = read_inventory(ansible, twin.inventories, passwords)
+    if problems := list(_contradictions(lab, inventory)):
+        raise InputError([f"{lab.file}: {problem}" for problem in problems])
+    return Inputs(inventory, passwords, lab.checksum)
+
+
+def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
+    """Yield each node that the inventory lacks or has in other groups."""
+    for place, node in enumerate(lab.cluster.nodes):
+        if node.name not in inventory.hosts:
+            yield f"nodes[{place}].name: {not_allowed(node.name, inventory.hosts)}, the inventory's hosts"
+            continue
+        groups = inventory.groups_of(node.name)
+        if set(groups) != set(node.groups):
+            given = ", ".join(node.groups)
+            allowed = ", ".join(groups)
+            yield f"nodes[{place}].groups: given [{given}]; allowed: [{allowed}], as in the inventory"
+
+
+def left_out(lab: TwinLab, inventory: SiteInventory) -> str:
+    """Return a sentence on the inventory's hosts that the twin lacks; empty if there are none."""
+    names = [name for name in inventory.hosts if name not in lab.site.hosts]
+    if not names:
+        return ""
+    shown = listed(names) if len(names) <= 6 else f"{', '.join(names[:5])} and {len(names) - 5} more hosts"
+    return f"The twin leaves out {shown}, as {lab.file} does not list them."
+
+
+def store(inputs: Inputs, folder: Path) -> None:
+    """Keep the inputs for further deployments of the lab and its copies."""
+    folder.parent.mkdir(0o700, exist_ok=True)
+    folder.mkdir(0o700, exist_ok=True)
+    fresh = folder / f"{FILE}.new"
+    fresh.write_text(json.dumps(asdict(inputs)), encoding="utf-8")
+    fresh.replace(folder / FILE)
+
+
+def stored(folder: Path) -> Inputs | None:
+    """Return the inputs that a lab has kept; None if there are none, as after a reboot of this machine."""
+    try:
+        data = json.loads((folder / FILE).read_text(encoding="utf-8"))
+    except FileNotFoundError:
+        return None
+    passwords = [VaultPassword(**vault) for vault in data["passwords"]]
+    return Inputs(SiteInventory(**data["inventory"]), passwords, data["checksum"])

@@ -1,0 +1,146 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run a command of the controller inside a twin's seal.
+
+The command has the site's network and no other, its own processes and an empty /run. It sees the controller's
+files through an overlay that goes with the lab. `entering.py` builds that from inside.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import fcntl
+import json
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ...module_utils.lab.command import LabError
+from ...module_utils.lab.paths import LabPaths
+from ...module_utils.lab.site_network import SiteNetwork
+from . import entering
+
+CLONE_NEWNET = 0x40000000
+MAX_LINE_BYTES = 2**16
+# These lead to the controller's services or proxies. The seal has closed them, so they would only mislead.
+OUTSIDE_VARIABLES = (
+    "SSH_AUTH_SOCK", "SSH_AGENT_PID", "GPG_AGENT_INFO", "DBUS_SESSION_BUS_ADDRESS", "XDG_RUNTIME_DIR",
+    "DISPLAY", "WAYLAND_DISPLAY", "DOCKER_HOST", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "FTP_PROXY",
+)  # fmt: skip
+
+
+@dataclass
+class Seal:
+    """The seal of one lab, while it is open for commands.
+
+    The controller and the command share one folder, which the command sees as `entering.INSIDE`. Its files
+    can also replace files of the controller. Nothing else passes the seal but the command's output.
+    """
+
+    lab: LabPaths
+    shared: Path
+    _replaced: dict[str, str] = field(default_factory=dict)
+
+    def add_file(self, name: str, text: str) -> Path:
+        """Write a private file into the shared folder, and return its path inside the seal."""
+        path = self.shared / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.touch(0o600)
+        path.write_text(text, encoding="utf-8")
+        return entering.INSIDE / name
+
+    def replace_file(self, path: str | Path, text: str) -> None:
+        """Give a file of the controller another text inside the seal; the file need not exist."""
+        name = f"replaced/{len(self._replaced)}"
+        self.add_file(name, text)
+        (self.shared / name).chmod(0o644)
+        self._replaced[str(path)] = name
+
+    def listen(self, address: str, port: int) -> socket.socket:
+        """Return a server socket on the site's network, for a thread outside the seal; raises OSError."""
+
+        def in_site() -> socket.socket:
+            with self.lab.site_namespace.open("rb") as namespace:
+                if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET):
+                    raise OSError(ctypes.get_errno(), "the site's network cannot be entered")
+            return socket.create_server((address, port), backlog=128)
+
+        with ThreadPoolExecutor(1) as thread:  # only that thread changes its namespace
+            return thread.submit(in_site).result()
+
+    def run(
+        self,
+        command: Sequence[str],
+        folder: Path,
+        environment: Mapping[str, str],
+        show: Callable[[str], None],
+    ) -> int:
+        """Run a command, `show` each line of its output, and return its exit status; raises LabError.
+
+        The command and all that it starts die with this process.
+        """
+        request = {
+            "command": list(command),
+            "folder": str(folder),
+            "environment": {
+                name: value for name, value in environment.items() if name.upper() not in OUTSIDE_VARIABLES
+            },
+            "layers": str(self.lab.home / "seal"),
+            "hidden": [str(self.lab.state_dir.resolve())],
+            "shared": str(self.shared),
+            "replaced": self._replaced,
+            "setpriv": shutil.which("setpriv"),
+        }
+        self.add_file("request.json", json.dumps(request))
+        namespaces = [
+            "unshare",
+            "--mount",
+            "--pid",
+            "--ipc",
+            "--uts",
+            "--fork",
+            "--kill-child",
+            "--mount-proc",
+        ]
+        with subprocess.Popen(
+            [
+                *("setpriv", "--pdeathsig=KILL", *SiteNetwork(self.lab).inside, *namespaces),
+                *(sys.executable, "-I", entering.__file__, str(self.shared / "request.json")),
+            ],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        ) as child:
+            line = ""
+            try:
+                while child.stdout and (read := child.stdout.readline(MAX_LINE_BYTES)):
+                    line = read.decode(errors="replace").rstrip("\r\n")
+                    show(line)
+                child.wait()
+            finally:
+                child.kill()
+        if child.returncode == entering.FAILED:
+            raise LabError(line)
+        return child.returncode
+
+
+@contextlib.contextmanager
+def open_seal(lab: LabPaths) -> Iterator[Seal]:
+    """Yield a lab's seal, as soon as no other process uses it; raises LabError."""
+    if not SiteNetwork(lab).exists():
+        raise LabError(f"the twin {lab.testbed_id} is not up; run `testbed up`")
+    lab.secrets.parent.mkdir(0o700, exist_ok=True)
+    lab.secrets.mkdir(0o700, exist_ok=True)
+    with (lab.home / "seal.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        with tempfile.TemporaryDirectory(prefix="seal-", dir=lab.secrets) as shared:
+            Path(shared).chmod(0o711)  # a task may become another user
+            yield Seal(lab, Path(shared))
