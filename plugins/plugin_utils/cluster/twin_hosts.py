@@ -15,7 +15,13 @@ from .repository_checksum import repository_checksum
 from .site import Site
 
 OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
-SERVER_PACKAGES = ("curl", "sudo")
+SERVER_PACKAGES = (
+    "acl", "apt-utils", "bind9-host", "bzip2", "cpio", "cron", "curl", "ethtool", "file", "gnupg", "iptables",
+    "less", "libpam-systemd", "locales", "logrotate", "lsb-release", "lsof", "nano", "netbase",
+    "netcat-openbsd", "perl", "psmisc", "python3-debian", "python3-requests", "python3-yaml", "rsync",
+    "socat", "sudo", "tzdata", "ucf", "vim-tiny", "wget", "xz-utils",
+)  # fmt: skip
+"""What playbooks take for granted: the tools of Debian's standard installation and of its cloud image."""
 
 
 @dataclass(frozen=True)
