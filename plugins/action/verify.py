@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from functools import partial
 from pathlib import Path
 
 from ansible.plugins.action import ActionBase
@@ -15,6 +16,7 @@ from ansible.utils.display import Display
 from ..plugin_utils.cluster.systems import all_systems, roles_path
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.run.main_process import is_quiet
+from ..plugin_utils.twin.role_tests import run_sealed
 
 TIMEOUT_S = 600
 PLUGIN = f"{__package__.rpartition('.')[0]}.plugin_utils.run.verify_plugin"
@@ -37,10 +39,17 @@ class ActionModule(ActionBase):
         if not options["systems"]:
             return {**result, "changed": False, "msg": "no node runs a system, so there is nothing to verify"}
         own = [all_systems()[name] / "tests" for name in options["systems"]]
-        folders = [ROLES / "network/tests", *filter(Path.is_dir, own)]
+        folders = list(filter(Path.is_dir, own))
         junit = Path(options["junit_dir"]) / "verify.xml"
         junit.unlink(missing_ok=True)
-        complaint = complaint_of(verify_command(folders, junit), checks_environment(options["inventory"]))
+        environment = checks_environment(options["inventory"])
+        if not task_vars.get("testbed_is_twin"):
+            complaint = complaint_of(verify_command([ROLES / "network/tests", *folders], junit), environment)
+        elif folders:
+            command_for = partial(verify_command, folders)
+            complaint = _shown_complaint(run_sealed(command_for, junit, environment, task_vars, TIMEOUT_S))
+        else:
+            return {**result, "changed": False, "msg": "no system of the twin has checks"}
         if complaint:
             names = ", ".join(options["systems"])
             return {
@@ -61,6 +70,10 @@ def complaint_of(command: list[str], environment: dict[str, str]) -> str:
         )
     except subprocess.TimeoutExpired:
         return f"did not finish within {TIMEOUT_S:g} s"
+    return _shown_complaint(done)
+
+
+def _shown_complaint(done: subprocess.CompletedProcess[str]) -> str:
     if done.returncode != 0 or not is_quiet():
         Display().display(done.stdout.rstrip())
     return f"failed: {_last_line(done)}" if done.returncode != 0 else ""

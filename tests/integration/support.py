@@ -306,6 +306,7 @@ def traces_on_machine(testbed_id: str = "") -> dict[str, list[str]]:
             if "tb-" in path.name or path.parent.name == "locks"
         ),
         "files": sorted(str(path) for path in (STATE_DIR / "labs").glob("*/*")),
+        "secrets": sorted(str(path) for path in Path("/run/foundation-testbed-twins").glob("*")),
         "locks": sorted(path.name for path in STATE_DIR.glob("*.lock")),
     }
     # systemd-nspawn truncates the names of links

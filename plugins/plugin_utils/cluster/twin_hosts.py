@@ -22,6 +22,8 @@ SERVER_PACKAGES = (
     "socat", "sudo", "tzdata", "ucf", "vim-tiny", "wget", "xz-utils",
 )  # fmt: skip
 """What playbooks take for granted: the tools of Debian's standard installation and of its cloud image."""
+# The user's settings of ssh are made for their site, and may lead to its jump host.
+SSH_ARGUMENTS = "-F /dev/null -o ControlMaster=auto -o ControlPersist=60s"
 
 
 @dataclass(frozen=True)
@@ -59,6 +61,7 @@ def add_twin_vars(hosts: list[dict[str, Any]], site: Site) -> None:
         is_observer = name in site.observers
         variables["testbed_lab_address"] = variables["testbed_address"]
         variables["testbed_address"] = site.hosts[name].address
+        variables["ansible_ssh_args"] = SSH_ARGUMENTS
         variables["testbed_site"] = site.node_request(name)
         variables["testbed_exporter_address"] = (
             variables["testbed_lab_address"] if is_observer else "127.0.0.1"

@@ -42,12 +42,17 @@ def _cluster_text(inventory: Path | None) -> str:
     return file.read_text(encoding="utf-8-sig", errors="replace").replace("\0", "")  # as in UTF-16
 
 
+def is_twin(inventory: Path | None) -> bool:
+    """Return whether an inventory's `cluster.yml` describes a twin, without the time that parsing takes."""
+    return bool(_TWIN_KEY.search(_cluster_text(inventory)))
+
+
 def environment(inventory: Path | None = None) -> dict[str, str]:
     """Return the environment for the Ansible that is installed with this command."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
     own = {"PATH": path, "PWD": str(Path.cwd())}
-    if _TWIN_KEY.search(_cluster_text(inventory)):
+    if is_twin(inventory):
         return {**quiet, **twin_environment(), **own}
     return {**default_environment(), **quiet, **os.environ, **inventory_plugins(), **own}
 
@@ -84,6 +89,8 @@ def login(inventory: Path, node: str) -> tuple[list[str], dict[str, Any]]:
         ("-i", "ansible_ssh_private_key_file"),
     ):
         command += [flag, str(own[name])] if name in own else []
+    if own.get("testbed_is_twin"):
+        command += ["-F", os.devnull]  # the user's own settings may lead to the site's jump host
     for name in ("ansible_ssh_common_args", "ansible_ssh_extra_args"):
         command += shlex.split(own.get(name, ""))
     return [*command, own.get("ansible_host", node)], own

@@ -40,6 +40,11 @@ HOSTS_ONLY = "TESTBED_HOSTS_ONLY"
 USERS_ENVIRONMENT = "TESTBED_USERS_ENVIRONMENT"
 # Where Ansible finds the testbed, and how its output looks.
 KEPT_FOR_A_TWIN = ("ANSIBLE_COLLECTIONS_PATH", "ANSIBLE_NOCOLOR", "ANSIBLE_FORCE_COLOR")
+# Without a folder of playbooks, Ansible reads the `host_vars` of the current one: the original addresses.
+WITHOUT_USERS_FILES = {
+    "ANSIBLE_CONFIG": str(Path(__file__).with_name("no_settings.cfg")),
+    "ANSIBLE_PLAYBOOK_DIR": str(Path(__file__).parent),
+}
 
 
 def default_environment() -> dict[str, str]:
@@ -58,7 +63,7 @@ def twin_environment() -> dict[str, str]:
     return {
         **kept,
         **{variable: value for _section, _key, variable, value in SETTINGS},
-        "ANSIBLE_CONFIG": str(Path(__file__).with_name("no_settings.cfg")),
+        **WITHOUT_USERS_FILES,
         USERS_ENVIRONMENT: json.dumps({name: value for name, value in users.items() if _is_setting(name)}),
     }
 
@@ -68,7 +73,8 @@ def users_environment() -> dict[str, str]:
     if USERS_ENVIRONMENT not in os.environ:
         return dict(os.environ)
     others = {name: value for name, value in os.environ.items() if not _is_setting(name)}
-    return others | json.loads(others.pop(USERS_ENVIRONMENT))
+    settings: dict[str, str] = json.loads(others.pop(USERS_ENVIRONMENT))
+    return others | settings
 
 
 def _is_setting(variable: str) -> bool:

@@ -12,7 +12,7 @@ import click
 from ..inputs.exit_status import ExitStatus
 from ..project.command import with_inventory
 from ..project.location import enter_project
-from ..project.node_access import environment, require_root
+from ..project.node_access import environment, is_twin, require_root
 
 
 @click.command()
@@ -22,9 +22,14 @@ def launch(descriptor: int, inventory: Path) -> None:
     """Replace this process with Ansible, which inherits the socket."""
     os.environ["TESTBED_COMMAND"] = 'env "PATH=$PATH" pytest'
     inventory = enter_project(inventory)
+    if is_twin(inventory):
+        raise click.ClickException(
+            f"inventory: given {inventory}, a twin, whose addresses lead from your tests to the original "
+            "hosts; allowed: any other cluster. Tests in a system's role run in the seal (docs/twin.md)"
+        )
     require_root(inventory)
     task = ["-m", "foundation.testbed.serve_lab", "-a", f"descriptor={descriptor}", "--task-timeout=0"]
-    os.execvpe("ansible", ["ansible", "localhost", "-i", str(inventory), *task], environment(inventory))
+    os.execvpe("ansible", ["ansible", "localhost", "-i", str(inventory), *task], environment())
 
 
 if __name__ == "__main__":

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Replace the user's ways to log in with the lab's, inside the seal.
 
-Ansible's logins go to addresses on the loopback interface, from which the controller relays them to the lab's
-ssh server on each node. So a playbook keeps working after it has changed keys, ports or the firewall. Any
+Ansible's logins end at sockets on the site's router, from which the controller relays them to the lab's ssh
+server on each node. So a playbook keeps working after it has changed keys, ports or the firewall. Any
 other ssh command of a task reaches the node's own server, over the site's network.
 """
 
@@ -14,9 +14,8 @@ import pwd
 import shlex
 import socket
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
-from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +24,7 @@ from .inventory import SiteInventory
 from .seal import Seal
 from .serving import Handler, relay
 
-FIRST_RELAY = IPv4Address("127.77.0.1")
+SYSTEM_CONFIG = "/etc/ssh/ssh_config"
 CONNECT_S = 10
 ASKING_OPTIONS = ("-k", "--ask-pass", "-K", "--ask-become-pass")
 """The options of ansible-playbook for passwords that a twin does not need."""
@@ -72,31 +71,26 @@ def names_of(name: str, site: Site) -> list[str]:
     return [name, *host.aliases, *(str(address.ip) for address in host.interfaces.values())]
 
 
-def replace_logins(
-    seal: Seal, site: Site, lab_addresses: Mapping[str, str]
-) -> tuple[Path, dict[socket.socket, Handler]]:
-    """Give the seal the lab's key and settings of ssh.
-
-    Returns a file of variables that override all of the user's, and the relays that must be served.
-    """
-    key = seal.add_file("id_ed25519", (seal.lab.ssh / "id_ed25519").read_text(encoding="utf-8"))
-    host_keys = (
-        (seal.lab.ssh / "hosts" / f"{name}.pub").read_text(encoding="utf-8") for name in lab_addresses
-    )
-    known_hosts = seal.add_file("known_hosts", "".join(f"* {line}" for line in host_keys))
-    for_all = f"Host *\n  IdentityFile {key}\n  UserKnownHostsFile {known_hosts}\n  CheckHostIP no\n"
-    seal.replace_file("/etc/ssh/ssh_config", for_all)
+def open_logins(seal: Seal, lab_addresses: Iterable[str]) -> dict[socket.socket, Handler]:
+    """Let the seal log in at these addresses as the testbed does; returns the relays that must be served."""
+    key = seal.lab.ssh / "id_ed25519"
+    known_hosts = seal.lab.ssh / "known_hosts"
+    host_keys = (path.read_text(encoding="utf-8") for path in sorted(seal.lab.ssh.glob("hosts/*.pub")))
+    seal.replace_file(key, key.read_text(encoding="utf-8"), 0o600)
+    seal.replace_file(known_hosts, "".join(f"* {line}" for line in host_keys))
+    seal.replace_file(SYSTEM_CONFIG, f"Host *\n  IdentityFile {key}\n  UserKnownHostsFile {known_hosts}\n")
     seal.replace_file(Path(pwd.getpwuid(0).pw_dir, ".ssh/config"), "")
+    return {seal.listen(address, 22): partial(_relay_to, address) for address in lab_addresses}
 
-    relays: dict[socket.socket, Handler] = {}
-    by_host = []
-    for number, (name, lab_address) in enumerate(lab_addresses.items()):
-        address = str(FIRST_RELAY + number)
-        relays[seal.listen(address, 22)] = partial(_relay_to, lab_address)
+
+def write_login_variables(seal: Seal, site: Site, lab_addresses: Mapping[str, str]) -> Path:
+    """Write the variables that lead Ansible's logins to the relays, and return their file in the seal."""
+    lines = []
+    for name, address in lab_addresses.items():
         patterns = dict.fromkeys(form for one in names_of(name, site) for form in (one, one.lower()))
-        by_host.append(f"Host {' '.join(patterns)}\n  HostName {address}\n")
-    config = seal.add_file("ssh_config", "".join([*by_host, for_all]))
-    return seal.add_file("logins.json", json.dumps(_variables(config, key))), relays
+        lines += [f"Host {' '.join(patterns)}", f"  HostName {address}"]
+    config = seal.add_file("ssh_config", "\n".join([*lines, "Host *", f"  Include {SYSTEM_CONFIG}", ""]))
+    return seal.add_file("logins.json", json.dumps(_variables(config, seal.lab.ssh / "id_ed25519")))
 
 
 def _variables(config: Path, key: Path) -> dict[str, Any]:

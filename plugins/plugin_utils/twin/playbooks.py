@@ -26,7 +26,6 @@ from .way_out import open_proxy
 
 INVENTORY_COPY = ".twin-hosts.json"
 DEFAULT_CALLBACK_FOLDERS = ["~/.ansible/plugins/callback", "/usr/share/ansible/plugins/callback"]
-MAX_EVENT_BYTES = 2**20
 ENVIRONMENT = {
     "ANSIBLE_INVENTORY_ENABLED": "yaml",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
@@ -83,9 +82,9 @@ class Deployment:
 
         twin = self.lab.site.twin
         _sources, arguments = split_vault_arguments(twin.arguments, {})
-        with open_seal(self.paths) as seal:
-            self._replace_names(seal)
-            login_variables, relays = logins.replace_logins(seal, self.lab.site, self.lab_addresses)
+        with open_seal(self.paths, self.lab.site) as seal:
+            relays = logins.open_logins(seal, self.lab_addresses.values())
+            login_variables = logins.write_login_variables(seal, self.lab.site, self.lab_addresses)
             command = [
                 str(self.ansible.program),
                 *(f"--inventory={source}" for source in self._place_inventories(seal)),
@@ -101,11 +100,6 @@ class Deployment:
                 self._refresh_apt_lists(show)
                 status = seal.run(command, self.lab.folder, environment, show)
             return PlaybookResult(status, _failed_tasks(seal), blocked)
-
-    def _replace_names(self, seal: Seal) -> None:
-        lines = ["127.0.0.1 localhost", f"127.0.1.1 {os.uname().nodename}", *self.lab.site.host_lines()]
-        seal.replace_file("/etc/hosts", "".join(f"{line}\n" for line in lines))
-        seal.replace_file("/etc/resolv.conf", f"nameserver {self.lab.site.nameserver}\n")
 
     def _place_inventories(self, seal: Seal) -> list[Path]:
         """Put the inventory's copy where the original is, so that Ansible finds the variables beside it.
@@ -161,10 +155,7 @@ class Deployment:
 def _failed_tasks(seal: Seal) -> list[FailedTask]:
     """Return what the callback plugin has recorded; any task could have written to that file."""
     tasks = []
-    path = seal.shared / task_events.FILE
-    if path.is_file() and not path.is_symlink():
-        with path.open(encoding="utf-8", errors="replace") as file:
-            for line in file.read(MAX_EVENT_BYTES).splitlines():
-                with contextlib.suppress(ValueError, TypeError, AttributeError):
-                    tasks.append(FailedTask(**{key: str(value) for key, value in json.loads(line).items()}))
+    for line in seal.read_file(task_events.FILE).splitlines():
+        with contextlib.suppress(ValueError, TypeError, AttributeError):
+            tasks.append(FailedTask(**{key: str(value) for key, value in json.loads(line).items()}))
     return tasks

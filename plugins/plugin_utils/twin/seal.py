@@ -25,10 +25,12 @@ from pathlib import Path
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_network import SiteNetwork
+from ..cluster.site import Site
 from . import entering
 
 CLONE_NEWNET = 0x40000000
 MAX_LINE_BYTES = 2**16
+MAX_FILE_CHARACTERS = 2**24
 # These lead to the controller's services or proxies. The seal has closed them, so they would only mislead.
 OUTSIDE_VARIABLES = (
     "SSH_AUTH_SOCK", "SSH_AGENT_PID", "GPG_AGENT_INFO", "DBUS_SESSION_BUS_ADDRESS", "XDG_RUNTIME_DIR",
@@ -56,12 +58,20 @@ class Seal:
         path.write_text(text, encoding="utf-8")
         return entering.INSIDE / name
 
-    def replace_file(self, path: str | Path, text: str) -> None:
+    def replace_file(self, path: str | Path, text: str, mode: int = 0o644) -> None:
         """Give a file of the controller another text inside the seal; the file need not exist."""
         name = f"replaced/{len(self._replaced)}"
         self.add_file(name, text)
-        (self.shared / name).chmod(0o644)
+        (self.shared / name).chmod(mode)
         self._replaced[str(path)] = name
+
+    def read_file(self, name: str) -> str:
+        """Return the start of a file that the command has written into the shared folder, if it has."""
+        path = self.shared / name
+        if path.is_symlink() or not path.is_file():
+            return ""
+        with path.open(encoding="utf-8", errors="replace") as file:
+            return file.read(MAX_FILE_CHARACTERS)
 
     def listen(self, address: str, port: int) -> socket.socket:
         """Return a server socket on the site's network, for a thread outside the seal; raises OSError."""
@@ -133,7 +143,7 @@ class Seal:
 
 
 @contextlib.contextmanager
-def open_seal(lab: LabPaths) -> Iterator[Seal]:
+def open_seal(lab: LabPaths, site: Site) -> Iterator[Seal]:
     """Yield a lab's seal, as soon as no other process uses it; raises LabError."""
     if not SiteNetwork(lab).exists():
         raise LabError(f"the twin {lab.testbed_id} is not up; run `testbed up`")
@@ -143,4 +153,8 @@ def open_seal(lab: LabPaths) -> Iterator[Seal]:
         fcntl.flock(lock, fcntl.LOCK_EX)
         with tempfile.TemporaryDirectory(prefix="seal-", dir=lab.secrets) as shared:
             Path(shared).chmod(0o711)  # a task may become another user
-            yield Seal(lab, Path(shared))
+            seal = Seal(lab, Path(shared))
+            host_lines = ["127.0.0.1 localhost", f"127.0.1.1 {socket.gethostname()}", *site.host_lines()]
+            seal.replace_file("/etc/hosts", "".join(f"{line}\n" for line in host_lines))
+            seal.replace_file("/etc/resolv.conf", f"nameserver {site.nameserver}\n")
+            yield seal

@@ -90,7 +90,7 @@ class UsersAnsible:
         if done.returncode:
             reason = done.stderr.strip() or f"exit status {done.returncode}"
             raise InputError([f"{name} failed in {self.folder}:", *reason.splitlines()[-20:]])
-        return done.stdout
+        return str(done.stdout)
 
     @contextlib.contextmanager
     def private_folder(self) -> Iterator[Path]:
