@@ -40,4 +40,6 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 return {**result, **kept}
         roles = settings.roles(role_checksums(systems))
         given |= {"node": settings.checksums.get("node"), "roles": {name: roles[name] for name in systems}}
+        if settings.tiers:
+            given["own_parts"] = settings.tiers
         return {**result, **ask_agent(self, "deployment", given)}

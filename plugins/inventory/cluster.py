@@ -139,7 +139,12 @@ options:
   nodes:
     description:
       - Nodes that differ from the rest, each with C(name) and, optionally, C(applications),
-        C(config_overrides) (variables of that host) and C(resource_limits).
+        C(config_overrides) (variables of that host), C(resource_limits) and C(groups).
+      - A name is a host name or an IPv4 address, such as C(Web-1.Example.com), of at most 200 characters.
+        Names must differ in more than case.
+      - The names of groups can be keys of C(units) in a C(system.yml), which gives the system tiers, and can
+        stand for their nodes in scenarios. They become groups of the inventory, except in a twin. A node's
+        groups are also in its variable C(testbed_node_groups).
       - With O(provider=baremetal) every node must be listed, with its C(address) and, optionally,
         C(host_key), C(ssh) and C(power).
       - Nodes that are not listed are named n1, n2 and so on, up to O(node_count).
@@ -204,6 +209,7 @@ from ..plugin_utils.cluster.service_nodes import (
 )
 from ..plugin_utils.cluster.system_model import System
 from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
+from ..plugin_utils.cluster.tiers import tier_problems
 from ..plugin_utils.cluster.twin_hosts import TWIN_LABS, twin_lab
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
@@ -270,8 +276,7 @@ class InventoryModule(BaseInventoryPlugin):
             inventory.set_variable(f"provider_{cluster.provider}", name, value)
         for host in [*hosts, *hypervisors(cluster, folder)]:
             for group in host["groups"]:
-                inventory.add_group(group)
-                inventory.add_host(host["name"], group=group)
+                inventory.add_host(host["name"], group=inventory.add_group(group))
             for name, value in host["vars"].items():
                 inventory.set_variable(host["name"], name, value)
         for group, inner in nested_groups(cluster).items():
@@ -301,9 +306,21 @@ def read_cluster(data, source, roles, folder):
     if not stopping and (problems := list(container_problems(cluster, systems, fixed))):
         raise source.refused(problems)
     for name, system in systems.items():
-        if not stopping and (problems := list(PlacedCommands(system, cluster.members(name)).problems())):
-            raise system.source.refused(problems)
+        if not stopping:
+            check_system(name, system, cluster)
     return cluster, systems, fixed
+
+
+def check_system(name, system, cluster):
+    """Raise InputError if a system names what the cluster lacks. Only a twin comes up without a load."""
+    members = cluster.members(name)
+    groups = cluster.node_groups()
+    problems = list(tier_problems(system, members, groups))
+    problems = problems or list(PlacedCommands(system, members, groups).problems())
+    if problems:
+        raise system.source.refused(problems)
+    if not cluster.twin:
+        system.require_load()
 
 
 def is_stopping(provider):

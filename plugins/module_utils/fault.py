@@ -18,6 +18,7 @@ from .fault_variant import Variant
 from .management import addresses_in
 from .oci.planned import PlannedContainer
 from .paths import CONTAINER
+from .services import Layout, Service
 from .values import Parameter, text
 
 FAULTS = str(Path(__file__).with_name("faults"))
@@ -56,6 +57,9 @@ class ClusterView:
     - `own_disks`: the containers that have a disk of their own, or will be created with one.
     - `actions`: by system, the `actions` of its `system.yml`, with all their keys.
     - `own_tests`: by system, the load and the checks in its `system.yml`.
+    - `tiers`: by system, if its `units` are a mapping; `backends`: its members that no client talks to.
+    - `node_groups`: the groups of `cluster.yml`, with their nodes. Those of a twin are not among `groups`.
+    - `further_addresses`: by node, those of its other interfaces; `floating_addresses` belong to no node.
     """
 
     testbed_id: str
@@ -98,6 +102,11 @@ class ClusterView:
     own_tests: Mapping[str, Any] = field(default_factory=dict)
     recovery_step_after: Mapping[str, Collection[str]] = field(default_factory=dict)
     without_failover: Collection[str] = ()
+    tiers: Mapping[str, Sequence[Service]] = field(default_factory=dict)
+    backends: Mapping[str, Collection[str]] = field(default_factory=dict)
+    node_groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    further_addresses: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    floating_addresses: Sequence[str] = ()
 
     @property
     def jobs(self) -> set[str]:
@@ -111,11 +120,47 @@ class ClusterView:
     def endpoints(self, system: str) -> dict[str, str]:
         """Return the addresses of the members that clients talk to."""
         behind = {name for name, each in self.containers.items() if not each.serves}
+        behind.update(self.backends.get(system, ()))
         return {name: self.nodes[name] for name in self.members(system) if name not in behind}
+
+    def layout(self, system: str) -> Layout:
+        """Return the services of a system, with their nodes and units."""
+        units = self.units.get(system, ())
+        return Layout(self.members(system), units, self.tiers.get(system), self.containers, self.node_groups)
+
+    def service_nodes(self) -> dict[str, list[str]]:
+        """Return the nodes of each Compose service, which may be a job, and of each tier of any system."""
+        nodes: dict[str, list[str]] = {}
+        for node, container in self.containers.items():
+            if container.service:
+                nodes.setdefault(container.service, []).append(node)
+        for tiers in self.tiers.values():
+            for tier in tiers:
+                nodes.setdefault(tier.name, []).extend(tier.nodes)
+        return nodes
+
+    def nodes_by_name(self) -> dict[str, Sequence[str]]:
+        """Return the nodes that each node, group and service stands for; of equal names, the first counts."""
+        shared = {**self.service_nodes(), **self.node_groups}
+        by_name = {name: nodes for name, nodes in shared.items() if name not in self.observers}
+        return by_name | {node: [node] for node in self.nodes}
 
     def units_on(self, node: str) -> list[str]:
         """Return the units that run a node's systems."""
-        return [unit for system in self.systems.get(node, ()) for unit in self.units.get(system, ())]
+        return [unit for system in self.systems.get(node, ()) for unit in self.layout(system).units_on(node)]
+
+    def require_units(self, node: str, units: Iterable[str]) -> None:
+        """Raise ValueError for a unit that belongs to a tier, but not to this node.
+
+        Any other service is for the node to check.
+        """
+        for unit in units:
+            owners = [tier.name for tiers in self.tiers.values() for tier in tiers if unit in tier.units]
+            if owners and unit not in (own := self.units_on(node)):
+                raise ValueError(
+                    f"unit: given {unit!r}, which {node} does not have; "
+                    f"allowed: {', '.join(own) or 'none'} there, or the nodes of {', '.join(owners)}"
+                )
 
     def data_paths_on(self, node: str) -> list[str]:
         """Return the data paths of a node's systems."""

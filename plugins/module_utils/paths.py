@@ -24,6 +24,8 @@ UNDO = STATE / "undo"
 ROLE_VARIABLES = STATE / "role_variables.json"
 # The values of the Ansible variables that clients use; only root can read them.
 CLIENT_VARIABLES = STATE / "private" / "client_variables.json"
+# The units that this node has of each system with tiers.
+TIERS = STATE / "tiers.json"
 DEPLOYMENT = STATE / "deployment.json"
 # What deploy.yml wrote instead until 0.3.0: the checksum of the agent.
 DEPLOYED = STATE / "deployed"

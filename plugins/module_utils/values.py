@@ -311,6 +311,7 @@ parse_run_name = text(
 parse_testbed_id = text(
     r"[a-z][a-z0-9-]{0,10}", "at most 11 lower-case letters, digits, hyphens, starting with a letter"
 )
+parse_group_name = text(_NAME, "the name of a group: letters, digits, dots, hyphens, underscores")
 parse_node_name = text(
     _NAME,
     "a host name or an IPv4 address, as text: at most 200 letters, digits, dots, hyphens and underscores, "

@@ -8,10 +8,12 @@ import contextlib
 import importlib
 from typing import Any, Optional
 
+from ..checks.no_client import stopped_unit
 from ..load.client_settings import own_server
 from ..load.client_variables import with_secrets, without_values
 from ..oci import health
 from ..oci.installed import spec_of
+from . import tiers
 
 
 def client_module(system: str) -> Any:
@@ -26,8 +28,10 @@ def status(system: str, short: bool = False) -> dict[str, Any]:
     """
     try:
         spec = spec_of(system)
-        answer = _ask(system, short) if not spec or spec["serves"] else {"healthy": True, "error": None}
-        if trouble := spec and health.trouble(spec):
+        tier_part = tiers.own_part(system)
+        own = spec or tier_part
+        answer = _ask(system, short) if not own or own["serves"] else {"healthy": True, "error": None}
+        if trouble := (spec and health.trouble(spec)) or (tier_part and stopped_unit(tier_part["units"])):
             answer = {**answer, "healthy": False, "error": trouble}
         return _without_secrets(answer)
     except Exception as error:
@@ -74,7 +78,8 @@ def leader_status(system: str) -> dict[str, Any]:
 def version(system: str) -> str:
     """Return the version of this node's member, or why it is unknown, and its image; never raises."""
     if not (spec := spec_of(system)):
-        return _reported_version(system)
+        tier_part = tiers.own_part(system)
+        return _reported_version(system) if not tier_part or tier_part["serves"] else "unknown"
     reported = _reported_version(system) if spec["serves"] else "unknown"
     return str(spec["image"]) if reported.startswith("unknown") else f"{reported} ({spec['image']})"
 

@@ -22,7 +22,7 @@ from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, monitoring, records, resetting, staging, system
+from . import format_1, lock, monitoring, records, resetting, staging, system, tiers
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
@@ -72,6 +72,7 @@ def preflight(
     }
     if answer["outdated"]:
         return answer | checks.preflight([], [], 0.0)
+    tiers.store(wanted.get("tiers", {}))
     answer |= checks.preflight(systems, faults, patience_s, with_traces)
     answer["blockers"] += checks.missing_for_load(load_packages or [])
     if queries:
@@ -92,11 +93,17 @@ def update(check: bool, run: str, archive: str) -> Answer:
 
 
 def deployment(
-    check: bool, state: str, roles: dict[str, str], options: dict[str, Any], node: Optional[str]
+    check: bool,
+    state: str,
+    roles: dict[str, str],
+    options: dict[str, Any],
+    node: Optional[str],
+    own_parts: Optional[dict[str, tiers.OwnPart]] = None,
 ) -> Answer:
     """Record a step of the deployment. The record is no change to the node."""
     if check:
         return {}
+    tiers.store(own_parts or {})
     if state == "provisioned":
         deployed.record_node(node)
     elif state == "started":

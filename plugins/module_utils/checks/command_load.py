@@ -255,7 +255,8 @@ class CommandLoad:
 
     async def _watch(self) -> None:
         """Note when this host sends anything to the system, and report the progress once a second."""
-        with contextlib.closing(Traffic(self._checks["nodes"])) as traffic:
+        floating = {address: address for address in self._checks.get("floating", ())}
+        with contextlib.closing(Traffic({**floating, **self._checks["nodes"]})) as traffic:
             for look in itertools.count(1):
                 await self._clock.until(look * LOOK_S)
                 self._sent_s += [round(self._clock.now_s(), 1)] * bool(traffic.receivers())

@@ -4,17 +4,40 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Sequence
 from typing import Any
 
-from ..linux import processes
+from ..linux import processes, service_units
 
 
 def adapter(units: Sequence[str]) -> dict[str, Any]:
     """Return the members of a `client.py`."""
 
     def status() -> dict[str, Any]:
-        down = [unit for unit in units if all(each.stopped for each in processes.of_units([unit]))]
-        return {"healthy": not down, "error": f"{down[0]} is not running" if down else None}
+        error = stopped_unit(units)
+        return {"healthy": not error, "error": error or None}
 
     return {"status": status, "version": lambda: "unknown"}
+
+
+def stopped_unit(units: Sequence[str]) -> str:
+    """Return an error about the first unit that has no process, or only paused ones; empty if all run."""
+    for unit in units:
+        if not (_runs(unit) or _runs(_real_name(unit))):
+            return f"{unit} is not running"
+    return ""
+
+
+def _runs(unit: str) -> bool:
+    return not all(process.stopped for process in processes.of_units([unit]))
+
+
+@functools.cache
+def _real_name(unit: str) -> str:
+    """Return the name that a unit's processes carry, such as `redis-server.service` for `redis`."""
+    try:
+        states = service_units.show([unit])
+    except OSError:
+        return unit
+    return states[0].name if states else unit

@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..fault import Targets
-from ..values import described, names, quoted
+from ..fault import ClusterView, Targets
+from ..services import spelled_out
+from ..values import described, names, not_allowed, quoted
 
 SHAPES = ("alone", "majority", "halves", "random", "majorities_ring", "bridge", "one_way")
 # Shapes with sides, one of which the clients can be on; None stands for groups.
@@ -33,6 +34,23 @@ def parse_groups(value: object) -> dict[str, list[str]]:
                 f"given the node {member!r} {everyone.count(member)} times; allowed: each node once"
             )
     return groups
+
+
+def sides_with_nodes(sides: Mapping[str, Sequence[str]], cluster: ClusterView) -> dict[str, list[str]]:
+    """Return the nodes of each side, which may name groups and services; raises ValueError."""
+    by_name = cluster.nodes_by_name()
+    side_of: dict[str, str] = {}
+    for side, given in sides.items():
+        for name in given:
+            if name not in by_name:
+                raise ValueError(f"groups.{side}: {not_allowed(name, by_name)}")
+            for node in by_name[name]:
+                if side_of.setdefault(node, side) != side:
+                    raise ValueError(
+                        f"groups.{side}: given {name!r}, but {node} is in {side_of[node]} too; "
+                        "allowed: each node on one side"
+                    )
+    return {side: spelled_out(given, by_name) for side, given in sides.items()}
 
 
 def complete_grudge(sides: Mapping[str, str]) -> dict[str, list[str]]:

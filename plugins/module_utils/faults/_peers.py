@@ -1,14 +1,32 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The peers of a network fault, given by name or by address."""
+"""The peers of a network fault, given by address, or by the name of a host, a group or a service."""
 
 from __future__ import annotations
 
 import functools
 import ipaddress
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
+from ..fault import ClusterView
+from ..services import spelled_out
 from ..values import not_allowed
+
+
+def with_peer_nodes(params: dict[str, Any], cluster: ClusterView) -> dict[str, Any]:
+    """Return a fault's parameters with the nodes of each group and service among its `peers`.
+
+    Raises ValueError for a peer that is neither a known name nor an address.
+    """
+    if "peers" not in params:
+        return params
+    by_name = cluster.nodes_by_name()
+    known = {*by_name, *cluster.observers}
+    for peer in params["peers"]:
+        if peer not in known:
+            _ipv4(peer, known)
+    return {**params, "peers": spelled_out(params["peers"], by_name)}
 
 
 def peer_address(peer: str, addresses: Mapping[str, str], management: Sequence[str], own: str = "") -> str:
@@ -27,11 +45,11 @@ def peer_address(peer: str, addresses: Mapping[str, str], management: Sequence[s
     return address
 
 
-def _ipv4(peer: str, addresses: Mapping[str, str]) -> str:
+def _ipv4(peer: str, names: Iterable[str]) -> str:
     try:
         return str(ipaddress.IPv4Address(peer))
     except ValueError:
-        raise ValueError(f"peers: {not_allowed(peer, addresses)}; or an IPv4 address") from None
+        raise ValueError(f"peers: {not_allowed(peer, names)}; or an IPv4 address") from None
 
 
 @functools.lru_cache(maxsize=1024)

@@ -10,12 +10,18 @@ from ..linux.processes import PROTECTED_UNITS
 from ..values import parse_duration, quoted
 
 SHORTEST_INTERVAL_S = 0.1
+# A name with another dot, such as php8.2-fpm, is short for a service.
+UNIT_TYPES = (
+    ".service", ".socket", ".timer", ".target", ".mount", ".automount", ".swap", ".path", ".device", ".slice",
+    ".scope",
+)  # fmt: skip
 
 
 def unit(value: object) -> str:
     """Return the full name of a service that a fault may touch; raises ValueError."""
     name = value if isinstance(value, str) else ""
-    name = name if "." in name else f"{name}.service"
+    if not name.endswith(UNIT_TYPES):
+        name += ".service"
     if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9:_.@\\-]*\.service", name):
         raise ValueError(
             f"given {quoted(value)}; allowed: the name of a systemd service, such as etcd.service"

@@ -21,9 +21,7 @@ def holders(cluster: ClusterView) -> dict[str, list[str]]:
 
 def with_aliases(names: Iterable[str], cluster: ClusterView) -> list[str]:
     """Return names with the nodes of services, and the aliases of nodes; a shared one needs all replicas."""
-    replicas: dict[str, list[str]] = {}
-    for node, container in cluster.containers.items():
-        replicas.setdefault(container.service or node, []).append(node)
+    replicas = cluster.nodes_by_name()
     named, covered = [node for one in names for node in replicas.get(one, [one])], []
     for one in named:
         own = cluster.containers.get(one)

@@ -116,7 +116,7 @@ class Action(WithHelper):
         return {
             node: {
                 "name": params["name"],
-                "units": list(cluster.units[system]) * declared["stops_node"],
+                "units": cluster.layout(system).units_on(node) if declared["stops_node"] else [],
                 **commands.planned(declared, system, node, cluster),
             }
             for node in targets.chosen

@@ -267,6 +267,7 @@ class CrashPoint(WithHelper):
 
 def _units(cluster: ClusterView, node: str, given: Optional[list[str]]) -> list[str]:
     own = cluster.units_on(node)
+    cluster.require_units(node, given or ())
     if not (given or own):
         raise ValueError(f"unit: is required but missing, as no system with units runs on {node}")
     for name in (name for name in given or () if own and name not in map(unit, own)):

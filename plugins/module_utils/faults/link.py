@@ -16,7 +16,7 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
-from ..fault import NETWORK, Context, Fault, Row, Targets
+from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import RARELY, SOMETIMES, Variant, levels
 from ..packets import netem as _netem
 from ..packets import nfqueue as _nfqueue
@@ -40,7 +40,7 @@ from ..values import (
 from ._cut_rules import matches
 from ._departures import device_to
 from ._measure import Measurement
-from ._peers import peer_address
+from ._peers import peer_address, with_peer_nodes
 
 NETEM, NFQUEUE = "netem", "nfqueue"
 # Seconds before the start at which the queue program is started and the rules are loaded.
@@ -186,6 +186,11 @@ class Link(Fault):
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
         """Describe the fault for the report."""
         return f"the network of {nodes} was impaired"
+
+    @staticmethod
+    def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
+        """Replace groups and services among the peers by their nodes; raises ValueError."""
+        return with_peer_nodes(params, cluster)
 
     @staticmethod
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:

@@ -15,7 +15,7 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
-from ..fault import NETWORK, POWER, Context, Fault, Row, Targets
+from ..fault import NETWORK, POWER, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, OFTEN, SOMETIMES, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
@@ -24,8 +24,8 @@ from ..packets.table_name import table_name
 from ..topology import part
 from ..values import Parameter, choice, many, names, not_allowed, whole
 from . import _cut_rules
-from ._grudges import SHAPES, SIDED, grudges_of, parse_groups
-from ._peers import peer_address
+from ._grudges import SHAPES, SIDED, grudges_of, parse_groups, sides_with_nodes
+from ._peers import peer_address, with_peer_nodes
 
 # Seconds before the start at which the rules are loaded.
 LEAD_S = 2.0
@@ -166,6 +166,13 @@ class Partition(Fault):
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
         """Describe the fault for the report."""
         return f"{nodes} {were} cut off"
+
+    @staticmethod
+    def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
+        """Replace groups and services, on each side or as peers, by their nodes; raises ValueError."""
+        if "groups" in params:
+            return {**params, "groups": sides_with_nodes(params["groups"], cluster)}
+        return with_peer_nodes(params, cluster)
 
     @staticmethod
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:

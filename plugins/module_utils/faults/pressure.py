@@ -210,6 +210,8 @@ class Pressure(Fault):
                         f"unit: given none, and no system with units runs on {name}; allowed: a unit"
                     )
                 own["unit"] = units[0]
+            if "unit" in own:
+                cluster.require_units(name, [own["unit"]])
             if "path" in own:
                 own["path"] = cluster.disk_path(name, own["path"]) or DEFAULT_PATH
             programs[name] = {"resource": resource, **{k: v for k, v in own.items() if v is not None}}

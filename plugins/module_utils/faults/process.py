@@ -197,6 +197,7 @@ class ProcessFault(Fault):
                 raise ValueError(
                     f"unit: given none, and no system with units runs on {name}; allowed: unit or pattern"
                 )
+            cluster.require_units(name, units)
             programs[name] = {**common, "units": list(units)}
         return programs
 

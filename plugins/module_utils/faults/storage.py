@@ -216,7 +216,9 @@ class Storage(Fault):
         key, programs = "path" if "path" in params else "file", {}
         for name in targets.chosen:
             container = targets.cluster.containers.get(name)
-            drawn = _from_data(targets.cluster, name) if params[key] == RANDOM else {}
+            units = [params["unit"]] if "unit" in params else []
+            targets.cluster.require_units(name, units)
+            drawn = _from_data(targets.cluster, name, units) if params[key] == RANDOM else {}
             path = container.for_mount(key, params[key]) if container else params[key]
             if kept := kept_by(path):
                 raise ValueError(
@@ -334,9 +336,10 @@ class Storage(Fault):
         return await asyncio.get_running_loop().run_in_executor(None, _up_within, self.unit, RECOVERY_S)
 
 
-def _from_data(cluster: ClusterView, node: str) -> dict[str, Any]:
+def _from_data(cluster: ClusterView, node: str, given_units: Sequence[str]) -> dict[str, Any]:
     """Return the folders from which a file is drawn, and the unit that reads them; raises ValueError."""
-    paths, units = cluster.data_paths_on(node), cluster.units_on(node)
+    paths = cluster.data_paths_on(node)
+    units = given_units or cluster.units_on(node)
     if node in cluster.containers or not paths or len(units) != 1:
         raise ValueError(
             f"file: given 'random'; allowed: a path, as no role on {node} has data_paths and the only unit"

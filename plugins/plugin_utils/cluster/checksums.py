@@ -38,9 +38,11 @@ def add_checksums(
         # The containers of a system are deployed together.
         own = overrides if "testbed_serves" in variables else overrides.get(host["name"])
         addresses = [*variables.get("testbed_host_lines", ()), *variables.get("testbed_site", {}).values()]
+        # A role may read any group. The groups of a twin are not in the inventory.
+        groups = [cluster.node_groups()] if cluster.node_groups() and not cluster.twin else []
         host["vars"]["testbed_checksums"] = {
             "node": _checksum([*map(variables.get, OF_A_NODE), *addresses]),
-            "variables": _checksum([own, files]),
+            "variables": _checksum([own, files, *groups]),
         }
 
 

@@ -19,7 +19,8 @@ def client_source(name: str) -> str:
     if not system.client:
         module = f"{COLLECTION}.plugins.module_utils.checks.no_client"
         stands_in = not (all_systems()[name] / "files/client.py").exists()
-        return f"from {module} import adapter\nglobals().update(adapter({system.units!r}))\n" * stands_in
+        units = system.units if system.tiers is None else []  # the agent checks those of a node's tiers
+        return f"from {module} import adapter\nglobals().update(adapter({units!r}))\n" * stands_in
     workloads = [workload_class(workload, short_name(name)) for workload in system.workloads]
     operations = system.client.described or {f for workload in workloads for f in workload.mix}
     description = {

@@ -5,12 +5,11 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Mapping, Sequence
 from typing import Annotated, Any, ClassVar
 
 from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.values import quoted
 from ..inputs.fields import Strict, one_of
 from ..inputs.hand_written import HandWritten
 
@@ -124,12 +123,3 @@ def long_form(given: Any) -> Any:
     if not isinstance(given, (dict, Command)):
         raise ValueError(f"given {quoted(given)}; allowed: {FORMS}")
     return given
-
-
-def nodes_in(key: str, names: Sequence[str], services: Mapping[str, Sequence[str]]) -> list[str]:
-    """Return the nodes with these names, or of these services; raises ValueError."""
-    known = {**services, **{node: [node] for nodes in services.values() for node in nodes}}
-    for name in names:
-        if name not in known:
-            raise ValueError(f"{key}: {not_allowed(name, known)}")
-    return list(dict.fromkeys(node for name in names for node in known[name]))

@@ -13,7 +13,14 @@ from typing import Annotated, Any, Literal
 from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
 from ...module_utils.quantities import as_number
-from ...module_utils.values import not_allowed, parse_node_name, parse_size, parse_testbed_id, quoted
+from ...module_utils.values import (
+    not_allowed,
+    parse_group_name,
+    parse_node_name,
+    parse_size,
+    parse_testbed_id,
+    quoted,
+)
 from ..inputs.fields import Duration, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, Source, parse_model
@@ -30,6 +37,7 @@ from .twin import DnsName, InterfaceName, Twin
 MIN_DISK = 256 * 2**20
 # Names that already have a meaning in Ansible or in the testbed's playbooks.
 RESERVED_NAMES = ("all", "ungrouped", "localhost", "nodes", "observers")
+OWN_GROUP_PREFIXES = ("provider_", "topology_", "link__")
 
 
 def parse_system_name(value: object, *, collection: str = r"(\w+\.\w+\.)?") -> str:
@@ -66,6 +74,7 @@ def _tolerance(value: object) -> object:
 
 
 HostName = Annotated[str, BeforeValidator(parse_node_name)]
+GroupName = Annotated[str, BeforeValidator(parse_group_name)]
 SystemName = Annotated[str, BeforeValidator(parse_system_name)]
 TestbedId = Annotated[str, BeforeValidator(parse_testbed_id)]
 Memory = Annotated[int, BeforeValidator(_memory)]
@@ -100,7 +109,7 @@ class NodeSpec(cluster_baremetal.ExistingHost):
     config_overrides: dict[str, Any] = Field(default={})
     image: Image = Image()
     resource_limits: ResourceLimits = ResourceLimits()
-    groups: list[str] = Field(default=[])
+    groups: list[GroupName] = Field(default=[])
     # Only in a twin: the address of each interface, and further names of the host.
     interfaces: dict[InterfaceName, cluster_baremetal.Address] = Field(default={}, max_length=8)
     aliases: list[DnsName] = Field(default=[])
@@ -184,8 +193,35 @@ class Cluster(HandWritten):
                 f"with at least {needed} for {self.node_count} nodes, {self.observer_count} observers, "
                 "the gateway, network and broadcast addresses"
             )
+        if problems := list(self._group_clashes()):
+            raise Mistakes(problems)
         _ = self.laid_out
         return self
+
+    def _group_clashes(self) -> Iterator[str]:
+        """Yield a line for each group whose name is taken. Those of a twin stay out of the inventory."""
+        taken = {"all": "which has every node"}
+        if not self.twin:
+            own = (*RESERVED_NAMES, "hypervisor", "testbed_hypervisors")
+            taken = dict.fromkeys(own, "a name that the testbed uses") | taken
+            taken |= dict.fromkeys(map(short_name, self.system_names()), "the name of a system")
+            hosts = [*(node.name for node in self.node_specs()), *self.observer_names]
+            taken |= dict.fromkeys(hosts, "the name of a host")
+        for place, node in enumerate(self.nodes):
+            for group in node.groups:
+                meaning = taken.get(group)
+                if not self.twin and group.startswith(OWN_GROUP_PREFIXES):
+                    meaning = "which starts like the testbed's own groups"
+                if meaning:
+                    yield f"nodes[{place}].groups: given {group!r}, {meaning}; allowed: another name"
+
+    def node_groups(self) -> dict[str, list[str]]:
+        """Return the nodes of each group that `nodes` names."""
+        groups: dict[str, list[str]] = {}
+        for node in self.nodes:
+            for group in dict.fromkeys(node.groups):
+                groups.setdefault(group, []).append(node.name)
+        return groups
 
     @cached_property
     def laid_out(self) -> Topology:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.services import Layout
 from ...module_utils.workload import ADDED_ROLES
 from ..inputs.fields import short_name
 from . import baremetal as cluster_baremetal
@@ -17,6 +18,7 @@ from .kept_addresses import existing_addresses, keep_addresses
 from .placed_commands import PlacedCommands
 from .service_nodes import Addresses, add_container_vars, with_room
 from .system_model import System
+from .tiers import layout_of, own_part
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
 from .twin_hosts import add_twin_vars
 
@@ -67,7 +69,11 @@ def expand(
     for host in hosts:
         host["vars"]["testbed_declared"] = _declared(systems)
         host["vars"] |= _client_variables(systems)
-    commands = {name: PlacedCommands(system, cluster.members(name)) for name, system in systems.items()}
+    groups = cluster.node_groups()
+    commands = {
+        name: PlacedCommands(system, cluster.members(name), groups) for name, system in systems.items()
+    }
+    layouts = {name: layout_of(system, cluster.members(name), groups) for name, system in systems.items()}
     for node in nodes:
         applications = cluster.applications if node.applications is None else node.applications
         own = {name: systems[name] for name in applications}
@@ -90,7 +96,10 @@ def expand(
         host["vars"].update(testbed_declared=_declared(own), testbed_load_packages=sorted(for_load))
         host["vars"] |= _client_variables(own)
         host["vars"] |= _command_vars(node.name, {short_name(name): commands[name] for name in own})
-        host["vars"]["testbed_system_units"] = {short_name(name): own[name].units for name in own}
+        host["vars"] |= _unit_vars(node.name, own, layouts)
+        if node.groups:
+            host["vars"]["testbed_node_groups"] = list(dict.fromkeys(node.groups))
+            host["groups"] += [] if cluster.twin else node.groups
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})
@@ -106,12 +115,27 @@ def expand(
     return hosts
 
 
+def _unit_vars(node: str, systems: dict[str, System], layouts: dict[str, Layout]) -> dict[str, Any]:
+    """Return the variables with the units that a node has of its systems."""
+    units = {short_name(name): layouts[name].units_on(node) for name in systems}
+    variables: dict[str, Any] = {
+        "testbed_units": [unit for own in units.values() for unit in own],
+        "testbed_system_units": units,
+    }
+    with_tiers = {name: system for name, system in systems.items() if system.tiers is not None}
+    if with_tiers:
+        variables["testbed_tiers"] = {
+            short_name(name): own_part(system, layouts[name], node) for name, system in with_tiers.items()
+        }
+    return variables
+
+
 def _command_vars(node: str, systems: dict[str, PlacedCommands]) -> dict[str, Any]:
     """Return the variables with the reset and the recovery steps of a node's systems."""
     reset = {
         f"{name} {place}": step
         for name, commands in systems.items()
-        for place, step in enumerate(commands.reset())
+        for place, step in enumerate(commands.reset(node))
     }
     recovery = {name: commands.recovery_step(node) for name, commands in systems.items()}
     return {
@@ -242,7 +266,7 @@ def _host(
             "testbed_packages": sorted(packages | optional),
             "testbed_optional_packages": sorted(optional - packages),
             "testbed_image": {"release": cluster.image.release},
-            "testbed_units": [unit for system in systems for unit in system.units],
+            "testbed_units": [],
             "testbed_reset": [],
             "testbed_reset_in_order": [],
             "testbed_self_contained": all(system.self_contained for system in systems),

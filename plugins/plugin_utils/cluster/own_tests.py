@@ -123,6 +123,16 @@ class OwnTests(HandWritten):
     no_faults_on: list[str] = Field(default=[])
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
+    _is_untested: bool = PrivateAttr(default=False)
+
+    def require_load(self) -> None:
+        """Raise InputError if the system has neither a load nor a client, as that of a twin may."""
+        if self._is_untested:
+            problem = (
+                "load: is required but missing; add a command that uses the system, such as "
+                "`load: curl -fsS -m 2 http://ADDRESS/`, or a `client` with `workloads`"
+            )
+            raise self.source.refused([problem])
 
     @property
     def source(self) -> Source:

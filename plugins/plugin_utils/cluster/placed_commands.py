@@ -8,45 +8,48 @@ and inside their containers if the system is made from images.
 
 from __future__ import annotations
 
+import contextlib
 import shlex
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..images.containers import STEPS
-from .commands import Command, nodes_in, text_of
+from .commands import Command, text_of
 from .reset_steps import KILL, InventoryStep
 from .system_model import System
+from .tiers import Groups, layout_of
 
 
 class PlacedCommands:
-    """The commands of a system that has these `members`."""
+    """The commands of a system that has these `members`, in a cluster with these `groups`."""
 
-    def __init__(self, system: System, members: Sequence[str]):
+    def __init__(self, system: System, members: Sequence[str], groups: Groups | None = None):
         self._system = system
         self._members = list(members)
-        self._services: dict[str, list[str]] = {}
-        containers = system.containers.nodes if system.containers else {}
-        for node in members:
-            container = containers.get(node)
-            if not (container and container.is_job):
-                self._services.setdefault((container and container.service) or node, []).append(node)
+        self._layout = layout_of(system, members, groups or {})
 
     def problems(self) -> Iterator[str]:
-        """Yield a line for each command whose `in` names no service or node of the system."""
+        """Yield a line for each command whose `in` names no service, group or node of the system."""
         for key, command in self._system.operator_commands.items():
             try:
-                nodes_in(f"{key}.in", command.in_, self._services)
+                self._layout.nodes_named(f"{key}.in", command.in_)
             except ValueError as error:
                 yield str(error)
 
-    def reset(self) -> Iterator[tuple[InventoryStep, bool]]:
-        """Yield each step, and whether it runs on one node after the other. All nodes get the same list."""
+    def reset(self, node: str = "") -> Iterator[tuple[InventoryStep, bool]]:
+        """Yield each step, and whether it runs on one node after the other.
+
+        All nodes get the same list, except that `kill` has the units of this `node`.
+        """
         for step in self._system.reset:
             nodes = self._nodes_of(step)
             in_container = self._is_in_container(step) and step.line != KILL
             if in_container:
                 yield {"argv": shlex.split(STEPS["wait"]), "nodes": nodes}, False
-            yield step.for_inventory(self._system.units, nodes, in_container), step.in_order is not None
+            yield (
+                step.for_inventory(self._layout.units_on(node), nodes, in_container),
+                step.in_order is not None,
+            )
 
     def recovery_step(self, node: str) -> str:
         """Return a node's step; empty if it has none."""
@@ -76,5 +79,8 @@ class PlacedCommands:
         """Return the nodes that run a command. A wrong name is left out: it must not block `testbed down`."""
         if not command.in_:
             return self._members
-        named = {node for name in command.in_ for node in self._services.get(name, [name])}
+        named = set()
+        for name in command.in_:
+            with contextlib.suppress(ValueError):
+                named.update(self._layout.nodes_named("in", [name]))
         return [node for node in self._members if node in named]

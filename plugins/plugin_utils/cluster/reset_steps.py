@@ -53,9 +53,11 @@ class ResetStep(Command):
         return isinstance(self.line, str) and not self.in_
 
     def for_inventory(self, units: Sequence[str], nodes: list[str], in_container: bool) -> InventoryStep:
-        """Return the step of a system with these units, as it runs on these nodes."""
+        """Return the step for a node with these units, if it runs on these nodes."""
         if self.line == KILL:
             arguments = ["sh", "-c", _KILL, KILL, *units]
+            if not units:  # the node is in no tier
+                return {"argv": arguments, "nodes": []}
             return {"argv": arguments, "nodes": nodes} if self.in_ else shlex.join(arguments)
         if self.is_plain_text:
             return str(self.line)

@@ -90,6 +90,10 @@ def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: A
         tuned = [each.key for each in containers.members.values() if each.container.sysctls]
         if tuned and cluster.provider == "baremetal":
             yield f"provider: given baremetal, which {tuned[0]}.sysctls would change; allowed: container, vm"
+        for service in sorted(
+            {each.service for each in containers.nodes.values()} & set(cluster.node_groups())
+        ):
+            yield f"nodes: given the group {service!r}, a service of {name}; allowed: another name"
         if containers.nodes and not nodes == containers.nodes.keys() <= fixed.keys():
             yield f"nodes: given nodes for {name}; allowed: `applications: [{name}]` for the whole cluster"
     for node, address in ((node, address) for node, address in fixed.items() if address):

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Annotated, Any, Literal, cast
 
-from pydantic import AfterValidator, Field, PrivateAttr, model_validator
+from pydantic import AfterValidator, Field, ModelWrapValidatorHandler, PrivateAttr, model_validator
 
 from ...module_utils.fault import fault_kinds
 from ...module_utils.load.client_settings import with_options
@@ -31,6 +31,7 @@ from .metrics_path import checked_path
 from .own_tests import OwnTests
 from .reset_steps import KILL, AnyRecoveryStep, AnyResetStep
 from .system_options import Option
+from .tier_units import parse_tiers
 
 Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
 
@@ -77,6 +78,8 @@ class System(OwnTests):
     client_variables: list[str] = Field(default=[])
     send_to: Literal["all", "leader"] = "all"
     units: list[str]
+    """Those of all tiers together, if the file has a mapping; `tiers` then keeps that."""
+    clients_use: list[str] = Field(default=[])
     log_paths: list[str] = Field(default=[])
     log_errors: list[RegularExpression] = Field(default=[])
     never_exits: bool = False
@@ -105,6 +108,12 @@ class System(OwnTests):
     _operator_commands: dict[str, Command] = PrivateAttr(default={})
     _files: Path = PrivateAttr(default=Path("files"))
     _containers: Containers | None = PrivateAttr(default=None)
+    _tiers: dict[str, list[str]] | None = PrivateAttr(default=None)
+
+    @property
+    def tiers(self) -> dict[str, list[str]] | None:
+        """The units of each tier; None if every node has all `units`."""
+        return self._tiers
 
     @property
     def containers(self) -> Containers | None:
@@ -218,6 +227,23 @@ class System(OwnTests):
                 "send_to: given leader, which is not in states; allowed: with `states: [leader]`"
             )
         return self
+
+    @model_validator(mode="wrap")
+    @classmethod
+    def _split_tiers(cls, given: Any, handler: ModelWrapValidatorHandler[System]) -> System:
+        tiers = None
+        if isinstance(given, dict) and isinstance(given.get("units"), dict):
+            tiers = parse_tiers(given["units"])
+            given = {**given, "units": list(dict.fromkeys(unit for own in tiers.values() for unit in own))}
+        system = handler(given)
+        if tiers is not None:
+            system._tiers = tiers
+        if system.clients_use and system.tiers is None:
+            raise ValueError("clients_use: given without tiers; allowed: with tiers, or in `compose`")
+        for name in system.clients_use:
+            if name not in (system.tiers or ()):
+                raise ValueError(f"clients_use: {not_allowed(name, system.tiers or ())}, the keys of units")
+        return system
 
     @property
     def exit_rules(self) -> dict[str, Any]:

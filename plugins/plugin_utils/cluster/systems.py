@@ -85,9 +85,13 @@ def read_system(name: str) -> System:
         ) from None
     data, source = read_source(folder / "system.yml")
     data, warnings = without_deprecated(data, source, DEPRECATED_KEYS)
+    is_untested = _is_untested(data, folder)
+    if is_untested:
+        data = {"workloads": [], **data}
     system = parse_model(System, image_system.with_unit(data, source), source)
     system._containers = image_system.complete(system, folder, source)
     system._files, system._source = folder / "files", source
+    system._is_untested = is_untested
     if problems := list(file_problems(system._files, system._named_files())):
         raise source.refused(problems)
     warnings += source.warnings
@@ -100,11 +104,18 @@ def read_system(name: str) -> System:
         *(system.containers.warnings if system.containers else ()),
     ]
     operates = any(each.operation for each in system.actions.values())
-    needs_client = system.client or system.workloads or system.states or operates or not system.has_load
+    needs_client = system.client or system.workloads or system.states or system.clients_use or operates
+    needs_client = needs_client or not (system.has_load or is_untested)
     if needs_client and bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
         raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
     return system
+
+
+def _is_untested(data: object, role: Path) -> bool:
+    """Whether a role has no load, client or workloads. It can be deployed, which only a twin allows."""
+    keys = {"load", "antithesis", "client", "workloads", "container", "compose"}
+    return isinstance(data, dict) and keys.isdisjoint(data) and not (role / "files/client.py").exists()
 
 
 def _deprecated_imports(role: Path) -> Iterator[str]:

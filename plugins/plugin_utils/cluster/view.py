@@ -19,6 +19,7 @@ from .monitoring import system_series
 from .placed_commands import PlacedCommands
 from .power_switches import switch_name
 from .systems import read_system
+from .tiers import layout_of, serving_nodes
 
 
 def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
@@ -36,6 +37,10 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
     used = sorted({system for names in systems.values() for system in names})
     descriptions = {system: read_system(system) for system in used}
     first = hostvars[nodes[0]]
+    members = {system: [name for name in nodes if system in systems[name]] for system in used}
+    node_groups = _node_groups(nodes, hostvars)
+    layouts = {system: layout_of(descriptions[system], members[system], node_groups) for system in used}
+    tiers = {system: layout.tiers for system, layout in layouts.items() if layout.tiers is not None}
     return ClusterView(
         testbed_id=str(first["testbed_id"]),
         nodes={name: str(hostvars[name]["testbed_address"]) for name in nodes},
@@ -89,12 +94,36 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         volatile=[system for system, each in descriptions.items() if not each.durable],
         with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
         actions={
-            system: PlacedCommands(description, [name for name in nodes if system in systems[name]]).actions()
+            system: PlacedCommands(description, members[system], node_groups).actions()
             for system, description in descriptions.items()
         },
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],
         own_tests=descriptions,
+        tiers=tiers,
+        backends={
+            system: set(members[system]) - set(serving_nodes(descriptions[system], layouts[system]))
+            for system in tiers
+        },
+        node_groups=node_groups,
+        further_addresses={name: _further_addresses(hostvars[name]) for name in nodes},
+        floating_addresses=list(map(str, first.get("testbed_floating_addresses", ()))),
     )
+
+
+def _node_groups(nodes: list[str], hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the groups of `cluster.yml`, each with its nodes."""
+    groups: dict[str, list[str]] = {}
+    for node in nodes:
+        for group in hostvars[node].get("testbed_node_groups", ()):
+            groups.setdefault(str(group), []).append(node)
+    return groups
+
+
+def _further_addresses(variables: Mapping[str, Any]) -> list[str]:
+    """Return the addresses of a node in a twin, except for its first one."""
+    links = variables.get("testbed_site", {}).get("links", ())
+    addresses = [str(link["address"]).partition("/")[0] for link in links]
+    return [address for address in addresses if address != variables["testbed_address"]]
 
 
 def _has_own_disk(name: str, variables: Mapping[str, Any]) -> bool:

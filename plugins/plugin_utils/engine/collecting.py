@@ -78,7 +78,7 @@ def _servers(run: Run, host: Host) -> list[Server]:
     if state.versions.get("testbed", VERSION) != VERSION:  # its agent would not understand the request
         return []
     settings = host.settings
-    units = {**settings.system_units, run.plan.scenario.system: run.plan.logs.units}
+    units = {**settings.system_units, run.plan.scenario.system: run.plan.logs.units_on(host.name)}
     return [
         Server(
             system=name, units=units.get(name, []), step=shlex.split(settings.recovery_steps.get(name, ""))

@@ -34,6 +34,7 @@ class Settings:
     checksums: dict[str, str] = field(default_factory=dict)
     client_values: dict[str, str] = field(default_factory=dict, repr=False)
     system_units: dict[str, list[str]] = field(default_factory=dict)
+    tiers: dict[str, dict[str, Any]] = field(default_factory=dict)
 
     @classmethod
     def of(cls, variables: Mapping[str, Any]) -> Settings:
@@ -49,6 +50,7 @@ class Settings:
             dict(variables.get("testbed_checksums") or {}),
             client_values(client_names(variables), variables),
             {name: list(units) for name, units in (variables.get("testbed_system_units") or {}).items()},
+            {name: dict(part) for name, part in (variables.get("testbed_tiers") or {}).items()},
         )
 
     def roles(self, checksums: Mapping[str, str]) -> dict[str, str]:

@@ -74,6 +74,7 @@ def _deployment(run: Run, host: Host) -> dict[str, Any]:
         "roles": host.settings.roles(state.roles_sha256),
         "system": plan.scenario.system,
         "options": plan.role_variables if host.name in plan.members else {},
+        **({"tiers": host.settings.tiers} if host.settings.tiers else {}),
     }
 
 

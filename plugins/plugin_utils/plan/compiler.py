@@ -30,6 +30,8 @@ from .value_size import value_size_problems
 
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
     """Return the plan (docs/records.md); raises InputError with a line for each problem."""
+    if not scenario.locustfile:
+        tests_of(scenario.system, cluster).require_load()
     if misnamed := list(naming_problems(scenario.system, cluster)):
         raise tests_of(scenario.system, cluster).source.refused(misnamed)
     scenario = _with_default_clients(scenario, cluster)
@@ -118,13 +120,17 @@ def _with_default_clients(scenario: Scenario, cluster: ClusterView) -> Scenario:
     return scenario.model_copy(update={"workload": workload})
 
 
-def _judged_logs(system: str, cluster: ClusterView) -> dict[str, list[str]]:
+def _judged_logs(system: str, cluster: ClusterView) -> dict[str, Any]:
     """Return the nodes, units and errors of the log check."""
-    return {
-        "nodes": [node for node in cluster.members(system) if node not in cluster.jobs],
-        "units": list(cluster.units.get(system, ())),
+    layout = cluster.layout(system)
+    logs: dict[str, Any] = {
+        "nodes": layout.running,
+        "units": list(layout.units),
         "errors": list(cluster.log_errors.get(system, ())),
     }
+    if layout.tiers is not None:
+        logs["units_by_node"] = {node: layout.units_on(node) for node in layout.members}
+    return logs
 
 
 def plan_text(plan: dict[str, Any]) -> str:

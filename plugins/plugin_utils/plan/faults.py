@@ -16,7 +16,7 @@ from ...module_utils.node_names import node_label
 from ...module_utils.values import not_allowed
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import joined, reasons_of
-from ..scenario.conditions import Condition, StateCondition
+from ..scenario.conditions import Condition, FaultClass, StateCondition
 from ..scenario.scenario import Scenario
 from ..scenario.schedule import Span, own_id, spans
 from ..scenario.selection import choose
@@ -165,10 +165,22 @@ def _chosen(
     if isinstance(condition.nodes, list) and (jobs := cluster.jobs & set(condition.nodes)):
         raise ValueError(f"nodes: given {min(jobs)}, a job that ends before the run; allowed: a server")
     down = down | cluster.jobs
+    unfit = unfit_nodes(condition.kind, condition.params, cluster)
     if down and not isinstance(condition.nodes, list):
         up = {name: address for name, address in cluster.nodes.items() if name not in down}
-        return choose(condition.targets, replace(cluster, nodes=up), draw)
-    return choose(condition.targets, cluster, draw)
+        return choose(condition.targets, replace(cluster, nodes=up), draw, unfit)
+    return choose(condition.targets, cluster, draw, unfit)
+
+
+def unfit_nodes(kind: FaultClass, params: dict[str, Any], cluster: ClusterView) -> set[str]:
+    """Return the nodes that a fault cannot hit alone, such as those without its unit; none without tiers."""
+    unfit = set()
+    for node in cluster.nodes if cluster.tiers and not kind.names_nodes(params) else ():
+        try:
+            kind.plan(params, Targets([node], cluster, random.Random(0)))
+        except ValueError:
+            unfit.add(node)
+    return unfit
 
 
 def _taken(fault: Entry) -> Sequence[str]:

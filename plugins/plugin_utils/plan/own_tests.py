@@ -4,18 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Any
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks.templates import LONGEST_S
 from ...module_utils.fault import ClusterView
-from ..cluster.commands import nodes_in
 from ..cluster.own_tests import URL, Check, OwnTests
 from ..cluster.system_model import System
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
-from ..scenario.selection import by_service
 
 PARALLEL_DRIVERS = 3
 
@@ -32,18 +30,10 @@ def shell_warnings_of(cluster: ClusterView) -> list[str]:
     return [warning for system in systems for warning in system.shell_warnings]
 
 
-def services_of(system: str, cluster: ClusterView) -> dict[str, list[str]]:
-    """Return the nodes of each of a system's services that keeps running."""
-    return by_service((node for node in cluster.members(system) if node not in cluster.jobs), cluster)
-
-
-def nodes_named(key: str, names: Sequence[str], system: str, cluster: ClusterView) -> list[str]:
-    """Return the nodes with these names, or of these services; raises ValueError."""
-    return nodes_in(key, names, services_of(system, cluster))
-
-
 def is_application(system: str, cluster: ClusterView) -> bool:
-    """Return whether a system has services that no client talks to, and is not mainly a replicated server."""
+    """Return whether a system consists of different services, and is not mainly a replicated server."""
+    if system in cluster.tiers:
+        return True
     servers = len(cluster.endpoints(system))
     others = len(set(cluster.members(system)) - cluster.jobs) - servers
     return others > 0 and (servers < 3 or others >= servers)
@@ -53,13 +43,13 @@ def load_hosts(system: str, cluster: ClusterView) -> list[str]:
     """Return the hosts that run a system's own load; raises ValueError."""
     tests = tests_of(system, cluster)
     key, names = ("load.in", tests.load.in_) if tests.load else ("antithesis", tests.antithesis or ())
-    return nodes_named(key, names, system, cluster) or list(cluster.observers)[:1]
+    return cluster.layout(system).nodes_named(key, names) or list(cluster.observers)[:1]
 
 
 def naming_problems(system: str, cluster: ClusterView) -> Iterator[str]:
     """Yield the first service or node of a `system.yml` that the cluster does not have."""
     try:
-        nodes_named("no_faults_on", tests_of(system, cluster).no_faults_on, system, cluster)
+        cluster.layout(system).nodes_named("no_faults_on", tests_of(system, cluster).no_faults_on)
         load_hosts(system, cluster)
         planned_checks(system, cluster)
     except ValueError as error:
@@ -71,14 +61,21 @@ def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
     tests = tests_of(system, cluster)
     if not (tests.checks or tests.load or tests.antithesis is not None or is_application(system, cluster)):
         return None
-    return {
+    nodes = list(cluster.layout(system).service_names())
+    checks = {
         "named": [_planned(*each, system, cluster) for each in tests.checks],
         "assertions": tests.antithesis is not None,
-        "nodes": [node for nodes in services_of(system, cluster).values() for node in nodes],
+        "nodes": nodes,
     }
+    if further := {address: node for node in nodes for address in cluster.further_addresses.get(node, ())}:
+        checks["further_addresses"] = further
+    if cluster.floating_addresses:
+        checks["floating_addresses"] = list(cluster.floating_addresses)
+    return checks
 
 
 def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterView) -> dict[str, Any]:
+    layout = cluster.layout(system)
     keys = {"sql", "log", "database", "user", "violated_status"}
     own, key, names = check.model_dump(include=keys, exclude_defaults=True), "in", check.in_
     if check.arguments:
@@ -91,10 +88,10 @@ def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterVi
         }
         key, names = "http", [url["service"]]
     elif check.log:
-        names = names or list(services_of(system, cluster))
+        names = names or list(layout.service_names())
     return {
         "name": name, "rule": rule, **own,
-        "nodes": nodes_named(f"{rule}.{name}.{key}", names, system, cluster) or list(cluster.observers)[:1],
+        "nodes": layout.nodes_named(f"{rule}.{name}.{key}", names) or list(cluster.observers)[:1],
         "every_s": check.every, "timeout_s": check.timeout, "within_s": check.within,
     }  # fmt: skip
 

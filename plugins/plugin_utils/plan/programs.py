@@ -63,7 +63,8 @@ def checks_part(plan: Plan, host: str, run: str, checks: Sequence[PlannedCheck])
         "system": plan.scenario.system,
         "asked": [as_written(each) for each in checks if host in each.nodes and not each.log],
         "assertions": plan.checks.assertions and is_member,
-        "nodes": nodes | ({"127.0.0.1": host} if is_member else {}),
+        "nodes": nodes | plan.checks.further_addresses | ({"127.0.0.1": host} if is_member else {}),
+        **({"floating": plan.checks.floating_addresses} if plan.checks.floating_addresses else {}),
         "variables": variables,
         "unique": sha256(f"{run}/{host}".encode()).hexdigest()[:8],
         "recovery_wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
@@ -83,7 +84,7 @@ def after_outage(plan: Plan, host: str, step: str) -> Program:
     recovery = {
         "from_s": max((fault.end_s for fault in plan.faults), default=0.0),
         "system": plan.scenario.system,
-        "units": plan.logs.units,
+        "units": plan.logs.units_on(host),
         "wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
         "step": shlex.split(step),
     }

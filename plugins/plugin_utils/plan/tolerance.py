@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from ...module_utils.fault import ClusterView
 from .faults import Entry, has_outage
-from .own_tests import is_application, services_of
+from .own_tests import is_application
 
 
 def expected_steps(faults: Sequence[Entry], cluster: ClusterView) -> dict[str, str]:
@@ -41,9 +41,10 @@ def damaged_systems(faults: Sequence[Entry], cluster: ClusterView) -> dict[str, 
 
 def replica_groups(system: str, cluster: ClusterView) -> list[list[str]]:
     """Return the groups of nodes of which the system needs a majority each; none if all are one group."""
-    services = list(services_of(system, cluster).values())
+    layout = cluster.layout(system)
+    services = [list(service.nodes) for service in layout.services]
     if system in cluster.without_failover:
-        return [[node] for nodes in services for node in nodes]
+        return [[node] for node in layout.service_names()]
     if is_application(system, cluster):
         return services
     servers = list(cluster.endpoints(system))

@@ -240,7 +240,9 @@ def try_client(
     variables: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """Try a client, show one line for each attempt, and return the task's result; raises InputError."""
-    if (described := read_system(system)).has_load and not described.workloads:
+    described = read_system(system)
+    described.require_load()
+    if described.has_load and not described.workloads:
         raise InputError(
             [f"system: given {system}, which has no client; `testbed run` tries its load and checks"]
         )

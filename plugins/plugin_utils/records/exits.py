@@ -73,15 +73,18 @@ def read_exits(
     """Return the exits of the system's units by node; missing evidence is added to `problems`."""
     by_node = {}
     events = {str(entry.get("node")): entry for entry in ledger if entry.get("event") == "exits"}
-    for node in plan.members if plan.logs.units else ():
+    for node in plan.members:
+        units = plan.logs.units_on(node)
+        if not units:
+            continue
         try:
             by_node[node] = own = NodeExits.model_validate(events.get(node))
         except ValidationError:
             error = printable(events.get(node, {}).get("error") or "", 200)
             problems.append(f"{node} has no record of its servers' exits{error and f' ({error})'}.")
             continue
-        own.exits = [one for one in own.exits if one.unit in plan.logs.units]
-        for unit in plan.logs.units:
+        own.exits = [one for one in own.exits if one.unit in units]
+        for unit in units:
             _add_lines(folder / "logs" / node / f"{unit}.log", [one for one in own.exits if one.unit == unit])
             if unit in own.unrecorded:
                 problems.append(f"{unit} on {node} has ended, but the journal does not say how.")

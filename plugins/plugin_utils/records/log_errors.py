@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import itertools
 import json
 import re
 import zlib
@@ -66,7 +65,8 @@ def search_logs(folder: Path, logs: PlannedLogs, only_messages: bool = False) ->
     """
     search = LogSearch([], [])
     patterns = [re.compile(pattern) for pattern in logs.errors]
-    for node, unit in itertools.product(logs.nodes if patterns else (), logs.units):
+    journals = [(node, unit) for node in logs.nodes for unit in logs.units_on(node)]
+    for node, unit in journals if patterns else ():
         name = f"The log of {unit} on {node}"
         try:
             searched = _search(folder / "logs" / node / f"{unit}.log", patterns, only_messages)

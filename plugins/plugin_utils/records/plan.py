@@ -268,6 +268,12 @@ class PlannedLogs(Strict):
     nodes: list[Name]
     units: list[Name]
     errors: list[str]
+    units_by_node: dict[Name, list[Name]] = Field(default={})
+    """Only for a system with tiers; otherwise, each node has all `units`."""
+
+    def units_on(self, node: str) -> list[str]:
+        """Return the units that a node has."""
+        return self.units_by_node.get(node, []) if self.units_by_node else self.units
 
 
 class PlannedCheck(Strict):
@@ -294,6 +300,9 @@ class PlannedChecks(Strict):
     named: list[PlannedCheck] = Field(default=[])
     assertions: bool = False
     nodes: list[Name] = Field(default=[])
+    further_addresses: dict[str, Name] = Field(default={})
+    """The node that has each address, besides its first one."""
+    floating_addresses: list[str] = Field(default=[])
 
 
 class Plan(Strict):

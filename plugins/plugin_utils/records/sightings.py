@@ -13,7 +13,7 @@ from pydantic import AfterValidator, BaseModel, FiniteFloat, PositiveInt, Valida
 from ...module_utils.checks.sighting import EVENT, FOUND, MOST_OUTPUT, NOTHING, SOMETIMES
 from ..inputs.printable import printable
 from .log_errors import log_errors
-from .plan import Plan, PlannedLogs
+from .plan import Plan
 
 CHECKS = "checks.jsonl"
 """Has what the controller asked before and after the load."""
@@ -72,7 +72,7 @@ def read_sightings(
 
 def _in_logs(folder: Path, plan: Plan, problems: list[str]) -> Iterator[dict[str, Any]]:
     for check in (each for each in plan.checks.named if each.log):
-        logs = PlannedLogs(nodes=check.nodes, units=plan.logs.units, errors=[check.log])
+        logs = plan.logs.model_copy(update={"nodes": check.nodes, "errors": [check.log]})
         line = next(iter(log_errors(folder, logs, problems, only_messages=True)), None)
         result = {"result": FOUND, "node": line["node"], "output": line["text"]} if line else {}
         yield {"name": check.name, "rule": SOMETIMES, "result": NOTHING, "node": "", **result}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Annotated, Any
 
@@ -88,7 +88,7 @@ NODES_SCHEMA = {
             "maxProperties": 2,
             "additionalProperties": False,
             "properties": {
-                "group": {**schema_of(name), "description": "Nodes of a group of the inventory."},
+                "group": {**schema_of(name), "description": "Nodes of a group, a tier or a service."},
                 "role": {**schema_of(name), "description": "Nodes that run a system."},
                 "random": {"type": "integer", "minimum": 1, "description": "Number of nodes."},
                 "percentage": {**schema_of(percentage), "description": "Share of the nodes."},
@@ -101,8 +101,11 @@ NodesField = Annotated[
 ]
 
 
-def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random) -> list[str]:
-    """Return the selected nodes in the inventory's order; raises ValueError."""
+def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random, unfit: Collection[str] = ()) -> list[str]:
+    """Return the selected nodes in the inventory's order; raises ValueError.
+
+    An `unfit` node is drawn at random only if there is no other.
+    """
     everyone = list(cluster.nodes)
     if isinstance(nodes, list):
         return _named(nodes, cluster)
@@ -111,6 +114,7 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random) -> list[str]
     pool = _pool(nodes, cluster)
     if nodes.random is None and nodes.percentage is None:
         return pool
+    pool = [node for node in pool if node not in unfit] or pool
     wanted = nodes.random or max(1, round(len(pool) * (nodes.percentage or 0) / 100))
     if wanted > len(pool):
         raise ValueError(f"nodes.random: given {wanted}; allowed: at most {len(pool)} nodes")
@@ -118,18 +122,9 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random) -> list[str]
     return [node for node in pool if node in drawn]
 
 
-def by_service(nodes: Iterable[str], cluster: ClusterView) -> dict[str, list[str]]:
-    """Group nodes by their Compose service; any other node is a service of its own."""
-    services: dict[str, list[str]] = {}
-    for node in map(str, nodes):
-        service = node in cluster.containers and cluster.containers[node].service
-        services.setdefault(service or node, []).append(node)
-    return services
-
-
 def _named(names: list[str], cluster: ClusterView) -> list[str]:
-    """Return the nodes with these names, and all replicas of the services with them; raises ValueError."""
-    by_name = by_service(cluster.containers, cluster) | {node: [node] for node in cluster.nodes}
+    """Return the nodes that these nodes, groups and services stand for; raises ValueError."""
+    by_name = cluster.nodes_by_name()
     wrong = [f"nodes: {not_allowed(each, by_name)}" for each in names if each not in by_name]
     wrong += [
         f"nodes: given {each}, a job that ends before the run; allowed: a server"
@@ -145,8 +140,7 @@ def _pool(nodes: Selection, cluster: ClusterView) -> list[str]:
     """Return the nodes to draw from; raises ValueError."""
     everyone, members = list(cluster.nodes), None
     if nodes.group is not None:
-        composed = (node for node, container in cluster.containers.items() if container.service)
-        groups = {**by_service(composed, cluster), **cluster.groups}
+        groups = {**cluster.service_nodes(), **cluster.groups, **cluster.node_groups}
         if nodes.group not in groups:
             raise ValueError(f"nodes.group: {not_allowed(nodes.group, groups)}")
         members = groups[nodes.group]

@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.faults._service_names import holders
+from ...module_utils.services import spelled_out
 from ...module_utils.values import not_allowed, parse_duration, quoted
 from ..inputs.validation import InputError
 from ..plan.faults import at_most
@@ -84,18 +86,13 @@ def _checked(kind: str, given: dict[str, Any], cluster: ClusterView) -> dict[str
         raise ValueError(f"{key}: unknown key; {not_allowed(key, allowed)}")
     if "peers" not in given:
         return given
-    peers, by_name = given["peers"], _nodes_by_name(cluster)
-    peers = peers if isinstance(peers, list) else [peers]
-    return {**given, "peers": [node for peer in peers for node in by_name.get(str(peer), [peer])]}
+    peers = given["peers"] if isinstance(given["peers"], list) else [given["peers"]]
+    return {**given, "peers": spelled_out(map(str, peers), _nodes_by_name(cluster))}
 
 
-def _nodes_by_name(cluster: ClusterView) -> dict[str, list[str]]:
-    """Return the nodes that the name of each node or service stands for."""
-    services: dict[str, list[str]] = {}
-    for node, container in cluster.containers.items():
-        for alias in container.aliases:
-            services.setdefault(alias, []).append(node)
-    return services | {node: [node] for node in cluster.nodes}
+def _nodes_by_name(cluster: ClusterView) -> dict[str, Sequence[str]]:
+    """Return the nodes that each node, group and service stands for, and each further name of a service."""
+    return {**holders(cluster), **cluster.nodes_by_name()}
 
 
 def _choose(names: Sequence[str], cluster: ClusterView) -> list[str]:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from ...module_utils.fault import ClusterView
-from ..plan.own_tests import is_application, load_hosts, nodes_named, services_of, tests_of
+from ..plan.own_tests import is_application, load_hosts, tests_of
 from .subject import Subject
 
 Pair = tuple[str, str]
@@ -27,17 +27,17 @@ class Services:
     def of(cls, subject: Subject, cluster: ClusterView) -> Services:
         """Return the services of a subject's system; raises InputError."""
         scenario, system = subject.parsed, subject.parsed.system
+        layout = cluster.layout(system)
         named = [*tests_of(system, cluster).no_faults_on, *scenario.search.no_faults_on]
         try:
-            spared = nodes_named("search.no_faults_on", named, system, cluster)
+            spared = layout.nodes_named("search.no_faults_on", named)
         except ValueError as error:
             raise subject.source.refused([str(error)]) from None
         spared += load_hosts(system, cluster) if scenario.workload.runs_commands else ()
-        if not set(cluster.members(system)) - cluster.jobs - set(spared):
+        if not set(layout.running) - set(spared):
             given = "given only nodes that run the load or are in no_faults_on"
             raise subject.source.refused([f"search: {given}; allowed: at least one other"])
-        services = services_of(system, cluster) if is_application(system, cluster) else {}
-        names = {node: name for name, nodes in services.items() for node in nodes}
+        names = layout.service_names() if is_application(system, cluster) else {}
         return cls(names, frozenset(spared) & set(cluster.nodes))
 
     def having_seen(self, connections: Iterable[Pair]) -> Services:

@@ -80,7 +80,7 @@ class Measuring:
             )
         ):
             return
-        nodes = LEADER if what == FAILOVER and space.can_hit_leader(name) else (space.members[0],)
+        nodes = LEADER if what == FAILOVER and space.can_hit_leader(name) else (space.nodes_for(name)[0],)
         for wait_ms in WAITS_MS:
             for_ms, tail_ms = (wait_ms, TAIL_MS) if what == FAILOVER else (DOWN_MS, wait_ms)
             for_ms = max(min(for_ms, space.longest_ms(name)), space.shortest_ms(name))

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import cache, cached_property, lru_cache
 from itertools import permutations
 from typing import Any
@@ -14,12 +15,12 @@ from ...module_utils.fault import NETWORK, POWER, ClusterView
 from ...module_utils.fault_variant import FAILOVER, LISTS
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, parse_model
-from ..plan.faults import BOOT_S, compile_faults
+from ..plan.faults import BOOT_S, compile_faults, unfit_nodes
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
 from .application import Services
-from .choices import choices_for
+from .choices import Choice, choices_for
 from .fault_plan import LEADER, USUAL, Drawn, FaultPlan, Load
 from .loads import workload_of
 from .pace import AFTER_MS, BEFORE_MS, MOST_PATIENCE_S, Pace, fixed_pace, measured_pace
@@ -65,8 +66,24 @@ class Space:
             self.choices = choices_for(search, cluster, subject.parsed.system, self.providers)
         except ValueError as error:
             raise subject.source.refused([str(error)]) from None
+        if system in cluster.tiers:
+            self.choices = {name: self._among_fit_nodes(name) for name in self.choices}
         self.left_out: dict[str, str] = {}
         self.leave_out({name: reason for name in self.choices if (reason := self._misfit(name))})
+
+    def _among_fit_nodes(self, name: str) -> Choice:
+        """Return a choice without the nodes that lack its units. If all do, `_misfit` reports that."""
+        choice = self.choices[name]
+        if choice.variant.aim:
+            return choice
+        try:
+            unfit = unfit_nodes(choice.kind, self._params(name), self.cluster)
+        except ValueError:  # there are no nodes for it, or its parameters are wrong
+            return choice
+        fit = [node for node in self.nodes_for(name) if node not in unfit]
+        if not fit or fit == self.nodes_for(name):
+            return choice
+        return replace(choice, variant=replace(choice.variant, among=fit))
 
     @property
     def variants(self) -> list[str]:
@@ -123,6 +140,8 @@ class Space:
         if len(self.members if choice.kind.may_take_down() else self._running) < fewest:
             return f"at least {fewest} members are needed"
         if not 0 < choice.variant.count(len(self.members)) <= len(self.nodes_for(name)):
+            if self.subject.parsed.system in self.cluster.tiers:
+                return "too many nodes have no unit for it, or are kept from faults"
             return "too many nodes are kept from faults"
         for provider in self.providers:
             refusals = [row.refused.get(provider, "") for row in choice.kind.catalogue]

@@ -72,7 +72,7 @@ def _joined(one: Drawn, other: Drawn, space: Space) -> Drawn | None:
         return joint
     name = next((each.name for each in kind.variants if not each.in_sweep), "")
     fits = kind is space.choices[other.variant].kind and name in space.choices and len(shared) == 1
-    fits = fits and shared[0] in space.members
+    fits = fits and shared[0] in space.nodes_for(name)
     return joint._replace(variant=name, level=0, nodes=shared) if fits else None
 
 

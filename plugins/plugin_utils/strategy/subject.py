@@ -108,7 +108,10 @@ class Subject:
 def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     """Return the subject of a scenario's name or file, or of a system's name; raises InputError."""
     name, data, source, workloads = _written(given, cluster)
-    if "workload" not in data and tests_of(short_name(str(data.get("system"))), cluster).has_load:
+    tests = tests_of(short_name(str(data.get("system"))), cluster)
+    if "workload" not in data:
+        tests.require_load()
+    if "workload" not in data and tests.has_load:
         data = {**data, "workload": {"engine": "command"}}
     if is_open := _leaves_load_open(data.get("workload")):
         data = {**data, "workload": {**data["workload"], "rate": RATE}}
@@ -168,6 +171,7 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
         path = find_scenario(given)
     except InputError as error:
         system = short_name(given)
+        tests_of(system, cluster).require_load()
         if tests_of(system, cluster).has_load:
             return system, {"name": system, "system": system}, Source(system), []
         if not cluster.workloads.get(system):
