@@ -106,6 +106,7 @@ def lay_out_site(cluster: Any) -> Site:
         raise Mistakes(problems)
 
     taken = {IPv4Address(address) for _key, address in claims}
+    taken.update(map(IPv4Address, twin.reserved_addresses))
     gateways = []
     for place, network in enumerate(networks):
         given = twin.networks[place].gateway

@@ -66,6 +66,7 @@ class Twin(HandWritten):
     users: list[UserName] = Field(default=[])
     networks: Annotated[list[Network], Field(min_length=1, max_length=MAX_NETWORKS)]
     floating_addresses: list[Address] = Field(default=[])
+    reserved_addresses: list[Address] = Field(default=[])
     downloads: list[DownloadHost] = Field(default=[])
 
     @model_validator(mode="before")

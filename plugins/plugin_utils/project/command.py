@@ -25,6 +25,7 @@ from .node_access import environment, login, node_names, require_root, show_logs
 
 ROOT = Path(__file__).parents[3]
 DEMO = ROOT / "inventories/local"
+TWIN_OPTIONS = ("inventories", "playbooks", "project", "ansible_playbook", "hosts_per_group")
 EPILOG = """Exit status: 0 pass, 10 fail, 11 unknown, 12 bad input, 13 cluster not healthy,
 4 host unreachable, 2 other error.
 
@@ -174,6 +175,18 @@ def testbed() -> None:
 
 @testbed.command()
 @click.argument("system")
+@click.argument("arguments", metavar="[-- ARGUMENTS FOR ANSIBLE-PLAYBOOK]", nargs=-1)
+@click.option(
+    "-i", "--inventory", "inventories", multiple=True, type=click.Path(readable=False),
+    help="Make a twin of this inventory's hosts. Default: that of ansible.cfg.",
+)  # fmt: skip
+@click.option(
+    "--playbook", "playbooks", multiple=True, type=click.Path(readable=False),
+    help="Deploy the twin with this playbook. Default: site.yml.",
+)  # fmt: skip
+@click.option("--project", type=click.Path(), help="The folder in which you run Ansible. Default: this one.")
+@click.option("--ansible-playbook", type=click.Path(), help="The program that runs your playbooks.")
+@click.option("--hosts-per-group", type=click.IntRange(1), metavar="N", help="Take N hosts of each group.")
 @click.option(
     "--from",
     "template",
@@ -188,8 +201,27 @@ def testbed() -> None:
 @with_build
 @as_playbook
 def new(load: str | None, **given: Any) -> None:
-    """Write a small working system into this folder."""
-    play("new_system", load=load and as_text(load), **given)
+    """Write a small working system into this folder, or a twin of the site that your playbooks deploy."""
+    twin = {key: given.pop(key) for key in TWIN_OPTIONS}
+    arguments = given.pop("arguments")
+    if all(value in (None, ()) for value in twin.values()):
+        if arguments:
+            raise click.UsageError(f"Got unexpected extra argument ({arguments[0]}); a twin needs --playbook")
+        play("new_system", load=load and as_text(load), **given)
+    system = given.pop("system")
+    variables = [word for variable in given.pop("extra") for word in ("-e", variable)]
+    if any(given.values()):
+        raise click.ClickException(
+            "--from, --compose, --profile, --copy-from, --build, -v: allowed: only without a twin's options"
+        )
+    if arguments and not arguments[0].startswith("-"):
+        raise click.ClickException(
+            f"given {arguments[0]!r} without an option; allowed: --playbook or --inventory before each path"
+        )
+    from ..twin.survey.request import TwinRequest  # slow imports, only needed here
+    from .new_twin import new_twin
+
+    finish(lambda: new_twin(system, TwinRequest(arguments=[*variables, *arguments], load=load, **twin)))
 
 
 @testbed.command("try")

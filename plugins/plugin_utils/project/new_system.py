@@ -5,15 +5,14 @@
 from __future__ import annotations
 
 import re
-import zlib
 from collections.abc import Iterable
 from pathlib import Path
 
 from ...module_utils.values import not_allowed
-from ..cluster.description import parse_system_name
 from ..cluster.systems import GALLERY_DIR
 from ..inputs.validation import InputError
 from .from_compose import ComposeRequest, from_compose
+from .naming import check_name, lab_identity
 from .settings import ansible_cfg
 
 EXAMPLES_DIR = Path(__file__).resolve().parents[3] / "examples"
@@ -30,13 +29,10 @@ def new_files(
     name: str, project: Path, template: str | None = None, compose: ComposeRequest | None = None
 ) -> dict[str, str]:
     """Return the text of each file to write, by path; raises InputError rather than replace one."""
-    try:
-        parse_system_name(name, collection="")
-    except ValueError as error:
-        raise InputError([f"name: {error}"]) from None
-    number = zlib.crc32(f"{project}/{name}".encode()) % 256  # keeps the labs of projects apart
+    check_name(name)
+    testbed_id, number = lab_identity(name, project)
     cluster = f"inventories/{name}/cluster.yml"
-    own = {"testbed_id": f"{name.replace('_', '')[:8]}{number}", "subnet": f"10.81.{number}.0/24"}
+    own = {"testbed_id": testbed_id, "subnet": f"10.81.{number}.0/24"}
     if compose and (compose.files or compose.profiles or compose.copy_from or compose.build or compose.load):
         if template or not compose.files:
             raise InputError(

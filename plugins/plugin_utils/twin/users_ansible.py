@@ -67,12 +67,24 @@ class UsersAnsible:
         return str(self.program.with_name(name))
 
     def output(self, command: Sequence[str], environment: Mapping[str, str] | None = None) -> str:
-        """Run a command in the user's folder, outside the seal, and return its output; raises InputError."""
+        """Run a command that must succeed, and return its output; raises InputError."""
+        done = self.run(command, environment)
+        if done.returncode:
+            reason = done.stderr.strip() or f"exit status {done.returncode}"
+            raise InputError(
+                [f"{Path(command[0]).name} failed in {self.folder}:", *reason.splitlines()[-20:]]
+            )
+        return done.stdout
+
+    def run(
+        self, command: Sequence[str], environment: Mapping[str, str] | None = None
+    ) -> subprocess.CompletedProcess[str]:
+        """Run a command in the user's folder, outside the seal; raises InputError if it gives no result."""
         name = Path(command[0]).name
         with self.private_folder() as temporary:
             own = {"ANSIBLE_LOCAL_TEMP": str(temporary), **WRITES_NOTHING, **(environment or {})}
             try:
-                done = subprocess.run(
+                return subprocess.run(
                     command,
                     cwd=self.folder,
                     env={**self.environment, **own},
@@ -87,10 +99,6 @@ class UsersAnsible:
                 raise InputError([f"{command[0]} cannot be run: {error.strerror}"]) from None
             except subprocess.TimeoutExpired:
                 raise InputError([f"{name} did not finish within {TIMEOUT_S} s"]) from None
-        if done.returncode:
-            reason = done.stderr.strip() or f"exit status {done.returncode}"
-            raise InputError([f"{name} failed in {self.folder}:", *reason.splitlines()[-20:]])
-        return str(done.stdout)
 
     @contextlib.contextmanager
     def private_folder(self) -> Iterator[Path]:

@@ -1,0 +1,3 @@
+---
+firewall_rules:
+  - ip saddr {{ site_network }} tcp dport 80 accept

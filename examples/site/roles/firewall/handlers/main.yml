@@ -1,0 +1,5 @@
+---
+- name: Reload the firewall
+  ansible.builtin.systemd:
+    name: nftables
+    state: reloaded

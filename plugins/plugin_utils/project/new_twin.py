@@ -1,0 +1,266 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Write the files of a twin beside a user's Ansible repository, without changing any of theirs."""
+
+from __future__ import annotations
+
+import contextlib
+import getpass
+import os
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
+
+import yaml
+
+from ...module_utils.words import counted, printable
+from ..cluster.description import parse_cluster
+from ..inputs.validation import InputError
+from ..twin.inventory import read_inventory
+from ..twin.logins import ASKING_OPTIONS
+from ..twin.survey import asking, writing
+from ..twin.survey.addresses import addresses_in, hints_in_hosts_files, hints_in_vagrantfile
+from ..twin.survey.files import MAX_FILES, Files
+from ..twin.survey.hosts import Host, describe_hosts
+from ..twin.survey.layout import Surroundings
+from ..twin.survey.obstacles import Installation
+from ..twin.survey.plays import Play, PlayReader
+from ..twin.survey.proposal import Survey, propose
+from ..twin.survey.request import (
+    TwinRequest,
+    extra_variables,
+    inventory_paths,
+    option_values,
+    playbook_paths,
+    program_path,
+    project_folder,
+)
+from ..twin.users_ansible import UsersAnsible, find_ansible
+from ..twin.vault import split_vault_arguments, unlock, vault_environment
+from .location import CLUSTERS
+from .naming import check_name, lab_identity
+
+NEXT = """
+Check {cluster}, and search for FILL IN. Next, as root:
+  testbed up{option}
+  testbed run{option} {name}_killed
+  testbed down{option}
+Runs are stored in runs/, which you may want to add to .gitignore."""
+
+
+@dataclass(frozen=True)
+class NewTwin:
+    """The text of each file to write, by path; `summary` says what was read."""
+
+    files: Mapping[str, str]
+    summary: Sequence[str]
+    warnings: Sequence[str]
+
+
+def new_twin(name: str, request: TwinRequest, say: Callable[[str], object] = print) -> dict[str, object]:
+    """Write a twin into the current folder, and say what will not work in it; raises InputError."""
+    here = Path.cwd()
+    twin = plan_twin(name, request, here)
+    cluster = next(iter(twin.files))
+    has_other_clusters = any(here.glob(CLUSTERS))
+    _write(here, twin.files)
+    for line in (*twin.summary, *(f"wrote {path}" for path in twin.files)):
+        say(line)
+    for warning in twin.warnings:
+        say(f"\nwarning: {warning}")
+    option = f" -i {Path(cluster).parent}" if has_other_clusters else ""
+    say(NEXT.format(cluster=cluster, name=name, option=option))
+    return {}
+
+
+def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
+    """Read a repository, and return its twin with `cluster.yml` first; raises InputError."""
+    check_name(name)
+    folder = project_folder(request, here)
+    _refuse_existing(name, here)
+    program = program_path(request.ansible_playbook, folder, here)
+    ansible = find_ansible(folder, program)
+    files = Files(folder)
+    inventories = inventory_paths(request.inventories, ansible, here)
+    playbooks = playbook_paths(request.playbooks, files, here)
+    testbed_id, number = lab_identity(name, here)
+    survey, warnings = _survey(ansible, files, inventories, playbooks, request.arguments, number)
+    _refuse_taken_name(name, survey, ansible)
+    proposal = propose(survey, request.hosts_per_group)
+
+    cluster = f"inventories/{name}/cluster.yml"
+    sources = [*inventories, *ansible.settings.get("DEFAULT_HOST_LIST", ())]
+    if any((here / cluster).resolve().is_relative_to((folder / source).resolve()) for source in sources):
+        cluster = f"inventories/.{name}/cluster.yml"
+        warnings.append(
+            f"{Path(cluster).parent} is hidden, so that your Ansible does not read it as an inventory."
+        )
+    how_to_run = {
+        "folder": os.path.relpath(folder.resolve(), (here / cluster).resolve().parent),
+        "inventories": inventories,
+        "playbooks": playbooks,
+        "arguments": request.arguments,
+        "ansible_playbook": program,
+    }
+    texts = {
+        cluster: writing.cluster_text(name, testbed_id, how_to_run, proposal),
+        f"roles/{name}/system.yml": writing.system_text(name, request.load, proposal),
+        f"scenarios/{name}_killed.yml": writing.scenario_text(name, proposal),
+    }
+    parse_cluster(yaml.safe_load(texts[cluster]), f"the proposed {cluster}", {name}, here)
+    count = counted(len(survey.hosts), "host")
+    if len(proposal.hosts) < len(survey.hosts):
+        count = f"{len(proposal.hosts)} of {count}"
+    summary = [
+        f"ansible   {ansible.program} {ansible.version}",
+        f"site      {count} of {', '.join(inventories)}",
+    ]
+    return NewTwin(texts, summary, [*warnings, *(printable(one, 1000) for one in proposal.warnings)])
+
+
+def _survey(
+    ansible: UsersAnsible,
+    files: Files,
+    inventories: Sequence[str],
+    playbooks: Sequence[str],
+    arguments: Sequence[str],
+    number: int,
+) -> tuple[Survey, list[str]]:
+    """Return what a repository holds, and warnings on reading it; raises InputError."""
+    folder = ansible.folder
+    asking.refuse_encrypted_hosts(folder, inventories)
+    vaults, others = split_vault_arguments(arguments, ansible.settings)
+    passwords = unlock(vaults, ansible, _ask_password)
+    checked = [
+        *(f"--inventory={source}" for source in inventories),
+        *(argument for argument in others if argument not in ASKING_OPTIONS),
+        "--",
+        *playbooks,
+    ]
+    with ansible.private_folder() as private, ThreadPoolExecutor() as pool:
+        vault = vault_environment(passwords, private, private)
+        syntax = pool.submit(asking.check_syntax, ansible, checked, vault)
+        listing = pool.submit(
+            asking.installed_collections, ansible, [(folder / one).parent for one in playbooks]
+        )
+        inventory = read_inventory(ansible, inventories, passwords)
+        secrets = asking.secret_names(ansible, inventories, inventory, vault)
+        syntax_errors = syntax.result()
+        collections = listing.result()
+
+    reader = PlayReader(files, asking.roles_path(ansible), list(dict.fromkeys((collections or {}).values())))
+    for playbook in playbooks:
+        reader.read_playbook(folder / playbook)
+    hosts = list(describe_hosts(inventory, reader.plays, extra_variables(arguments, files), secrets).values())
+    texts = files.texts_below(folder)
+    installation = Installation(
+        ansible.version,
+        collections,
+        asking.module_redirects(),
+        own_modules={Path(name).stem for name in texts if "library" in Path(name).parts},
+        requirements={name: text for name, text in texts.items() if Path(name).match("*requirements.y*ml")},
+    )
+    users = [ansible.settings.get("DEFAULT_REMOTE_USER", ""), *option_values(arguments, "-u", "--user")]
+    survey = Survey(
+        hosts,
+        reader.plays,
+        installation,
+        _surroundings(hosts, reader.plays, files, texts, number),
+        memory_bytes=os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"),
+        default_user=users[-1],
+        default_python=ansible.settings.get("INTERPRETER_PYTHON", ""),
+    )
+    warnings = ["\n  ".join(["The syntax check fails:", *syntax_errors])] if syntax_errors else []
+    if files.is_cut_short:
+        warnings.append(
+            f"The repository is too large to read; the proposal rests on up to {MAX_FILES:,} files."
+        )
+    return survey, warnings
+
+
+def _surroundings(
+    hosts: Sequence[Host], plays: Sequence[Play], files: Files, texts: Mapping[str, str], number: int
+) -> Surroundings:
+    vagrantfiles = [text for name, text in texts.items() if Path(name).name == "Vagrantfile"]
+    vagrantfiles.append(files.text(files.folder.parent / "Vagrantfile"))
+    installed = {text for play in plays for text in play.texts.values()}
+    lines = (
+        str(task.arguments.get(key, "")) for play in plays for task in play.tasks for key in ("line", "block")
+    )
+    hints = hints_in_hosts_files([*sorted(installed), *lines])
+    for text in vagrantfiles:
+        hints = hints_in_vagrantfile(text, [host.name for host in hosts]) | hints
+    mentioned = {found for text in (*texts.values(), *vagrantfiles) for found in addresses_in(text)}
+    return Surroundings(hints, mentioned, _routes(), number)
+
+
+def _routes() -> list[IPv4Network]:
+    """Return the networks to which this machine has a route of their own."""
+
+    def address(field: str) -> IPv4Address:
+        return IPv4Address(int(field, 16).to_bytes(4, sys.byteorder))
+
+    with contextlib.suppress(OSError):
+        rows = [line.split() for line in Path("/proc/net/route").read_text("utf-8").splitlines()[1:]]
+        networks = (IPv4Network(f"{address(row[1])}/{address(row[7])}") for row in rows)
+        return [network for network in networks if network.prefixlen >= 8]
+    return []
+
+
+def _ask_password(question: str) -> str:
+    with contextlib.suppress(EOFError):
+        if sys.stdin.isatty() and (answer := getpass.getpass(f"{question} ")):
+            return answer
+    raise InputError(
+        ["vault: given no password; allowed: one at a terminal, or -- --vault-password-file FILE"]
+    )
+
+
+def _refuse_existing(name: str, here: Path) -> None:
+    """Raise InputError unless the twin's folders are new: in a user's own, its files would change them."""
+    for path in (
+        f"inventories/{name}",
+        f"inventories/.{name}",
+        f"roles/{name}",
+        f"scenarios/{name}_killed.yml",
+    ):
+        if os.path.lexists(here / path):
+            raise InputError(
+                [f"name: given {name!r}, but {path} exists; allowed: a new name, such as {name}_twin"]
+            )
+
+
+def _refuse_taken_name(name: str, survey: Survey, ansible: UsersAnsible) -> None:
+    """Raise InputError if the twin's role would hide one of the user's, or has the name of a host."""
+    is_role = any(name in play.roles for play in survey.plays) or any(
+        os.path.lexists(folder / name) for folder in asking.roles_path(ansible)
+    )
+    if is_role or any(host.name == name for host in survey.hosts):
+        what = "role" if is_role else "host"
+        raise InputError(
+            [f"name: given {name!r}, as a {what} of yours; allowed: a new name, such as {name}_twin"]
+        )
+
+
+def _write(here: Path, files: Mapping[str, str]) -> None:
+    """Write all files or none; raises InputError."""
+    created: list[Path] = []
+    try:
+        for name, text in files.items():
+            path = here / name
+            for folder in reversed([folder for folder in path.parents if not folder.is_dir()]):
+                folder.mkdir()
+                created.append(folder)
+            with path.open("x", encoding="utf-8") as file:
+                created.append(path)
+                file.write(text)
+    except OSError as error:
+        for path in reversed(created):
+            if path.is_dir():
+                path.rmdir()
+            else:
+                path.unlink()
+        raise InputError([f"{error.filename or here} cannot be written: {error.strerror}"]) from None

@@ -1,0 +1,138 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The hosts of a user's site, each with its plays and variables, and the choice of a few of them. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from functools import cached_property
+from typing import Any
+
+from ..inventory import SiteInventory
+from .plays import Play, Task
+from .variables import UNKNOWN, Variables, leaves
+
+IMPLICIT_GROUPS = ("all", "ungrouped")
+_COMMENT = re.compile(r"^[ \t]*[#!;].*$|\{#.{0,2000}?#\}", re.MULTILINE)
+
+
+@dataclass(frozen=True, eq=False)
+class Host:
+    """A host of the inventory, with the plays that it is in."""
+
+    name: str
+    groups: Sequence[str]
+    variables: Variables
+    plays: Sequence[Play]
+    from_inventory: Mapping[str, Any]
+    overriding: Mapping[str, Any]
+    """The variables that go before those of the inventory and the plays."""
+
+    @cached_property
+    def tasks(self) -> list[Task]:
+        """The tasks that may run on the host."""
+        return [task for play in self.plays for task in play.tasks if self.may_run(task)]
+
+    @cached_property
+    def texts(self) -> dict[str, str]:
+        """The host's templates, files and tasks as written, without comments, by their place."""
+        texts = {name: _COMMENT.sub("", text) for play in self.plays for name, text in play.texts.items()}
+        for task in self.tasks:
+            parts = leaves([dict(task.arguments), task.loop])
+            texts[task.place] = "\n".join(f"{path.rpartition('.')[2]} {text}" for path, text in parts)
+        return texts
+
+    def may_run(self, task: Task) -> bool:
+        """Return whether no condition of a task is known to be false."""
+        return not any(map(self.variables.rules_out, task.conditions))
+
+    def words_in(self, task: Task, *keys: str) -> str:
+        """Return the resolved texts of a task's loop and of some of its arguments, by default all."""
+        given = [value for key, value in task.arguments.items() if key in keys or not keys]
+        return "\n".join(text for _path, text in leaves(self.variables.resolve([given, task.loop])))
+
+
+def describe_hosts(
+    inventory: SiteInventory,
+    plays: Sequence[Play],
+    extra: Mapping[str, Any] | None = None,
+    secret_names: Collection[str] = (),
+) -> dict[str, Host]:
+    """Return all hosts. `extra` has the variables of `-e`, and `secret_names` those that a vault sets."""
+    groups = {group: inventory.members(group) for group in inventory.listing if group != "_meta"}
+    members = {group: set(names) for group, names in groups.items()}
+    hostvars: dict[str, Variables] = {}
+    overriding = {**(extra or {}), **dict.fromkeys(secret_names, UNKNOWN)}
+    hosts = {}
+    for name in inventory.hosts:
+        own_groups = [group for group in groups if name in members[group] and group not in IMPLICIT_GROUPS]
+        from_inventory = inventory.variables.get(name, {})
+        own_plays = [play for play in plays if is_in_play(play, [name, "all", *own_groups], extra)]
+        written: dict[str, Any] = {}
+        for layer in (*(p.defaults for p in own_plays), from_inventory, *(p.variables for p in own_plays)):
+            written |= layer
+        written |= overriding
+        special = {
+            "inventory_hostname": name,
+            "inventory_hostname_short": name.partition(".")[0],
+            "group_names": own_groups,
+            "groups": groups,
+            "hostvars": hostvars,
+        }
+        hostvars[name] = Variables(written, special)
+        hosts[name] = Host(name, own_groups, hostvars[name], own_plays, from_inventory, overriding)
+    return hosts
+
+
+def is_in_play(play: Play, names: Sequence[str], extra: Mapping[str, Any] | None = None) -> bool:
+    """Return whether a play's pattern matches a host with these `names`, its own and those of its groups."""
+    terms = list(_terms(play, extra))
+    wanted = [term for term in terms if term[0] not in "!&"] or ["all"]
+    return (
+        any(UNKNOWN in term or _matches(term, names) for term in wanted)
+        and all(_matches(term[1:], names) for term in terms if term[0] == "&")
+        and not any(_matches(term[1:], names) for term in terms if term[0] == "!")
+    )
+
+
+def _terms(play: Play, extra: Mapping[str, Any] | None = None) -> Iterator[str]:
+    pattern = Variables({**play.variables, **(extra or {})}).resolve(play.hosts)
+    for _path, text in leaves(pattern):
+        without_ranges = re.sub(r"\[-?\d*[:-]?\d*\]", "", text)
+        yield from re.findall(r"[^\s,:;]+", without_ranges)
+
+
+def _matches(term: str, names: Sequence[str]) -> bool:
+    if not term.startswith("~"):
+        return any(fnmatchcase(name, term) for name in names)
+    try:
+        return any(re.match(term[1:], name) for name in names)
+    except re.error:
+        return False
+
+
+def one_of_each_kind(hosts: Sequence[Host]) -> dict[Host, Host]:
+    """Return for each host the first one with the same groups and plays, which stands for its tasks."""
+    first: dict[object, Host] = {}
+    return {host: first.setdefault((tuple(host.groups), tuple(host.plays)), host) for host in hosts}
+
+
+def cut_down(hosts: Sequence[Host], per_group: int) -> list[Host]:
+    """Return the first hosts of each group, and those that a play names, in the inventory's order.
+
+    Small groups choose first, and their hosts count for the larger ones. So a group has more than `per_group`
+    hosts only if other groups need them.
+    """
+    groups: dict[str, list[Host]] = {}
+    for host in hosts:
+        for group in host.groups or ["ungrouped"]:
+            groups.setdefault(group, []).append(host)
+    named = {term for play in {play for host in hosts for play in host.plays} for term in _terms(play)}
+    chosen = {host for host in hosts if host.name in named}
+    for members in sorted(groups.values(), key=len):
+        missing = per_group - len(chosen.intersection(members))
+        chosen.update([host for host in members if host not in chosen][: max(missing, 0)])
+    return [host for host in hosts if host in chosen]

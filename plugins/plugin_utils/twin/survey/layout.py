@@ -1,0 +1,206 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Put a site's hosts into networks, with the addresses and interface names of its repository. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network
+
+from ...cluster.twin import MAX_NETWORKS
+from . import interfaces
+from .addresses import OwnAddress, addresses_in, floating_addresses, gateways_of, own_addresses
+from .hosts import Host, one_of_each_kind
+from .interfaces import Evidence, Use
+from .networks import PREFIXES, addresses_to_reserve, free_addresses, free_subnets, is_usable, networks_around
+from .variables import leaves
+
+LAB_SPARE_ADDRESSES = 4
+
+
+@dataclass(frozen=True)
+class Layout:
+    """The addresses of a twin. `networks` has the router's address for each, if the repository names one."""
+
+    interfaces: Mapping[str, Mapping[str, IPv4Address]]
+    networks: Mapping[IPv4Network, IPv4Address | None]
+    floating: Sequence[IPv4Address]
+    reserved: Sequence[IPv4Address]
+    invented: Collection[IPv4Address]
+    """The hosts' addresses that are not from the repository."""
+    missing: Sequence[IPv4Address]
+    """The addresses in the networks that the playbooks use, and that nothing in the twin has."""
+    lab_subnet: IPv4Network
+
+
+@dataclass(frozen=True)
+class Surroundings:
+    """What is known of a site's addresses besides its hosts' variables."""
+
+    hints: Mapping[str, IPv4Address]
+    """Addresses by name, as from a Vagrantfile."""
+    mentioned: Collection[IPv4Interface]
+    """All addresses and networks in the repository."""
+    routes: Collection[IPv4Network] = ()
+    """The networks of this machine."""
+    number: int = 0
+    """Selects the subnets that are made up."""
+
+
+def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surroundings) -> Layout:
+    """Return the addresses of a twin of `hosts`; the inventory's hosts that are `left_out` keep theirs."""
+    everyone = [*hosts, *left_out]
+    kinds = one_of_each_kind(everyone)
+    floating_by_host = floating_addresses(everyone, kinds)
+    all_floating = {address for addresses in floating_by_host.values() for address in addresses}
+    floating = list(dict.fromkeys(address for host in hosts for address in floating_by_host[host.name]))
+    found = own_addresses(everyone, around.hints, all_floating)
+    used = {one for kind in {kinds[host] for host in hosts} for one in _addresses_used_by(kind)}
+    mentioned = {
+        *around.mentioned,
+        *used,
+        *(IPv4Interface(one.address) for own in found.values() for one in own),
+    }
+
+    known = [*floating, *(one.address for host in hosts for one in found[host.name])]
+    unaddressed = sum(not found[host.name] for host in hosts)
+    plan = _Plan(networks_around(known, mentioned, unaddressed), mentioned, floating, around)
+    if not plan.networks:
+        plan.networks.append(
+            _likeliest_network(used, mentioned, len(hosts)) or plan.spare_network(len(hosts))
+        )
+    population = Counter(map(plan.network_of, known))
+    of_floating = {plan.network_of(address) for address in floating}
+    plan.networks.sort(key=lambda network: (network not in of_floating, -population[network]))
+
+    uses = _interface_uses(hosts, kinds)
+    site_uses = list(dict.fromkeys(use for host in hosts for use in uses[host]))
+    named = {}
+    for host in hosts:
+        addresses = plan.complete(found[host.name], floating_by_host[host.name])
+        named[host.name] = plan.name(addresses, uses[host], site_uses)
+    return plan.finish(named, gateways_of(hosts), {one.ip for one in used if one.network.prefixlen == 32})
+
+
+class _Plan:
+    """The networks of a twin while its hosts get their interfaces; it hands out each free address once."""
+
+    def __init__(
+        self,
+        networks: list[IPv4Network],
+        mentioned: Collection[IPv4Interface],
+        floating: Sequence[IPv4Address],
+        around: Surroundings,
+    ):
+        self.networks = networks
+        self._mentioned = mentioned
+        self._floating = floating
+        self._around = around
+        self._taken = {*(one.ip for one in mentioned), *floating}
+        self._invented: set[IPv4Address] = set()
+        self._spare_by_name: dict[str, IPv4Network] = {}
+
+    def network_of(self, address: IPv4Address) -> IPv4Network:
+        return next(network for network in self.networks if address in network)
+
+    def spare_network(
+        self, host_count: int, avoided: Collection[IPv4Network] = (), offset: int = 1
+    ) -> IPv4Network:
+        """Return a network that is apart from the site's, and if possible from all that is mentioned."""
+        narrow = [one.network for one in self._mentioned if one.network.prefixlen >= PREFIXES.start]
+        number = self._around.number + offset
+        size = host_count + LAB_SPARE_ADDRESSES
+        choices = ([*self.networks, *narrow, *avoided], [*self.networks, *avoided], self.networks, [])
+        return next(subnet for used in choices for subnet in free_subnets(used, number, size))
+
+    def complete(self, found: Sequence[OwnAddress], floating: Sequence[IPv4Address]) -> list[OwnAddress]:
+        """Return one address of a host in each of its networks, and in those of its floating addresses."""
+        by_network: dict[IPv4Network, OwnAddress] = {}
+        for own in found:
+            by_network.setdefault(self.network_of(own.address), own)
+        needed = (
+            [self.network_of(address) for address in floating] if floating or found else self.networks[:1]
+        )
+        for network in needed:
+            if network not in by_network and (address := self._invent(network)):
+                by_network[network] = OwnAddress(address)
+        return list(by_network.values())
+
+    def name(
+        self, addresses: Sequence[OwnAddress], uses: Sequence[Use], site_uses: Sequence[Use]
+    ) -> dict[str, IPv4Address]:
+        """Return a host's interfaces. One that its facts or variables need gets a network if it has none."""
+        of_floating = {self.network_of(address) for address in self._floating}
+        beside_floating = [own for own in addresses if self.network_of(own.address) in of_floating]
+        has_enough_names = len({use.name for use in uses}) >= len(addresses)
+        chosen_uses = uses if has_enough_names else [*uses, *site_uses]
+        names = interfaces.name_interfaces(addresses, chosen_uses, beside_floating)
+        named = {name: own.address for name, own in zip(names, addresses, strict=True)}
+        for name in interfaces.ranked_names([use for use in uses if use.evidence > Evidence.TEXT]):
+            if name not in named and name not in self._spare_by_name and len(self.networks) < MAX_NETWORKS:
+                self._spare_by_name[name] = self.spare_network(0)
+                self.networks.append(self._spare_by_name[name])
+            needs_address = name not in named and name in self._spare_by_name
+            if needs_address and (address := self._invent(self._spare_by_name[name])):
+                named[name] = address
+        return named
+
+    def _invent(self, network: IPv4Network) -> IPv4Address | None:
+        address = next(free_addresses(network, self._taken), None)
+        if address:
+            self._taken.add(address)
+            self._invented.add(address)
+        return address
+
+    def finish(
+        self,
+        named: Mapping[str, Mapping[str, IPv4Address]],
+        gateways: Sequence[IPv4Address],
+        used: Collection[IPv4Address],
+    ) -> Layout:
+        """Return the layout with these interfaces; `used` has the addresses that the playbooks mention."""
+        claimed = {*self._floating, *(address for host in named.values() for address in host.values())}
+        routers = {
+            network: next((one for one in gateways if is_usable(one, network) and one not in claimed), None)
+            for network in self.networks
+        }
+        claimed.update(filter(None, routers.values()))
+        reserved = [one for net in self.networks for one in addresses_to_reserve(net, claimed, self._taken)]
+        missing = [
+            address
+            for address in sorted(set(used) - claimed)
+            if any(is_usable(address, network) for network in self.networks)
+        ]
+        lab_subnet = self.spare_network(len(named) + 1, self._around.routes, offset=0)
+        return Layout(named, routers, self._floating, reserved, self._invented, missing, lab_subnet)
+
+
+def _addresses_used_by(host: Host) -> Iterator[IPv4Interface]:
+    for text in host.texts.values():
+        yield from addresses_in(text)
+    for name in host.variables:
+        for _path, text in leaves(host.variables[name]):
+            yield from addresses_in(text)
+
+
+def _likeliest_network(
+    used: Collection[IPv4Interface], mentioned: Collection[IPv4Interface], host_count: int
+) -> IPv4Network | None:
+    """Return a private subnet that the playbooks name, as in a firewall, for hosts without addresses."""
+    subnets = [one.network for one in used if one.network.prefixlen in PREFIXES and one.ip.is_private]
+    if not subnets:
+        return None
+    smallest = max(sorted(subnets), key=lambda network: network.prefixlen)
+    return networks_around([smallest[1]], mentioned, host_count)[0]
+
+
+def _interface_uses(hosts: Sequence[Host], kinds: Mapping[Host, Host]) -> dict[Host, list[Use]]:
+    chosen_kinds = {kinds[host] for host in hosts}
+    in_texts = {kind: interfaces.uses_in_texts(kind) for kind in chosen_kinds}
+    lines = {kind: interfaces.vrrp_lines(kind) for kind in chosen_kinds}
+    return {
+        host: [*interfaces.uses_in_variables(host, lines[kinds[host]]), *in_texts[kinds[host]]]
+        for host in hosts
+    }

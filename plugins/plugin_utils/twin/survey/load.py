@@ -1,0 +1,50 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Guess a load for a site from its web servers and balancers. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from ipaddress import IPv4Address
+
+from .hosts import Host
+from .layout import Layout
+
+# Those that stand in front of the others come first.
+WEB_SERVERS = ("haproxy", "traefik", "varnish", "caddy", "nginx", "apache2", "lighttpd")
+WEB_PORTS = (80, 443, 8080, 8000)
+INSTALLING_MODULES = ("apt", "package", "service", "systemd", "systemd_service")
+_LISTENING = re.compile(r"^[ \t]*(?:bind|listen)[ \t]+(.+)$", re.MULTILINE | re.IGNORECASE)
+_PORT = re.compile(r"(?:^|:)(\d{2,5})(?![\d.])")
+
+
+def guess_load(hosts: Sequence[Host], layout: Layout) -> tuple[str, Host] | None:
+    """Return a request to the site's front, and a host that serves it; None if it has no web server."""
+    software = {host: _software(host) for host in hosts}
+    for server in WEB_SERVERS:
+        for host in hosts:
+            if server in software[host] and (port := _web_port(host)):
+                has_floating = layout.floating and software[host] & {"keepalived", "pacemaker"}
+                addresses = layout.floating if has_floating else list(layout.interfaces[host.name].values())
+                return _request(addresses[0], port), host
+    return None
+
+
+def _software(host: Host) -> set[str]:
+    tasks = (task for task in host.tasks if task.module in INSTALLING_MODULES)
+    names = " ".join(host.words_in(task, "name", "pkg", "package") for task in tasks)
+    return set(re.findall(r"[a-z][a-z0-9]+", names))
+
+
+def _web_port(host: Host) -> int | None:
+    """Return the usual web port on which a host listens; a package's default is 80."""
+    lines = (host.variables.render(line) for text in host.texts.values() for line in _LISTENING.findall(text))
+    ports = {int(port) for line in lines for port in _PORT.findall(line)}
+    return next((port for port in WEB_PORTS if port in ports), None) if ports else 80
+
+
+def _request(address: IPv4Address, port: int) -> str:
+    if port == 443:
+        return f"curl -fsSk -m 2 https://{address}/"
+    return f"curl -fsS -m 2 http://{address}{'' if port == 80 else f':{port}'}/"

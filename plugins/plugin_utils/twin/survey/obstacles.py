@@ -1,0 +1,162 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find what will not work in a twin, before it is built. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.words import counted, listed
+from .hosts import Host
+from .plays import Play, Task
+from .variables import UNKNOWN
+
+FIRST_WITHOUT_INCLUDE = (2, 16)
+SHOWN = 3
+OTHER_PACKAGE_MODULES = {
+    "yum", "dnf", "dnf5", "yum_repository", "rpm_key", "zypper", "zypper_repository", "pacman", "apk",
+    "redhat_subscription", "seboolean", "selinux", "pkgng", "homebrew",
+}  # fmt: skip
+CLOUD_COLLECTIONS = {
+    "amazon.aws", "community.aws", "azure.azcollection", "google.cloud", "openstack.cloud", "hetzner.hcloud",
+    "community.digitalocean", "digitalocean.cloud", "community.vmware", "vmware.vmware_rest", "linode.cloud",
+    "vultr.cloud", "ovirt.ovirt", "community.proxmox", "community.dns", "ngine_io.cloudstack",
+}  # fmt: skip
+CLOUD_MODULES = ("cloudflare_dns", "proxmox", "proxmox_kvm", "terraform", "linode_v4", "dnsimple", "nsupdate")
+PYTHONS = re.compile(r"auto\w*|(/usr)?(/bin/)?(env )?python3(\.11)?")
+_KERNEL_COMMAND = re.compile(r"\b(modprobe|insmod|swapon)\b")
+_NO_DEBIAN_CONNECTION = re.compile(r"winrm|psrp|network_cli|netconf|httpapi")
+
+
+@dataclass(frozen=True)
+class Installation:
+    """The user's Ansible, and what their repository says about its needs."""
+
+    version: str
+    collections: Collection[str] | None
+    """Those that are installed; None if this Ansible cannot list them."""
+    redirects: Mapping[str, str]
+    """The collection of each module that has a short name and is not part of ansible-core."""
+    own_modules: Collection[str] = ()
+    requirements: Mapping[str, str] | None = None
+    """The text of each requirements.yml."""
+
+    def collection_of(self, task: Task) -> str:
+        """Return the collection of a task's module; empty if it needs none."""
+        if re.fullmatch(r"\w+(\.\w+){2,}", task.module):
+            return ".".join(task.module.split(".")[:2])
+        return "" if task.module in self.own_modules else self.redirects.get(task.module, "")
+
+    def install_command(self, kind: str, names: Sequence[str]) -> str:
+        """Return the command that installs missing collections or roles."""
+        for file, text in (self.requirements or {}).items():
+            if all(name in text for name in names):
+                return f"ansible-galaxy {kind} install -r {file}"
+        return f"ansible-galaxy {kind} install {' '.join(names)}"
+
+
+def missing_parts(plays: Sequence[Play], installation: Installation) -> Iterator[str]:
+    """Yield a sentence on the collections, roles and actions that the user's Ansible lacks."""
+    tasks = [task for play in plays for task in play.tasks]
+    roles = list(dict.fromkeys(name for play in plays for name, found in play.roles.items() if not found))
+    in_collections = [name for name in roles if re.fullmatch(r"\w+\.\w+\.\w+", name)]
+    needed = [*map(installation.collection_of, tasks), *(name.rpartition(".")[0] for name in in_collections)]
+    if installation.collections is not None and (
+        missing := sorted(set(needed) - {"", *installation.collections})
+    ):
+        command = installation.install_command("collection", missing)
+        yield f"Ansible lacks the {_named('collection', missing)}. Run: {command}"
+    if roles := [name for name in roles if name not in in_collections]:
+        command = installation.install_command("role", roles)
+        yield f"Ansible does not find the {_named('role', roles)}. For roles from Galaxy, run: {command}"
+    version = tuple(map(int, re.findall(r"\d+", installation.version)[:2]))
+    if version >= FIRST_WITHOUT_INCLUDE and (old := [task for task in tasks if task.module == "include"]):
+        yield (
+            f"ansible-core {installation.version} has no `include` ({_places(old)}). "
+            "Name one up to 2.15 with twin.ansible_playbook, or write include_tasks."
+        )
+
+
+def foreign_tasks(hosts: Sequence[Host], plays: Sequence[Play], installation: Installation) -> Iterator[str]:
+    """Yield a sentence on the tasks for other systems, and on those that call a provider's API."""
+    tasks = [task for host in hosts for task in host.tasks]
+    if found := [task for task in tasks if task.short_module in OTHER_PACKAGE_MODULES]:
+        yield f"The twin's hosts run Debian 12, and cannot use {_modules(found)} ({_places(found)})."
+    if found := [task for task in tasks if task.short_module.startswith("win_")]:
+        yield f"The twin has no Windows hosts for {_modules(found)} ({_places(found)})."
+    if found := [task for host in hosts for task in host.tasks if _adds_ppa(host, task)]:
+        yield f"The twin's hosts run Debian 12, and Ubuntu's PPAs have no packages for it ({_places(found)})."
+    with_hosts = {play for host in hosts for play in host.plays}
+    tasks += [task for play in plays if play not in with_hosts for task in play.tasks]
+    if found := [
+        task
+        for task in tasks
+        if installation.collection_of(task) in CLOUD_COLLECTIONS or task.short_module in CLOUD_MODULES
+    ]:
+        yield (
+            f"The twin is sealed, so {_modules(found)} cannot reach a provider's API ({_places(found)}). "
+            "Skip such tasks with --skip-tags in twin.arguments."
+        )
+
+
+def foreign_hosts(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the hosts that are no Linux servers, and on each Python that Debian 12 lacks."""
+    others = [
+        host.name for host in hosts if _NO_DEBIAN_CONNECTION.search(host.variables.text("ansible_connection"))
+    ]
+    if others:
+        yield f"The twin has no Windows hosts or network devices; remove {few(others)} from its nodes."
+    pythons = dict.fromkeys(host.variables.text("ansible_python_interpreter") for host in hosts)
+    for python in pythons:
+        yield from missing_python("ansible_python_interpreter", python)
+
+
+def missing_python(setting: str, python: str) -> Iterator[str]:
+    """Yield a sentence if a setting names a Python that the twin's hosts lack."""
+    if python and UNKNOWN not in python and not PYTHONS.fullmatch(python):
+        yield (
+            f"{setting} is {python}, which Debian 12 lacks. Unless the playbooks install it, "
+            "add `-e ansible_python_interpreter=/usr/bin/python3` to twin.arguments."
+        )
+
+
+def kernel_tasks(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the tasks that load kernel modules or add swap."""
+    found = [
+        task
+        for host in hosts
+        for task in host.tasks
+        if task.short_module == "modprobe"
+        or (task.module in ("command", "shell") and _KERNEL_COMMAND.search(host.words_in(task)))
+    ]
+    if found:
+        yield (
+            f"A container has no kernel modules or swap of its own ({_places(found)}). "
+            "If the site depends on them, set `provider: vm`."
+        )
+
+
+def _adds_ppa(host: Host, task: Task) -> bool:
+    return task.module == "apt_repository" and "ppa:" in host.words_in(task, "repo")
+
+
+def few(names: Sequence[str]) -> str:
+    """Return the first names, and how many more there are."""
+    names = list(dict.fromkeys(names))
+    if len(names) <= SHOWN + 1:
+        return listed(names)
+    return f"{', '.join(names[:SHOWN])} and {len(names) - SHOWN:,} more"
+
+
+def _named(thing: str, names: Sequence[str]) -> str:
+    return f"{counted(len(names), thing).partition(' ')[2]} {listed(names)}"
+
+
+def _modules(tasks: Sequence[Task]) -> str:
+    return few([task.short_module for task in tasks])
+
+
+def _places(tasks: Sequence[Task]) -> str:
+    return few([task.place for task in tasks])

@@ -1,0 +1,264 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Follow a user's playbooks through their imports and roles, without running anything."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from .files import Files, files_below, is_file, is_folder
+from .variables import UNKNOWN, Variables
+
+MAX_TASKS = 20000
+MAX_DEPTH = 30
+SUFFIXES = (".yml", ".yaml", ".json", "")
+KEYWORDS = frozenset({
+    "action", "any_errors_fatal", "args", "async", "become", "become_exe", "become_flags", "become_method",
+    "become_user", "changed_when", "check_mode", "collections", "connection", "debugger", "delay",
+    "delegate_facts", "delegate_to", "diff", "environment", "failed_when", "ignore_errors",
+    "ignore_unreachable", "listen", "local_action", "loop", "loop_control", "module_defaults", "name",
+    "no_log", "notify", "poll", "port", "register", "remote_user", "retries", "run_once", "static", "sudo",
+    "sudo_user", "tags", "throttle", "timeout", "until", "vars", "when",
+})  # fmt: skip
+_BUILT_IN = re.compile(r"^ansible\.(builtin|legacy)\.")
+_PAIR = re.compile(r"""(?<!\S)(\w+)=("[^"]*"|'[^']*'|(?:\{\{.*?\}\}|\S)+)""")
+
+
+@dataclass(frozen=True)
+class Task:
+    """A task at its `place`, such as `site.yml:12`. `conditions` include those of its blocks and roles.
+
+    `module` is without `ansible.builtin`. Arguments in the form of one line are also under the key `line`.
+    """
+
+    module: str
+    arguments: Mapping[str, Any]
+    place: str = ""
+    conditions: Sequence[Any] = ()
+    loop: Any = None
+    remote_user: Any = None
+
+    @property
+    def short_module(self) -> str:
+        """The module's name without its collection."""
+        return self.module.rpartition(".")[2]
+
+
+@dataclass(eq=False)
+class Play:
+    """A play with all that it includes. `texts` has the templates and files that it may install, by name."""
+
+    hosts: Any
+    remote_user: Any = None
+    tasks: list[Task] = field(default_factory=list)
+    defaults: dict[str, Any] = field(default_factory=dict)
+    variables: dict[str, Any] = field(default_factory=dict)
+    texts: dict[str, str] = field(default_factory=dict)
+    roles: dict[str, bool] = field(default_factory=dict)
+    """Whether each role was found."""
+
+
+@dataclass(frozen=True)
+class _Scope:
+    """Where a list of tasks stands: the `folders` in which its files are searched, and what includes it."""
+
+    play: Play
+    folders: Sequence[Path]
+    conditions: Sequence[Any] = ()
+    including: Sequence[Path] = ()
+
+    def under(self, entry: Mapping[str, Any]) -> _Scope:
+        conditions = [*self.conditions, *_as_list(entry.get("when"))]
+        return _Scope(self.play, self.folders, conditions, self.including)
+
+
+class PlayReader:
+    """Reads playbooks into `plays`. What it cannot follow, it leaves out: Ansible judges the playbooks."""
+
+    def __init__(self, files: Files, roles_path: Sequence[Path], collections_path: Sequence[Path] = ()):
+        self.plays: list[Play] = []
+        self._files = files
+        self._roles_path = roles_path
+        self._collections_path = collections_path
+        self._task_count = 0
+        self._playbook_folder = files.folder
+
+    def read_playbook(self, path: Path, including: Sequence[Path] = ()) -> None:
+        """Add the plays of a playbook and of those that it imports."""
+        if path in including or len(including) > MAX_DEPTH:
+            return
+        for entry in _mappings(self._files.data(path)):
+            keys = {_BUILT_IN.sub("", str(key)): value for key, value in entry.items()}
+            if imported := keys.get("import_playbook") or keys.get("include"):
+                name = Variables({"playbook_dir": "."}).render(str(imported)).strip().partition(" ")[0]
+                if found := _find(name, [path.parent]):
+                    self.read_playbook(found, [*including, path])
+            elif "hosts" in entry:
+                self._playbook_folder = path.parent
+                self._read_play(entry, path)
+
+    def _read_play(self, entry: Mapping[str, Any], path: Path) -> None:
+        play = Play(entry["hosts"], entry.get("remote_user") or entry.get("user"))
+        self.plays.append(play)
+        scope = _Scope(play, [path.parent])
+        for variables in _mappings(_as_list(entry.get("vars"))):
+            play.variables |= _named(variables)
+        for name in _as_list(entry.get("vars_files")):
+            play.variables |= self._variables_in(self._included(name, scope, "vars"))
+        self._read_tasks(entry.get("pre_tasks"), path, scope)
+        for role in _as_list(entry.get("roles")):
+            self._read_listed_role(role, scope)
+        for key in ("tasks", "post_tasks", "handlers"):
+            self._read_tasks(entry.get(key), path, scope)
+
+    def _read_listed_role(self, entry: Any, scope: _Scope) -> None:
+        if not isinstance(entry, dict):
+            entry = {"role": entry}
+        parameters = {key: value for key, value in entry.items() if key not in KEYWORDS and key != "role"}
+        self._read_role(entry.get("role") or entry.get("name"), scope.under(entry))
+        scope.play.variables |= _named(entry.get("vars")) | _named(parameters)
+
+    def _read_role(self, given: Any, scope: _Scope, tasks_from: Any = "main") -> None:
+        play = scope.play
+        name = _known(play).render(str(given))
+        if given is None or UNKNOWN in name:
+            return
+        folder = self._find_role(name, scope)
+        is_new = name not in play.roles
+        play.roles[name] = folder is not None
+        if folder is None:
+            return
+        inner = _Scope(play, [folder, self._playbook_folder], scope.conditions, scope.including)
+        if is_new:
+            play.defaults |= self._role_variables(folder / "defaults")
+            play.variables |= self._role_variables(folder / "vars")
+            play.texts |= self._files.texts_below(folder / "templates")
+            play.texts |= self._files.texts_below(folder / "files")
+            meta = _named(self._data_of(_find("main", [folder / "meta"])))
+            for dependency in _as_list(meta.get("dependencies")):
+                self._read_listed_role(dependency, inner)
+        self._read_task_file(_find(str(tasks_from), [folder / "tasks"]), inner)
+        if is_new:
+            self._read_task_file(_find("main", [folder / "handlers"]), inner)
+
+    def _find_role(self, name: str, scope: _Scope) -> Path | None:
+        beside = self._playbook_folder
+        folders = [beside / "roles", *self._roles_path, scope.folders[0].parent, beside]
+        places = [folder / name for folder in folders]
+        if re.fullmatch(r"\w+\.\w+\.\w+", name):
+            namespace, collection, role = name.split(".")
+            places += [folder / namespace / collection / "roles" / role for folder in self._collections_path]
+        return next((place.resolve() for place in places if is_folder(place)), None)
+
+    def _role_variables(self, folder: Path) -> dict[str, Any]:
+        variables = self._variables_in(_find("main", [folder]))
+        for path in files_below(folder / "main"):
+            variables |= self._variables_in(path)
+        return variables
+
+    def _variables_in(self, path: Path | None) -> dict[str, Any]:
+        return _named(self._data_of(path))
+
+    def _data_of(self, path: Path | None) -> Any:
+        return self._files.data(path) if path else None
+
+    def _read_task_file(self, path: Path | None, scope: _Scope) -> None:
+        if path and path not in scope.including and len(scope.including) <= MAX_DEPTH:
+            inner = _Scope(scope.play, scope.folders, scope.conditions, [*scope.including, path])
+            self._read_tasks(self._files.data(path), path, inner)
+
+    def _read_tasks(self, entries: Any, path: Path, scope: _Scope) -> None:
+        for entry in _mappings(entries):
+            self._task_count += 1
+            if self._task_count > MAX_TASKS:
+                self._files.is_cut_short = True
+                return
+            inner = scope.under(entry)
+            if "block" in entry:
+                for key in ("block", "always"):
+                    self._read_tasks(entry.get(key), path, inner)
+            elif task := parse_task(entry, self._files.name(path), inner.conditions):
+                scope.play.tasks.append(task)
+                self._follow(task, path, inner)
+
+    def _follow(self, task: Task, path: Path, scope: _Scope) -> None:
+        """Read the files that a task names."""
+        arguments = task.arguments
+        file = arguments.get("file") or _PAIR.sub("", str(arguments.get("line", ""))).strip()
+        if task.module in ("include", "include_tasks", "import_tasks"):
+            self._read_task_file(self._included(file, scope, "tasks", path.parent, task.loop), scope)
+        elif task.module in ("include_role", "import_role"):
+            self._read_role(arguments.get("name"), scope, arguments.get("tasks_from", "main"))
+        elif task.module == "include_vars":
+            found = self._included(file, scope, "vars", path.parent, task.loop)
+            if not any(map(Variables({}).rules_out, scope.conditions)):
+                scope.play.variables |= self._variables_in(found)
+        elif task.module in ("template", "copy"):
+            subfolder = "templates" if task.module == "template" else "files"
+            if found := self._included(arguments.get("src", ""), scope, subfolder, path.parent):
+                scope.play.texts[self._files.name(found)] = self._files.text(found)
+
+    def _included(
+        self, given: Any, scope: _Scope, subfolder: str, beside: Path | None = None, loop: Any = None
+    ) -> Path | None:
+        """Return the first file that exists of those that are `given`, or in the `loop`."""
+        known = _known(scope.play, playbook_dir=str(self._playbook_folder), role_path=str(scope.folders[0]))
+        names = _as_list(loop) if "item" in str(given) and loop else _as_list(given)
+        folders = [place for folder in scope.folders for place in (folder / subfolder, folder)]
+        found = (_find(known.render(str(name)), [beside, *folders] if beside else folders) for name in names)
+        return next(filter(None, found), None)
+
+
+def parse_task(entry: Mapping[Any, Any], file: str, conditions: Sequence[Any] = ()) -> Task | None:
+    """Return the task that a mapping describes; None if it names no module. Pure."""
+    keys = _named(entry)
+    loops = [key for key in keys if key == "loop" or key.startswith("with_")]
+    if action := keys.get("action") or keys.get("local_action"):
+        if isinstance(action, dict):
+            module, given = str(action.get("module", "")), action
+        else:
+            module, _, given = str(action).strip().partition(" ")
+    else:
+        module = next((key for key in keys if key not in KEYWORDS and key not in loops), "")
+        given = keys.get(module)
+    if not module:
+        return None
+    if isinstance(given, str):
+        given = {**{key: value.strip("\"'") for key, value in _PAIR.findall(given)}, "line": given}
+    return Task(
+        _BUILT_IN.sub("", module),
+        _named(keys.get("args")) | _named(given),
+        f"{file}:{getattr(entry, 'line', 0)}",
+        conditions,
+        keys[loops[0]] if loops else None,
+        keys.get("remote_user"),
+    )
+
+
+def _known(play: Play, **special: str) -> Variables:
+    return Variables(play.defaults | play.variables, special)
+
+
+def _find(name: str, folders: Iterable[Path]) -> Path | None:
+    paths = (folder / f"{name}{suffix}" for folder in folders for suffix in ("", *SUFFIXES))
+    return next((path.resolve() for path in paths if is_file(path)), None) if name else None
+
+
+def _as_list(value: Any) -> list[Any]:
+    if value is None:
+        return []
+    return value if isinstance(value, list) else [value]
+
+
+def _mappings(value: Any) -> list[dict[Any, Any]]:
+    return [entry for entry in value if isinstance(entry, dict)] if isinstance(value, list) else []
+
+
+def _named(value: Any) -> dict[str, Any]:
+    """Return the entries of a mapping whose keys are names; nothing for any other value."""
+    entries = value.items() if isinstance(value, dict) else ()
+    return {key: inner for key, inner in entries if isinstance(key, str)}

@@ -1,0 +1,123 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Propose a twin from what was read of a repository, and say what will not work in it. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.words import counted, size
+from ...inputs.validation import InputError
+from . import obstacles
+from .addresses import aliases_of, login_target
+from .downloads import download_hosts
+from .hosts import Host, cut_down, one_of_each_kind
+from .layout import Layout, Surroundings, lay_out
+from .load import guess_load
+from .obstacles import Installation, few
+from .plays import Play
+from .users import login_users
+from .variables import UNKNOWN
+
+MAX_NODES = 250
+USUAL_NODE_BYTES = 2**29
+"""What a node of a small site uses while it is deployed."""
+OBSERVER_BYTES = 2**30
+
+
+@dataclass(frozen=True)
+class Survey:
+    """All that was read of a repository and of this machine."""
+
+    hosts: Sequence[Host]
+    plays: Sequence[Play]
+    installation: Installation
+    around: Surroundings
+    memory_bytes: int
+    default_user: str = ""
+    default_python: str = ""
+
+
+@dataclass(frozen=True)
+class Proposal:
+    """A twin. `victim` is the host that the first scenario hits, and `downloads` has a task for each host."""
+
+    hosts: Sequence[Host]
+    layout: Layout
+    aliases: Mapping[str, Sequence[str]]
+    users: Sequence[str]
+    downloads: Mapping[str, str]
+    load: str | None
+    victim: str
+    needs_kernel: bool
+    warnings: Sequence[str]
+
+
+def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
+    """Return the twin of a site; raises InputError if the site has no hosts, or too many."""
+    hosts = cut_down(survey.hosts, hosts_per_group) if hosts_per_group else list(survey.hosts)
+    _check_count(len(hosts), hosts_per_group)
+    chosen = set(hosts)
+    layout = lay_out(hosts, [host for host in survey.hosts if host not in chosen], survey.around)
+    kinds = list(dict.fromkeys(one_of_each_kind(hosts).values()))
+    users = login_users(hosts, survey.default_user)
+    own_names = {name.lower() for host in survey.hosts for name in (host.name, login_target(host))}
+    own_names.update(str(address) for host in layout.interfaces.values() for address in host.values())
+    downloads = download_hosts(kinds, {*own_names, *map(str, layout.floating)})
+    load, victim = guess_load(kinds, layout) or (None, next((one for one in hosts if one.tasks), hosts[0]))
+    kernel = list(obstacles.kernel_tasks(kinds))
+    warnings = [
+        *obstacles.missing_parts(survey.plays, survey.installation),
+        *obstacles.foreign_tasks(kinds, survey.plays, survey.installation),
+        *obstacles.foreign_hosts(hosts),
+        *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python),
+        *kernel,
+        *_gaps(hosts, layout, users, downloads),
+        *_memory_warning(len(hosts), survey.memory_bytes),
+    ]
+    if survey.plays and not any(host.plays for host in hosts):
+        warnings.append("No play matches a host of this inventory, so the playbooks will deploy nothing.")
+    known_users = [user for user in users if user != UNKNOWN]
+    return Proposal(
+        hosts, layout, aliases_of(hosts), known_users, downloads, load, victim.name, bool(kernel), warnings
+    )
+
+
+def _check_count(count: int, hosts_per_group: int | None) -> None:
+    if not count:
+        raise InputError(
+            ["--inventory: given one without hosts; allowed: one with a host other than localhost"]
+        )
+    if count > MAX_NODES:
+        advice = "a smaller --hosts-per-group or inventory" if hosts_per_group else "--hosts-per-group 2"
+        raise InputError([f"--inventory: given {count:,} hosts; allowed: at most {MAX_NODES}; try {advice}"])
+
+
+def _memory_warning(count: int, memory_bytes: int) -> Iterator[str]:
+    needed = count * USUAL_NODE_BYTES + OBSERVER_BYTES
+    if needed > memory_bytes:
+        yield (
+            f"{counted(count, 'host')} need about {size(needed)} of memory, and this machine has "
+            f"{size(memory_bytes)}. Remove nodes, or start again with --hosts-per-group 2."
+        )
+
+
+def _gaps(
+    hosts: Sequence[Host], layout: Layout, users: Sequence[str], downloads: Mapping[str, str]
+) -> Iterator[str]:
+    """Yield a sentence on each thing that the user must add to `cluster.yml`."""
+    if hidden := [host.name for host in hosts if UNKNOWN in login_target(host)]:
+        yield (
+            f"The ansible_host of {few(hidden)} comes from a vault, a lookup or a template that only Ansible "
+            "can resolve. Write the real address or name under interfaces or aliases."
+        )
+    if UNKNOWN in users:
+        yield "A login user comes from a vault, a lookup or a template. Add its name to twin.users."
+    if layout.missing:
+        yield (
+            f"The playbooks mention {few([str(address) for address in layout.missing])}, which no node has. "
+            "Add a floating address to twin.floating_addresses; any other will not answer."
+        )
+    if downloads:
+        yield f"Tasks download from {few(list(downloads))}. That fails until twin.downloads allows it."

@@ -1,0 +1,154 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The options of `testbed new` for a twin, as people type them and in the form of `cluster.yml`."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import shutil
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ....module_utils.values import not_allowed, quoted
+from ...cluster.twin import argument_problems
+from ...inputs.validation import InputError
+from ..users_ansible import PROGRAM, UsersAnsible
+from .files import Files, is_file, is_folder
+
+USUAL_PLAYBOOKS = ("site.yml", "site.yaml")
+
+
+@dataclass(frozen=True)
+class TwinRequest:
+    """What the user has typed. Paths start at the `project`, or else at the current folder."""
+
+    inventories: Sequence[str] = ()
+    playbooks: Sequence[str] = ()
+    project: str | None = None
+    arguments: Sequence[str] = ()
+    load: str | None = None
+    ansible_playbook: str | None = None
+    hosts_per_group: int | None = None
+
+
+def project_folder(request: TwinRequest, here: Path) -> Path:
+    """Check the simple options, and return the folder in which the user runs Ansible; raises InputError."""
+    folder = _expanded(request.project or ".", here)
+    problems = [
+        f"arguments after --: {problem.replace('under twin.inventories', 'with --inventory')}"
+        for problem in argument_problems(list(request.arguments))
+    ]
+    if not is_folder(folder):
+        problems.append(
+            f"--project: given {quoted(request.project)}; allowed: the folder in which you run Ansible"
+        )
+    if request.load is not None and not request.load.strip():
+        problems.append(f"--load: given {quoted(request.load)}; allowed: a shell command")
+    if problems:
+        raise InputError(problems)
+    return folder
+
+
+def program_path(given: str | None, folder: Path, here: Path) -> str | None:
+    """Return the user's ansible-playbook, which may be given by its folder or name; raises InputError."""
+    if given is None:
+        return None
+    places = [_expanded(given, start) for start in (here, folder)]
+    paths = [path for place in places for path in (place, place / PROGRAM, place / "bin" / PROGRAM)]
+    if "/" not in given and (on_path := shutil.which(given)):
+        paths.insert(0, Path(on_path).absolute())
+    for path in paths:
+        is_program = is_file(path) and os.access(path, os.X_OK) and "playbook" in path.name
+        if is_program:
+            return os.path.relpath(path, folder) if path.is_relative_to(here) else str(path)
+    raise InputError([f"--ansible-playbook: given {quoted(given)}; allowed: the path of {PROGRAM}"])
+
+
+def inventory_paths(given: Sequence[str], ansible: UsersAnsible, here: Path) -> list[str]:
+    """Return the inventories from the project's folder, by default ansible.cfg's; raises InputError."""
+    folder = ansible.folder
+    sources = []
+    for name in given or ansible.settings.get("DEFAULT_HOST_LIST", ()):
+        found = _locate(name, folder, here) or _locate(f"inventories/{name}", folder, here)
+        is_list_of_hosts = "," in name and "/" not in name
+        if not name or not (found or is_list_of_hosts):
+            key = "--inventory" if given else "inventory in ansible.cfg"
+            raise InputError([f"{key}: given {quoted(name)}; allowed: a file or folder, from {folder}"])
+        sources.append(found or name)
+    if not sources:
+        raise InputError(["--inventory: missing, and ansible.cfg names none; allowed: a file or folder"])
+    return list(dict.fromkeys(sources))
+
+
+def playbook_paths(given: Sequence[str], files: Files, here: Path) -> list[str]:
+    """Return the playbooks from the project's folder, by default site.yml; raises InputError."""
+    folder = files.folder
+    names = given or [name for name in USUAL_PLAYBOOKS if is_file(folder / name)][:1]
+    if not names:
+        choice = ", ".join(_playbooks_in(files)) or "the path of a playbook"
+        raise InputError([f"--playbook: missing, and {folder} has no site.yml; allowed: {choice}"])
+    paths = []
+    for name in names:
+        found = _locate(name, folder, here)
+        is_in_collection = re.fullmatch(r"\w+\.\w+\.(?!ya?ml$)\w+", name)
+        if not (is_file(folder / found) if found else is_in_collection):
+            others = list(_playbooks_in(files))
+            reason = not_allowed(name, others) if others else f"given {quoted(name)}; allowed: a file"
+            hint = "; repeat the option for several" if "," in name else ""
+            raise InputError([f"--playbook: {reason}, from {folder}{hint}"])
+        paths.append(found or name)
+    return paths
+
+
+def _playbooks_in(files: Files) -> Iterator[str]:
+    for path in sorted([*files.folder.glob("*.y*ml"), *files.folder.glob("playbooks/*.y*ml")]):
+        if re.search(r"^[- ] +(hosts|[\w.]*import_playbook):", files.text(path), re.MULTILINE):
+            yield files.name(path)
+
+
+def _expanded(name: str, start: Path) -> Path:
+    return Path(os.path.normpath(start / os.path.expanduser(name)))  # noqa: PTH111  # never raises
+
+
+def _locate(name: str, folder: Path, here: Path) -> str | None:
+    for path in (_expanded(name, folder), _expanded(name, here)):
+        if is_file(path) or is_folder(path):
+            is_near = path.is_relative_to(here) or not Path(name).expanduser().is_absolute()
+            return os.path.relpath(path, folder) if is_near else str(path)
+    return None
+
+
+def option_values(arguments: Sequence[str], short: str, long: str) -> Iterator[str]:
+    """Yield the values of an option of ansible-playbook, in each form that it can have. Pure."""
+    remaining = iter(arguments)
+    for argument in remaining:
+        if argument in (short, long):
+            yield next(remaining, "")
+        elif argument.startswith(f"{long}="):
+            yield argument.partition("=")[2]
+        elif argument.startswith(short):
+            yield argument.removeprefix(short).removeprefix("=")
+
+
+def extra_variables(arguments: Sequence[str], files: Files) -> dict[str, Any]:
+    """Return the variables of `-e`, as far as they can be read; Ansible reports the others."""
+    variables: dict[str, Any] = {}
+    for given in option_values(arguments, "-e", "--extra-vars"):
+        try:
+            if given.startswith("@"):
+                data = files.data(_expanded(given[1:], files.folder))
+            elif given.startswith("{"):
+                data = yaml.safe_load(given)
+            else:
+                data = dict(word.split("=", 1) for word in shlex.split(given) if "=" in word)
+        except (ValueError, yaml.YAMLError):
+            continue
+        if isinstance(data, dict):
+            variables |= {str(name): value for name, value in data.items()}
+    return variables

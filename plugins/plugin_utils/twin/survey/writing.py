@@ -1,0 +1,133 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The texts of a proposed twin's files. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+import yaml
+
+from ....module_utils.words import printable
+from .hosts import Host
+from .proposal import Proposal
+
+CLUSTER = """---
+# A twin of your site, as `testbed new` has read it from the repository. Correct what is wrong: docs/cluster.md.
+plugin: foundation.testbed.cluster
+testbed_id: {testbed_id}
+{provider}subnet: {subnet} # the testbed's own way to the nodes; each cluster on this machine needs its own
+applications: [{name}]
+partition_tolerance: 1 # how many nodes faults may take down at once
+resource_limits: {{memory: 1G}} # of each node; a JVM often needs more
+twin:
+{twin}
+nodes: # the first interface has the default route
+{nodes}
+"""
+PROVIDER = "# provider: vm # tasks load kernel modules or add swap, which a container cannot\n"
+DOWNLOADS = (
+    "# Tasks download from these hosts, which are blocked until you remove the # before them.",
+    "# A playbook can also write to them: with real secrets, it can change real things there.",
+    "# downloads:",
+)
+SYSTEM = """---
+# What your site runs, and what must be true of it. All keys: docs/applications.md.
+title: {name}
+units: {{}} # the first `testbed up` fills in what the playbooks have started
+{load}
+# FILL IN: each check lists what it finds
+# eventually:
+#   no job is left over: {{http: "http://{address}/jobs/open"}}
+"""
+SCENARIO = """---
+# All keys: docs/scenarios.md.
+name: {name}, killed once
+system: {name}
+duration: 20s
+conditions: # FILL IN: your faults; docs/faults.md lists them
+  - {{type: process, action: kill, nodes: [{victim}], at: 4s, for: 5s}}
+{criteria}"""
+CRITERIA = """# FILL IN: your promises; docs/criteria.md lists them
+success_criteria:
+  recovery_time: 10s
+"""
+_PLAIN = re.compile(r"[\w/.@=-][\w/.@=+-]*", re.ASCII)
+
+
+def cluster_text(name: str, testbed_id: str, how_to_run: Mapping[str, Any], proposal: Proposal) -> str:
+    """Return `cluster.yml`; `how_to_run` has the keys of `twin` that come from the command line."""
+    return CLUSTER.format(
+        name=scalar(name),
+        testbed_id=testbed_id,
+        provider=PROVIDER if proposal.needs_kernel else "",
+        subnet=proposal.layout.lab_subnet,
+        twin="\n".join(f"  {line}" for line in _twin_lines(how_to_run, proposal)),
+        nodes="\n".join(_node_line(host, proposal) for host in proposal.hosts),
+    )
+
+
+def system_text(name: str, load: str | None, proposal: Proposal) -> str:
+    """Return `system.yml`, with the `load` that the user has given, or else a guess."""
+    layout = proposal.layout
+    address = next(iter(layout.floating or layout.interfaces[proposal.victim].values()))
+    if load:
+        line = yaml.safe_dump({"load": load}, width=10**6, allow_unicode=True).rstrip("\n")
+    elif proposal.load:
+        line = f"load: {proposal.load} # FILL IN: a guess; any command that uses the site will do"
+    else:
+        line = f"# FILL IN: a command that uses the site, and fails if that does\n# load: curl -fsS -m 2 http://{address}/"
+    return SYSTEM.format(name=scalar(name), load=line, address=address)
+
+
+def scenario_text(name: str, proposal: Proposal) -> str:
+    """Return a scenario that kills the services of one host."""
+    text = SCENARIO.format(name=name, victim=scalar(proposal.victim), criteria=CRITERIA)
+    return text.replace(f"system: {name}\n", f"system: {scalar(name)}\n")
+
+
+def scalar(value: object) -> str:
+    """Return a text as YAML that stays the same text, also inside brackets."""
+    text = str(value)
+    is_plain = _PLAIN.fullmatch(text) and text[0] not in "@=" and text not in ("-", "---", "...")
+    if is_plain and yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False)).endswith(":str"):  # type: ignore[no-untyped-call]
+        return text
+    return yaml.safe_dump(text, default_style='"', width=10**6, allow_unicode=True).rstrip("\n")
+
+
+def _list(values: Iterable[object]) -> str:
+    return f"[{', '.join(map(scalar, values))}]"
+
+
+def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[str]:
+    layout = proposal.layout
+    for key, value in how_to_run.items():
+        if value:
+            yield f"{key}: {scalar(value) if isinstance(value, str) else _list(value)}"
+    yield f"users: {_list(proposal.users)} # who must exist before the playbooks run; they may use sudo"
+    yield "networks:"
+    for network, gateway in layout.networks.items():
+        yield f"  - {{subnet: {network}, gateway: {gateway}}}" if gateway else f"  - {{subnet: {network}}}"
+    yield f"floating_addresses: {_list(layout.floating)} # those that move between hosts"
+    if layout.reserved:
+        yield f"reserved_addresses: {_list(layout.reserved)} # not for the twin's router and observer"
+    if proposal.downloads:
+        yield from DOWNLOADS
+        yield from (
+            f"#   - {scalar(host)} # {printable(place)}" for host, place in proposal.downloads.items()
+        )
+
+
+def _node_line(host: Host, proposal: Proposal) -> str:
+    interfaces = proposal.layout.interfaces[host.name]
+    addresses = ", ".join(f"{scalar(name)}: {address}" for name, address in interfaces.items())
+    keys = [f"name: {scalar(host.name)}", f"interfaces: {{{addresses}}}"]
+    if host.groups:
+        keys.append(f"groups: {_list(host.groups)}")
+    if aliases := proposal.aliases[host.name]:
+        keys.append(f"aliases: {_list(aliases)}")
+    invented = [name for name, address in interfaces.items() if address in proposal.layout.invented]
+    comment = f" # made up: {', '.join(invented)}" if invented else ""
+    return f"  - {{{', '.join(keys)}}}{comment}"

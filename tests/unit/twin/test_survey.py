@@ -1,0 +1,422 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `testbed new` proposes from a repository; no Ansible runs here."""
+
+from __future__ import annotations
+
+import tempfile
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory import SiteInventory
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey import (
+    addresses,
+    asking,
+    files,
+    writing,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.hosts import (
+    cut_down,
+    describe_hosts,
+    is_in_play,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.layout import Surroundings
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.networks import networks_around
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.obstacles import Installation
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.plays import Play, PlayReader
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.proposal import Survey, propose
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.variables import (
+    UNKNOWN,
+    Variables,
+)
+from hypothesis import given
+from hypothesis import strategies as st
+
+TWO = {"a": {"ansible_host": "10.1.0.5"}, "b": {"ansible_host": "10.1.0.6"}}
+REDIRECTS = asking.module_redirects()
+
+
+def inventory_of(hosts, groups=None):
+    groups = groups or {"web": list(hosts)}
+    listing = {"all": {"children": list(groups)}, **{name: {"hosts": own} for name, own in groups.items()}}
+    return SiteInventory(listing, hosts)
+
+
+def proposed(hosts=TWO, tasks="[]", texts=(), groups=None, shared=(), per_group=None, **given):
+    """Return the proposal for the files in `texts`, whose site.yml by default runs `tasks` on all hosts."""
+    with tempfile.TemporaryDirectory() as folder:
+        for name, text in {"site.yml": f"- hosts: all\n  tasks: {tasks}\n", **dict(texts)}.items():
+            Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
+            Path(folder, name).write_text(text)
+        repository = files.Files(Path(folder).resolve())
+        reader = PlayReader(repository, [])
+        reader.read_playbook(repository.folder / "site.yml")
+        all_texts = repository.texts_below(repository.folder).values()
+    inventory = inventory_of({name: dict(shared) | own for name, own in hosts.items()}, groups)
+    described = describe_hosts(inventory, reader.plays, secret_names=given.pop("secrets", ()))
+    hints = addresses.hints_in_vagrantfile(dict(texts).get("Vagrantfile", ""), hosts)
+    mentioned = {found for text in all_texts for found in addresses.addresses_in(text)}
+    installation = Installation(given.pop("version", "2.19.1"), {"ansible.posix"}, REDIRECTS)
+    around = Surroundings(hints, mentioned, given.pop("routes", ()))
+    survey = Survey(list(described.values()), reader.plays, installation, around, 2**36, **given)
+    return propose(survey, per_group)
+
+
+def cluster_text(proposal):
+    return writing.cluster_text("site", "site1", {"inventories": ["hosts"], "playbooks": ["a.yml"]}, proposal)
+
+
+def cluster_of(*arguments, **options):
+    return yaml.safe_load(cluster_text(proposed(*arguments, **options)))
+
+
+def interfaces_of(*arguments, **options):
+    return {node["name"]: node["interfaces"] for node in cluster_of(*arguments, **options)["nodes"]}
+
+
+def role(**texts):
+    names = {"defaults": "defaults/main.yml", "template": "templates/a.j2", "tasks": "tasks/main.yml"}
+    return {
+        "site.yml": "- {hosts: all, roles: [r]}",
+        **{f"roles/r/{names[key]}": texts[key] for key in texts},
+    }
+
+
+@pytest.mark.parametrize(
+    ("name", "variables", "expected"),
+    [
+        ("a", {"ansible_host": "10.1.0.5"}, "10.1.0.5"),
+        ("a", {"ansible_ssh_host": "10.1.0.5"}, "10.1.0.5"),
+        ("10.1.0.5", {}, "10.1.0.5"),
+        ("a", {"ansible_host": "{{ private_ip }}", "private_ip": "10.1.0.5"}, "10.1.0.5"),
+        ("a", {"ansible_host": "{{ net }}.{{ 2 + id }}", "net": "10.1.0", "id": 3}, "10.1.0.5"),
+        ("a", {"ansible_host": "{{ ips[inventory_hostname] }}", "ips": {"a": "10.1.0.5"}}, "10.1.0.5"),
+        ("a", {"ansible_host": {"__ansible_unsafe": "10.1.0.5"}}, "10.1.0.5"),
+        ("a", {"ansible_host": "127.0.0.1", "ansible_port": 2222, "ip": "10.1.0.5"}, "10.1.0.5"),
+        ("a", {"ansible_host": "127.0.0.1", "ansible_port": 2222}, "10.1.0.11"),
+        ("a", {"ansible_host": "{{ ansible_host }}"}, "10.1.0.11"),
+        ("a", {"db_host": "10.1.0.11"}, "10.1.0.12"),
+        ("a", {}, "10.1.0.11"),
+    ],
+)
+def test_a_host_keeps_its_address_or_gets_a_free_one_beside_the_others(name, variables, expected):
+    assert interfaces_of({name: variables, "b": TWO["b"]})[name] == {"eth0": expected}
+
+
+def test_hosts_behind_one_forwarded_address_get_their_own():
+    found = interfaces_of({name: {"ansible_host": "10.1.0.5"} for name in "ab"})
+    assert len({found["a"]["eth0"], found["b"]["eth0"], "10.1.0.5"}) == 3
+
+
+def test_a_dns_name_for_the_login_becomes_an_alias_unless_hosts_share_it():
+    targets = {"a": "a.example.com", "b": "gate.example.com", "c": "gate.example.com", "d": "localhost"}
+    nodes = cluster_of({name: {"ansible_host": target} for name, target in targets.items()})["nodes"]
+    assert [node.get("aliases") for node in nodes] == [["a.example.com"], None, None, None]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'config.vm.define "a" do |m|\n m.vm.network :private_network, ip: "10.1.0.5"\nend\n'
+        'config.vm.define :b do |m|\n # ip: "10.9.9.9"\n m.vm.network "private_network", ip: "10.1.0.6"\nend',
+        '[{ :name => "a", :ip => "10.1.0.5" },\n { :name => "b", :ip => "10.1.0.6" }]',
+    ],
+)
+def test_a_vagrantfile_gives_the_addresses_of_hosts_that_are_reached_through_localhost(text):
+    hosts = {name: {"ansible_host": "127.0.0.1"} for name in "ab"}
+    assert interfaces_of(hosts, texts={"Vagrantfile": text}) == interfaces_of(TWO)
+
+
+def test_a_second_subnet_gets_the_interface_of_the_same_name_and_a_peer_s_address_does_not_count():
+    hosts = {
+        "a": TWO["a"] | {"storage_ip": "10.2.0.5/26", "peer_ip": "10.2.0.6"},
+        "b": TWO["b"] | {"storage_ip": "10.2.0.6/26", "peer_ip": "10.2.0.5"},
+    }
+    cluster = cluster_of(hosts, shared={"storage_interface": "ens3", "public_interface": "ens4"})
+    assert list(cluster["nodes"][0]["interfaces"].items()) == [("ens4", "10.1.0.5"), ("ens3", "10.2.0.5")]
+    assert cluster["twin"]["networks"] == [{"subnet": "10.1.0.0/24"}, {"subnet": "10.2.0.0/26"}]
+
+
+@pytest.mark.parametrize(
+    ("texts", "shared", "expected"),
+    [
+        (role(template="vrrp_instance a {\n interface lan0\n}"), {}, "lan0"),
+        (role(template="vrrp_instance a {\n interface {{ x }}\n}"), {"x": "enp0s8"}, "enp0s8"),
+        (role(template="{{ ansible_eth1.ipv4.address }}"), {}, "eth1"),
+        (role(template="{{ ansible_facts['ens5'].ipv4.address }}"), {}, "ens5"),
+        (role(template="-A INPUT -i eno1 -j ACCEPT"), {}, "eno1"),
+        (role(tasks="- iptables: {in_interface: ens6}"), {}, "ens6"),
+        (role(defaults="r_interface: eth0"), {"r_interface": "eth2"}, "eth2"),
+        (role(template="# was eth3\nmethod1"), {"vpn_interface": "wg0", "web_interface": "0.0.0.0"}, "eth0"),
+        ({"roles/unused/templates/a.j2": "{{ ansible_eth1 }}"}, {}, "eth0"),
+    ],
+)
+def test_an_interface_gets_the_name_that_the_playbooks_use(texts, shared, expected):
+    assert interfaces_of(texts=texts, shared=shared)["a"] == {expected: "10.1.0.5"}
+
+
+def test_every_interface_whose_facts_are_read_exists():
+    found = interfaces_of(texts=role(template="{{ ansible_eth0 }} {{ ansible_eth1 }} {{ ansible_eth1 }}"))
+    assert found["a"]["eth1"] == "10.1.0.5" and "eth0" in found["a"]
+
+
+@pytest.mark.parametrize(
+    ("texts", "shared"),
+    [
+        ({}, {"api_vip": "10.1.0.100", "vip_netmask": "255.255.255.0"}),
+        ({}, {"instances": [{"name": "a", "virtual_ipaddresses": ["10.1.0.100/24 dev eth0"]}]}),
+        (role(defaults="r_vip: 10.7.0.1"), {"r_vip": "10.1.0.100"}),
+        (role(template="virtual_ipaddress {\n 10.1.0.100/24 brd 10.1.0.255\n}"), {}),
+        (role(template="virtual_ipaddress { {{ front }} }"), {"front": "10.1.0.100"}),
+        (role(tasks="- command: pcs resource create a IPaddr2 ip=10.1.0.100"), {}),
+        ({"inventories/production/group_vars/all.yml": "vip: 10.8.0.1"}, {"vip": "10.1.0.100"}),
+    ],
+)
+def test_a_floating_address_is_found(texts, shared):
+    assert cluster_of(texts=texts, shared=shared)["twin"]["floating_addresses"] == ["10.1.0.100"]
+
+
+def test_hosts_without_addresses_join_the_network_of_their_floating_address():
+    assert interfaces_of({"a": {}, "b": {}}, shared={"vip": "10.5.0.11"})["a"] == {"eth0": "10.5.0.12"}
+
+
+@pytest.mark.parametrize(
+    ("mentioned", "expected"),
+    [
+        ([], "10.1.0.0/24"),
+        (["10.0.0.0/8"], "10.1.0.0/24"),
+        (["10.1.0.0/16", "10.1.0.0/22"], "10.1.0.0/22"),
+        (["10.1.0.100/23", "10.1.0.0/28"], "10.1.0.0/23"),
+        (["10.1.0.0/29", "10.1.0.1", "10.1.0.2", "10.1.0.3", "10.1.0.4"], "10.1.0.0/28"),
+    ],
+)
+def test_a_network_has_the_prefix_of_the_repository_and_room_for_the_testbed(mentioned, expected):
+    around = networks_around([IPv4Address("10.1.0.5")], [IPv4Interface(one) for one in mentioned])
+    assert around == [IPv4Network(expected)]
+
+
+def test_the_router_has_the_address_that_a_variable_gives_it():
+    networks = cluster_of(shared={"default_gateway": "10.1.0.254"})["twin"]["networks"]
+    assert networks == [{"subnet": "10.1.0.0/24", "gateway": "10.1.0.254"}]
+
+
+def test_the_lab_keeps_apart_from_the_site_and_from_this_machine():
+    hosts = {"a": {"ansible_host": "10.81.0.5"}, "b": {}}
+    cluster = cluster_of(hosts, texts={"notes": "10.81.1.7"}, routes=[IPv4Network("10.81.2.0/24")])
+    assert cluster["subnet"] == "10.81.3.0/24"
+
+
+ADDRESSES = st.builds(
+    "{}.{}.{}".format,
+    st.sampled_from(["10.1", "10.81", "172.16", "192.168", "100.64"]),
+    st.integers(0, 12),
+    st.sampled_from([0, 1, 2, 3, 11, 12, 100, 253, 254, 255]),
+)
+NAMES = st.sampled_from(["a", "Web-1.Example.com", "1e3", "007", "no", "null", "1_000", "10.1.0.3", "b_c"])
+HOST = st.fixed_dictionaries(
+    {},
+    optional={
+        "ansible_host": ADDRESSES | st.sampled_from(["127.0.0.1", "gate.example.com", "{{ private_ip }}"]),
+        "private_ip": ADDRESSES,
+        "vip": ADDRESSES,
+        "gateway": ADDRESSES,
+        "private_interface": st.sampled_from(["eth0", "eth1", "ens3"]),
+        "keepalived_interface": st.sampled_from(["eth0", "eth1", "bond0"]),
+    },
+)
+
+
+@given(st.dictionaries(NAMES, HOST, min_size=2), st.lists(ADDRESSES))
+def test_every_proposal_is_a_valid_cluster_whose_own_addresses_are_not_the_repository_s(hosts, notes):
+    proposal = proposed(hosts, texts={"notes": " ".join(notes)})
+    cluster = parse_cluster(yaml.safe_load(cluster_text(proposal)), "cluster.yml", {"site"})
+    assert [node.name for node in cluster.nodes] == list(hosts)
+    named_routers = {network.gateway for network in cluster.twin.networks}
+    own = {str(gateway.ip) for gateway in cluster.site.gateways} - named_routers
+    own |= {cluster.site.nameserver, *map(str, proposal.layout.invented)}
+    assert not own & {*notes, *(value for variables in hosts.values() for value in variables.values())}
+
+
+@given(st.lists(st.text(st.sampled_from("a1 -#:,[]{}'\"\\@=*!\n\t.é~?"), max_size=6), max_size=4))
+def test_arguments_stay_the_same_texts(arguments):
+    text = writing.cluster_text("site", "site1", {"arguments": arguments}, proposed())
+    assert yaml.safe_load(text)["twin"].get("arguments", []) == arguments
+
+
+@pytest.mark.parametrize(
+    ("playbook", "shared", "expected"),
+    [
+        ("- {hosts: all}", {}, ["default"]),
+        ("- {hosts: all, remote_user: root}", {}, []),
+        ("- {hosts: all, remote_user: keyword}", {"ansible_user": "{{ me }}", "me": "admin"}, ["admin"]),
+        ("- {hosts: all, tasks: [{ping: , remote_user: other}]}", {}, ["default", "other"]),
+        ("- {hosts: all, user: root, tasks: [{user: name=app}]}\n- {hosts: all, remote_user: app}", {}, []),
+        (
+            "- {hosts: all, vars: {ansible_user: root}, tasks: [{user: {name: app}}]}\n- {hosts: all}",
+            {"ansible_user": "app"},
+            [],
+        ),
+        ("- {hosts: all, remote_user: app, tasks: [{user: name=app}]}", {}, ["app"]),
+        (
+            "- {hosts: a, user: root, tasks: [{user: name=app}]}\n- {hosts: all, remote_user: app}",
+            {},
+            ["app"],
+        ),
+    ],
+)
+def test_a_login_user_exists_unless_the_playbook_creates_it_first(playbook, shared, expected):
+    assert proposed(texts={"site.yml": playbook}, shared=shared, default_user="default").users == expected
+
+
+@pytest.mark.parametrize(
+    ("tasks", "expected"),
+    [
+        ("[get_url: {url: 'https://me:pw@Get.example.com/{{ unknown }}'}]", ["get.example.com"]),
+        (
+            "[apt_repository: {repo: 'deb [arch=amd64] http://apt.example.com:81 a b'}]",
+            ["apt.example.com:81"],
+        ),
+        ("[{git: {repo: '{{ item }}'}, loop: ['https://git.example.com/a']}]", ["git.example.com"]),
+        ("[shell: 'curl https://sh.example.com | sh']", ["sh.example.com"]),
+        ("[pip: name=flask]", ["pypi.org", "files.pythonhosted.org"]),
+        ("[uri: {url: 'http://10.1.0.6/'}, uri: {url: 'http://localhost/'}, uri: {url: 'http://b/'}]", []),
+        ("[apt_repository: {repo: 'deb http://deb.debian.org/debian a b'}]", []),
+        ("[get_url: {url: 'https://a.{{ unknown }}/'}, debug: {msg: 'https://example.com'}]", []),
+        ("[{get_url: {url: 'https://example.com'}, when: ansible_os_family == 'RedHat'}]", []),
+    ],
+)
+def test_downloads_are_listed_but_not_allowed(tasks, expected):
+    proposal = proposed(tasks=tasks)
+    assert list(proposal.downloads) == expected
+    text = cluster_text(proposal)
+    assert "downloads" not in yaml.safe_load(text)["twin"]
+    allowed = text.replace("# downloads:", "downloads:").replace("#   - ", "  - ")
+    assert parse_cluster(yaml.safe_load(allowed), "cluster.yml", {"site"}).twin.downloads == expected
+
+
+@pytest.mark.parametrize(
+    ("options", "words"),
+    [
+        ({"tasks": "[ufw: {}]"}, "Run: ansible-galaxy collection install community.general"),
+        ({"tasks": "[acme.db.user: {}]"}, "Run: ansible-galaxy collection install acme.db"),
+        ({"tasks": "[include_role: {name: acme.nginx}]"}, "run: ansible-galaxy role install acme.nginx"),
+        ({"tasks": "[include: a.yml]"}, "ansible-core 2.19.1 has no `include` (site.yml:2)"),
+        ({"tasks": "[ansible.builtin.dnf: {}]"}, "cannot use dnf (site.yml:2)"),
+        ({"tasks": "[include_tasks: a.yml]", "texts": {"a.yml": "- action: yum name=a"}}, "yum (a.yml:1)"),
+        ({"tasks": "[win_service: {}]"}, "no Windows hosts for win_service"),
+        ({"texts": {"site.yml": "- {hosts: localhost, tasks: [route53: {}]}"}}, "route53 cannot reach"),
+        ({"tasks": "[apt_repository: {repo: 'ppa:a/b'}]"}, "Ubuntu's PPAs"),
+        ({"tasks": "[command: swapon -a]"}, "`provider: vm`"),
+        ({"shared": {"ansible_python_interpreter": "/usr/bin/python2"}}, "python2, which Debian 12 lacks"),
+        ({"shared": {"ansible_connection": "winrm"}}, "remove a and b from its nodes"),
+        ({"texts": role(template="server 10.1.0.77")}, "mention 10.1.0.77, which no node has"),
+        ({"texts": {"site.yml": "- {hosts: other}"}}, "No play matches"),
+        ({"hosts": {f"h{number}": {} for number in range(200)}}, "--hosts-per-group"),
+    ],
+)
+def test_what_will_not_work_is_said_beforehand(options, words):
+    assert words in "\n".join(proposed(**options).warnings)
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"tasks": "[sysctl: {}, apt: {}, command: swapoff -a]"},
+        {"tasks": "[include: a.yml]", "version": "2.15.13"},
+        {"tasks": "[{block: [yum: {}], when: \"ansible_facts['os_family'] == 'RedHat'\"}]"},
+        {"tasks": "[include_tasks: '{{ ansible_os_family }}.yml']", "texts": {"RedHat.yml": "- yum: {}"}},
+        {"tasks": "[include_tasks: a.yml]", "texts": {"a.yml": "- include_tasks: a.yml"}},
+        {"tasks": "[include_tasks: a.yml]", "texts": {"a.yml": "- [broken"}},
+        {"shared": {"ansible_python_interpreter": "/usr/bin/env python3"}},
+    ],
+)
+def test_what_will_work_or_is_never_run_gets_no_warning(options):
+    assert proposed(**options).warnings == []
+
+
+def test_no_value_of_a_vault_is_written_or_said():
+    shared = {
+        "ansible_user": "{{ login }}",
+        "login": "hidden",
+        "vip": "10.66.0.1",
+        "url": "https://hidden.org",
+    }
+    hosts = {"a": {"ansible_host": "{{ real }}", "real": "10.66.0.5"}, "b": TWO["b"]}
+    secrets = ["login", "vip", "url", "real"]
+    proposal = proposed(hosts, "[get_url: {url: '{{ url }}'}]", shared=shared, secrets=secrets)
+    said = "\n".join([cluster_text(proposal), *proposal.warnings])
+    assert "hidden" not in said and "10.66." not in said and UNKNOWN not in said
+    assert "The ansible_host of a comes from a vault" in said and "A login user comes from a vault" in said
+
+
+@pytest.mark.parametrize(
+    ("packages", "template", "expected"),
+    [
+        ("[haproxy, keepalived]", "bind *:8404\nbind :80", "curl -fsS -m 2 http://10.1.0.100/"),
+        ("[nginx]", "listen 443 ssl;", "curl -fsSk -m 2 https://10.1.0.5/"),
+        ("[apache2]", "", "curl -fsS -m 2 http://10.1.0.5/"),
+        ("[haproxy, keepalived]", "bind *:5432", None),
+        ("[redis]", "", None),
+    ],
+)
+def test_the_load_is_guessed_only_for_a_web_server(packages, template, expected):
+    proposal = proposed(
+        texts=role(tasks=f"- apt: {{name: {packages}}}", template=template), shared={"vip": "10.1.0.100"}
+    )
+    system = writing.system_text("site", None, proposal)
+    assert yaml.safe_load(system).get("load") == expected
+    assert "\nunits: {} # the first `testbed up` fills in what the playbooks have started\n" in system
+
+
+@pytest.mark.parametrize(
+    ("pattern", "expected"),
+    [("web", True), ("db:web", True), (["db", "w*"], True), ("all:!web", False), ("web:&db", False),
+     ("web[0]", True), ("~^a$", True), ("{{ target }}", True), ("{{ x | default('db') }}", False),
+     ("db", False)],
+)  # fmt: skip
+def test_a_play_has_the_hosts_of_its_pattern(pattern, expected):
+    assert is_in_play(Play(pattern), ["a", "all", "web"]) is expected
+
+
+@given(
+    st.dictionaries(st.sampled_from("pqrs"), st.lists(st.sampled_from("abcdefgh"), unique=True), min_size=1),
+    st.integers(1, 3),
+)
+def test_cutting_down_leaves_enough_of_each_group_and_no_more_than_all_groups_need(groups, count):
+    inventory = inventory_of({}, groups)
+    hosts = cut_down(list(describe_hosts(inventory, []).values()), count)
+    for group, members in groups.items():
+        assert sum(group in host.groups for host in hosts) >= min(count, len(members))
+    assert len(hosts) <= count * len(groups)
+    assert all(host.groups == inventory.groups_of(host.name) for host in hosts)
+
+
+def test_too_many_hosts_are_refused_with_the_option_that_helps():
+    hosts = {f"h{number}": {} for number in range(251)}
+    with pytest.raises(InputError, match="given 251 hosts; allowed: at most 250; try --hosts-per-group 2"):
+        proposed(hosts)
+    assert len(proposed(hosts, per_group=2).hosts) == 2
+
+
+@given(st.text("{}ab|().[]' 0"))
+def test_no_template_raises(text):
+    Variables({"a": "{{ b }}", "b": ["{{ a }}"], "c": "{{" + text + "}}"})["c"]
+
+
+def test_a_template_runs_no_lookup_and_reaches_no_python():
+    variables = Variables({"a": "{{ lookup('pipe', 'true') }}", "b": "{{ ''.__class__.__mro__ }}"})
+    assert dict(variables) == {"a": UNKNOWN, "b": UNKNOWN}
+
+
+def test_only_so_many_files_of_a_repository_are_read(tmp_path, monkeypatch):
+    monkeypatch.setattr(files, "MAX_FILES", 3)
+    (tmp_path / "0").write_text("x" * (files.MAX_FILE_BYTES + 1))
+    for name in "abcde":
+        (tmp_path / name).write_text(name)
+    repository = files.Files(tmp_path)
+    assert list(repository.texts_below(tmp_path)) == ["a", "b"]
+    assert repository.is_cut_short
