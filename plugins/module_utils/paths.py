@@ -9,6 +9,8 @@ from pathlib import Path
 from .values import parse_run_name
 
 ENROLMENT = Path("/etc/foundation-testbed/enrolment.json")
+# Only the nodes of a twin have this folder.
+TWIN = Path("/etc/foundation-testbed-twin")
 # A folder rather than a zip file, so that the compiled code is kept.
 AGENT = Path("/usr/local/lib/foundation-testbed/agent")
 CHECKSUM = AGENT / "checksum"

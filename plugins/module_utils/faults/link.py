@@ -23,7 +23,8 @@ from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
 from ..packets.impairment import Impairment
-from ..packets.probe import DISCARD, Probe, pings
+from ..packets.peers_back import PeersBack
+from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..values import (
     Parameter,
@@ -138,6 +139,7 @@ class Link(Fault):
         self.table = table_name(context.run, context.fault_id)
         self.handle = _netem.handle_of(self.table)
         self.peers: list[str] = list(self.program["affected"].values())
+        self.peers_back = PeersBack(self.peers)
         self.match = matches(self.program.get("protocol"), self.program.get("ports", []))
         self.end_s = context.end_wall_ns / 1e9
         self.queue: Optional[int] = None
@@ -270,6 +272,7 @@ class Link(Fault):
         asked = Impairment.of(self.program)
         span_s = (self.context.end_wall_ns - self.context.start_wall_ns) / 1e9
         self.measurement = Measurement(asked, self.program, span_s, self.context.observe_every_s)
+        self.peers_back.ping_before()
         self.measurement.baseline()
         ports = self.program.get("ports") or [DISCARD]
         self.probe = Probe(self.program.get("protocol") or "udp", ports[0])
@@ -342,6 +345,7 @@ class Link(Fault):
             "packets": {"out": counted.get("dropped", 0)},
             "counted": {"matched": rules["packets"], **counted},
             "measured": measured,
+            **self.peers_back.evidence(),
         }
 
     @staticmethod
@@ -381,7 +385,7 @@ class Link(Fault):
         if self.child is not None:
             with contextlib.suppress(subprocess.TimeoutExpired):
                 self.child.communicate(timeout=1)
-        return await pings(self.peers, RECOVERY_S)
+        return await self.peers_back.answer(RECOVERY_S)
 
 
 def several_devices(affected: Mapping[str, str]) -> list[str]:

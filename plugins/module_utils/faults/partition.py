@@ -19,8 +19,10 @@ from ..fault import NETWORK, POWER, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, OFTEN, SOMETIMES, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
-from ..packets.probe import DISCARD, Probe, pings
+from ..packets.peers_back import PeersBack
+from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
+from ..paths import TWIN
 from ..topology import part
 from ..values import Parameter, choice, many, names, not_allowed, whole
 from . import _cut_rules
@@ -132,6 +134,8 @@ class Partition(Fault):
         self.links = _cut_rules.links_to(part.read(), self.blocked)
         self.probe = Probe(protocol or "udp", (ports or [DISCARD])[0])
         self.probes = {"sent": 0, "blocked": 0, "passed": 0, "open_sent": 0, "open_passed": 0}
+        self.peers_back = PeersBack(self.blocked)
+        self.firewall_drops_probes = False
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
@@ -230,7 +234,17 @@ class Partition(Fault):
 
     def felt(self) -> bool:
         """Whether a probe to the first blocked peer is dropped right now."""
-        return not self.probe.passes(self.blocked[0])
+        return self._is_cut(self.blocked[0])
+
+    def _is_cut(self, address: str) -> bool:
+        """Send a probe. If the site's firewall would drop it too, only the counter shows which rule did."""
+        if not self.firewall_drops_probes:
+            return not self.probe.passes(address)
+        before = self._dropped_out()
+        return not self.probe.passes(address) and self._dropped_out() > before
+
+    def _dropped_out(self) -> int:
+        return int(_cut_rules.evidence_of(_nft.listing(_cut_rules.FAMILY, self.table), ())["packets"]["out"])
 
     def undo(self) -> dict[str, Any]:
         """Return the name of the table, which is all that `revert` needs."""
@@ -242,6 +256,9 @@ class Partition(Fault):
         window = (context.start_wall_ns, context.end_wall_ns) if context.scheduled else None
         left_s = context.end_wall_ns / 1e9 - time.time() + (TIMEOUT_MARGIN_S if window else 0.0)
         timeout_ms = max(int(left_s * 1000), 1)
+        self.peers_back.ping_before()
+        if TWIN.exists() and self.feels and not _nft.tables(_cut_rules.FAMILY):
+            self.firewall_drops_probes = not self.probe.passes(self.blocked[0])
         _cut_rules.load(self.table, self.blocked, window, timeout_ms, self.direction, self.match, self.links)
 
     def observe(self) -> None:
@@ -262,6 +279,7 @@ class Partition(Fault):
         wanted = _cut_rules.chains_of_rules(self.direction, self.match, self.links)
         evidence = _cut_rules.evidence_of(_nft.listing(_cut_rules.FAMILY, self.table), wanted)
         dropped = sum(evidence["packets"].values()) + self.probes["blocked"]
+        evidence |= self.peers_back.evidence()
         return {**evidence, "effective": dropped > 0 or not self.blocked, "probes": dict(self.probes)}
 
     @staticmethod
@@ -279,7 +297,7 @@ class Partition(Fault):
     async def recovered(self) -> bool:
         """Whether every peer that was blocked answers again within five seconds."""
         self.probe.close()
-        return await pings(self.blocked, RECOVERY_S)
+        return await self.peers_back.answer(RECOVERY_S)
 
 
 FAULT = Partition
