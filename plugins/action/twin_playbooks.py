@@ -14,6 +14,7 @@ from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.run.twin_action import TwinAction
 from ..plugin_utils.twin.failure import explain_failure
 from ..plugin_utils.twin.inputs import stored
+from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
 from ..plugin_utils.twin.users_ansible import find_ansible
 
@@ -60,4 +61,7 @@ class ActionModule(TwinAction):
             show(
                 f"playbooks {' '.join(self.lab.site.twin.playbooks)}, by {ansible.program} {ansible.version}"
             )
-            return deployment.run_playbooks(show, in_colour=is_shown and bool(ANSIBLE_COLOR))
+            result = deployment.run_playbooks(show, in_colour=is_shown and bool(ANSIBLE_COLOR))
+            for line in settings_without_effect(self.paths, deployment.lab_addresses):
+                show(line)
+            return result

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional
 
 from ..linux.files import Lines, read_json
+from ..linux.kernel_settings import Kernel
 from ..linux.tools import add_system_tools
 from ..load import client_variables, locust
 from ..monitor import prometheus as metrics
@@ -69,6 +70,7 @@ def preflight(
     answer: Answer = {
         "outdated": deployed.outdated(here, wanted),
         "other_settings": deployed.settings_differ(here, wanted),
+        "without_effect": Kernel().without_effect(),
     }
     if answer["outdated"]:
         return answer | checks.preflight([], [], 0.0)

@@ -17,7 +17,7 @@ from typing import Any, Optional
 
 from ..node_names import is_address, kernel_host_name, node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES
-from . import bridge, disk, nspawn_remains
+from . import bridge, disk, nspawn_remains, site_server
 from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
 from .command import LabError, run, wait_until
 from .disk_limit import DiskLimit, can_limit
@@ -128,7 +128,10 @@ class Node:
         for folder in (self.paths.upper, self.paths.work, self.paths.root):
             folder.mkdir(parents=True, exist_ok=True)
         self.mount(spec.images)
-        for name, (text, mode) in identity_files(spec, authorized_key, hosts).items():
+        files = identity_files(spec, authorized_key, hosts)
+        if spec.site and not spec.site.is_observer:
+            files |= site_server.stand_in_files(site_server.machine_network_keys())
+        for name, (text, mode) in files.items():
             _write(self.paths.root / name, text, mode)
         host_key = self.lab.host_key(self.name)
         ensure_key(host_key, self.machine)
@@ -167,7 +170,9 @@ class Node:
         links = self.site_links()
         if links is None:
             return self._nspawn(f"--network-bridge={bridge.bridge_name(self.lab.testbed_id)}")
-        nspawn = self._nspawn("--private-network", "--network-namespace-path=/proc/self/ns/net")
+        nspawn = self._nspawn(
+            "--private-network", "--network-namespace-path=/proc/self/ns/net", *site_server.NSPAWN_OPTIONS
+        )
         script = self.paths.home / "boot.sh"
         _write(script, links.boot_script(nspawn), 0o600)
         return ["sh", "-e", str(script)]

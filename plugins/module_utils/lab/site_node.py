@@ -16,6 +16,7 @@ from typing import Any
 
 from ..node_names import kernel_host_name
 from ..paths import EXPORTER_PORT
+from .site_server import first_boot_commands
 
 OUTSIDE_ADDRESS = "192.88.99.1"
 """What every name outside the site resolves to. The address is withdrawn (RFC 7526), so no site has it."""
@@ -223,6 +224,7 @@ def _first_boot_files(site: SiteNode) -> dict[str, str]:
             f"install -d -m 700 -o {user} -g $(id -g {user}) ~{user}/.ssh",
             f"install -m 600 -o {user} -g $(id -g {user}) /{FOLDER}/authorized_keys ~{user}/.ssh/",
         ]
+    commands += first_boot_commands(site.users)
     commands += [
         f"cp /etc/ssh/ssh_host_ed25519_key /{FOLDER}/",
         # PAM's service is named after the program until OpenSSH 9.7, and by a setting after that.

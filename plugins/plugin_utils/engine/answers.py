@@ -14,7 +14,7 @@ Answer = dict[str, Any]
 RETURNED = {
     "preflight": (
         "outdated", "other_settings", "blockers", "incapable", "queries", "mistakes", "unhealthy", "health",
-        "versions",
+        "versions", "without_effect",
     ),
     "objection": ("objection",),
     "vacant": ("taken",),

@@ -11,6 +11,7 @@ from ..inputs.exit_status import ExitStatus
 from ..judge import steady_state
 from ..plan.programs import as_written, faults_to_check, queries_of
 from ..records.run_state import Refused
+from ..records.without_effect import checked_settings
 from . import admission
 from .answers import Answer, problem_of
 from .hosts import Host, Provider
@@ -104,6 +105,8 @@ def admit(run: Run, answers: Mapping[str, Answer], provider: Provider, user: Use
         user.output.warning(warning)
     with run.editing() as state:
         state.warnings = [*state.warnings, *warnings]
+        if settings := checked_settings({host: answers[host].get("without_effect") for host in answers}):
+            state.without_effect = settings
         state.steady_state = {"before": [each.model_dump(by_alias=True) for each in steady]} if steady else {}
         state.begin_step("stage")
         if verdict.reasons:

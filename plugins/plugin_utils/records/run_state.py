@@ -70,6 +70,8 @@ class RunState(_Record):
     records_exits: bool = False
     """Whether its nodes must record the exits of their servers; those of earlier releases did not."""
     warnings: list[str] = []
+    without_effect: dict[str, list[str]] = {}
+    """By host of a twin, the kernel settings that its container cannot have."""
     client_settings: Any = None
     requests: Any = None
     """The operations of a ready-made client, with their placeholders (`plan/requests.py`)."""

@@ -29,6 +29,7 @@ OF_THE_PLAN = (Doubt.NO_TARGET, Doubt.UNPROVED_FAULT, Doubt.OUT_OF_ORDER, Doubt.
 """The doubts that make even a failed episode void, as it did not run its plan."""
 MOST_VIOLATED = 10
 LONGEST_SENTENCE = 400
+LONGEST_LIST = 8000
 
 
 class Description(NamedTuple):
@@ -181,11 +182,15 @@ def _void_cause(results: Results) -> tuple[str, str]:
 
 
 def _remarks(judgements: Sequence[Judgement]) -> dict[str, str]:
-    """Return, by topic, the notes on what was excused or not checked."""
+    """Return, by topic, the notes on what was excused, was not checked or had no effect."""
     notes: dict[str, list[str]] = {}
     for judgement in (judgement for judgement in judgements if judgement.is_note):
         if judgement.excuse:
             notes.setdefault(f"Excused by {judgement.excuse.name} ({judgement.symptom})", [judgement.summary])
         elif judgement.doubt == Doubt.NOT_CHECKED:
             notes.setdefault(f"Not checked ({judgement.rule.replace('_', ' ')})", []).append(judgement.reason)
-    return {topic: printable(" ".join(sentences), LONGEST_SENTENCE) for topic, sentences in notes.items()}
+    remarks = {topic: printable(" ".join(sentences), LONGEST_SENTENCE) for topic, sentences in notes.items()}
+    for judgement in judgements:
+        if judgement.rule == "kernel_settings" and judgement.is_note:
+            remarks["Settings had no effect"] = printable(judgement.summary, LONGEST_LIST)
+    return remarks

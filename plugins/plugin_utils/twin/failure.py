@@ -12,12 +12,20 @@ from pathlib import Path
 from ...module_utils.words import listed
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.printable import printable
+from .kernel_limits import beyond_containers
 from .playbooks import FailedTask, PlaybookResult
 
 
 def explain_failure(result: PlaybookResult, lab: TwinLab, log: Path) -> list[str]:
     """Return the lines of the error; `log` has Ansible's output."""
     lines = [_first_line(result, lab.folder)]
+    if lab.cluster.provider == "container" and result.failed:
+        last = result.failed[-1]
+        if limit := beyond_containers(last.action, last.message):
+            lines.append(
+                f"A container shares this machine's kernel, and cannot {limit}. "
+                f"Set `provider: vm` in {lab.file}, or skip the task with --skip-tags in twin.arguments."
+            )
     if result.blocked:
         hosts = ", ".join(result.blocked)
         lines.append(

@@ -24,6 +24,7 @@ from . import (
     fault_proof,
     final_read,
     history,
+    kernel_settings,
     load,
     log_errors,
     named_checks,
@@ -37,6 +38,7 @@ from . import (
 )
 
 RULES = (
+    kernel_settings,  # first, as a terminal shows only the first notes
     ending,
     records,
     load,

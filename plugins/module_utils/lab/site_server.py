@@ -1,0 +1,116 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What makes a node of a twin an ordinary Debian server.
+
+Any server gets a few commands at its first boot. A container also gets stand-ins for the kernel that it does
+not have: its own figures in /proc, and a `sysctl` that leaves the machine alone. They are copies of modules
+in `linux/`, as they must work at boot, before the node has an agent.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import inspect
+import json
+from collections.abc import Sequence
+from pathlib import Path
+
+from ..linux import kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in
+from ..linux.kernel_settings import MACHINE_KEYS, STAND_INS
+
+LOGIN_GROUPS = "adm,audio,cdrom,dialout,dip,floppy,plugdev,sudo,video"
+"""Those of the login user in Debian's cloud image."""
+# The units that Debian enables, by their targets. An image's layer disables all that it installs.
+USUAL_UNITS = {"cron.service": "multi-user.target", "logrotate.timer": "timers.target"}
+NSPAWN_OPTIONS = ("--bind-ro=/sys/module",)
+"""Roles look there for what the kernel has, such as IPVS."""
+PROGRAM = f"/{STAND_INS}/stand-ins"
+UNITS = "etc/systemd/system"
+
+
+def first_boot_commands(users: Sequence[str]) -> list[str]:
+    """Return the shell commands that finish a server, once its login users exist."""
+    commands = [f"usermod --append --groups {LOGIN_GROUPS} {user}" for user in users if user != "root"]
+    commands.append("echo LANG=C.UTF-8 > /etc/default/locale")
+    for unit, target in USUAL_UNITS.items():  # `systemctl enable` would reload systemd during the boot
+        commands += [
+            f"mkdir -p /{UNITS}/{target}.wants",
+            f"ln -sf /lib/systemd/system/{unit} /{UNITS}/{target}.wants/",
+        ]
+    return [*commands, f"systemctl start --no-block {' '.join(USUAL_UNITS)}"]
+
+
+def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
+    """Return the text and mode of a container's stand-ins, by path below its root."""
+    texts = {MACHINE_KEYS: json.dumps(network_keys, sort_keys=True), **_units()}
+    for module in (kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in):
+        texts[f"{STAND_INS}/linux/{module.__name__.rpartition('.')[2]}.py"] = inspect.getsource(module)
+    programs = {
+        PROGRAM[1:]: _launcher("stand_ins"),
+        f"{STAND_INS}/sysctl": _launcher("sysctl_stand_in"),
+        f"{STAND_INS}/divert-sysctl": (
+            "#!/bin/sh -e\n"
+            f"[ ! -e {sysctl_stand_in.REAL_SYSCTL} ] || exit 0\n"
+            "path=$(dpkg-query --listfiles procps | grep 'bin/sysctl$')\n"
+            f"dpkg-divert --local --rename --divert {sysctl_stand_in.REAL_SYSCTL} $path\n"
+            f"ln -s /{STAND_INS}/sysctl $path\n"
+        ),
+    }
+    return {
+        **{path: (text, 0o644) for path, text in texts.items()},
+        **{path: (text, 0o755) for path, text in programs.items()},
+    }
+
+
+def machine_network_keys(top: Path = Path("/proc/sys")) -> dict[str, str]:
+    """Return the network keys that can be set on this machine, apart from those of its interfaces."""
+    keys = {}
+    for pattern in ("net/*", "net/*/*", "net/*/route/*", "net/*/neigh/default/*"):
+        for path in top.glob(pattern):
+            with contextlib.suppress(OSError):
+                if path.stat().st_mode & 0o200 and not path.name.endswith("_key"):
+                    keys[str(path.relative_to(top))] = path.read_text(encoding="utf-8").strip()
+    return keys
+
+
+def _launcher(module: str) -> str:
+    return (
+        "#!/usr/bin/python3 -IS\n"
+        "import sys\n"
+        f"sys.path.insert(0, '/{STAND_INS}')\n"
+        f"from linux.{module} import main\n"
+        "sys.exit(main(sys.argv[1:]))\n"
+    )
+
+
+def _units() -> dict[str, str]:
+    interface_keys = " ".join(
+        f"--prefix=/net/{family}/{kind}" for family in ("ipv4", "ipv6") for kind in ("conf", "neigh")
+    )
+    return {
+        f"{UNITS}/sysinit.target.d/foundation-testbed.conf": (
+            "[Unit]\nWants=foundation-testbed-stand-ins.service\n"
+        ),
+        f"{UNITS}/foundation-testbed-stand-ins.service": (
+            "[Unit]\n"
+            "Description=Memory, processors and kernel settings of this container\n"
+            "DefaultDependencies=no\n"
+            "Before=systemd-sysctl.service sysinit.target shutdown.target\n"
+            "Conflicts=shutdown.target\n"
+            "StartLimitIntervalSec=0\n"
+            "[Service]\n"
+            f"ExecStartPre=/{STAND_INS}/divert-sysctl\n"
+            f"ExecStartPre=/bin/sh -c 'mountpoint -q /proc/meminfo || {PROGRAM} mount'\n"
+            f"ExecStart={PROGRAM} refresh\n"
+            "OOMScoreAdjust=-900\n"
+            "Restart=always\n"
+            "RestartSec=1\n"
+        ),
+        f"{UNITS}/systemd-sysctl.service.d/foundation-testbed.conf": (
+            f"[Service]\nExecStartPost={PROGRAM} remember\n"
+        ),
+        # On a machine, udev applies the keys of an interface once that has its name.
+        f"{UNITS}/foundation-testbed-site.service.d/sysctl.conf": (
+            f"[Service]\nExecStartPost=-/lib/systemd/systemd-sysctl {interface_keys}\n"
+        ),
+    }

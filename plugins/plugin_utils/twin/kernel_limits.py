@@ -1,0 +1,59 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a twin's containers cannot do, as they share this machine's kernel."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
+
+from ...module_utils.lab.command import LabError, run
+from ...module_utils.lab.paths import LabPaths
+from ...module_utils.lab.site_server import PROGRAM
+from ..records.without_effect import describe_settings
+
+MODULES = "load or remove kernel modules"
+SWAP = "have swap"
+KERNEL_FILES = "write to the kernel's files in /sys or /proc/sys"
+DEVICES = "use block devices"
+ACTIONS = {"modprobe": MODULES, "lvg": DEVICES, "lvol": DEVICES, "parted": DEVICES}
+"""What a container cannot do, by the last part of an action's name."""
+SIGNS = {
+    MODULES: r"\b(modprobe|insmod|rmmod): |/proc/modules|/modules\.builtin",
+    SWAP: r"\bswap(on|off): ",
+    KERNEL_FILES: (
+        r"(/sys/.*(Read-only file system|not writable))|(Read-only file system.*/sys/)"
+        r"|(/sys/kernel/mm/.*(Directory nonexistent|No such file))"
+    ),
+    DEVICES: r"\blosetup: |failed to set ?up loop device",
+}
+"""The same, by a pattern in a failed task's message."""
+
+
+def beyond_containers(action: str, message: str) -> str:
+    """Return what a failed task has tried that no container can do; empty if nothing points to that. Pure."""
+    if limit := ACTIONS.get(action.rpartition(".")[2]):
+        return limit
+    return next((limit for limit, sign in SIGNS.items() if re.search(sign, message)), "")
+
+
+def settings_without_effect(paths: LabPaths, lab_addresses: Mapping[str, str]) -> list[str]:
+    """Ask the servers which kernel settings have no effect, and return the lines to show."""
+    ssh = [
+        *("ssh", "-F", os.devnull, "-i", str(paths.ssh / "id_ed25519")),
+        *(f"-oUserKnownHostsFile={paths.ssh / 'known_hosts'}", "-oBatchMode=yes", "-oConnectTimeout=10"),
+    ]
+    command = f"[ ! -e {PROGRAM} ] || {PROGRAM} list"
+
+    def ask(address: str) -> list[str] | None:
+        try:
+            return run([*ssh, f"root@{address}", command], stdin="", timeout_s=30).splitlines()
+        except LabError:
+            return None
+
+    with ThreadPoolExecutor(8) as pool:
+        answers = dict(zip(lab_addresses, pool.map(ask, lab_addresses.values()), strict=True))
+    silent = [f"{name} could not list its kernel settings." for name in answers if answers[name] is None]
+    return [f"note      {line}" for line in (describe_settings(answers), *silent) if line]
