@@ -32,7 +32,7 @@ class ActionModule(TwinAction):
             return {"changed": True, "blocked": result.blocked}
         log = self.paths.home / LOG
         if self.paths != self.original:  # the copy is about to be removed
-            log = shutil.copyfile(log, self.original.home / f"copy-{LOG}")
+            log = shutil.copy(log, self.original.home / f"copy-{LOG}")
         message = "\n".join(explain_failure(result, self.lab, log))
         return {"failed": True, "msg": message, "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
 
@@ -50,6 +50,7 @@ class ActionModule(TwinAction):
     def _deploy(self, deployment: Deployment) -> PlaybookResult:
         """Run the playbooks. Their output may have a vault's values, so a search's log does not get it."""
         is_shown = "testbed_campaign_options" not in self.variables
+        (self.paths.home / LOG).touch(0o600)
         with (self.paths.home / LOG).open("w", encoding="utf-8", buffering=1) as log:
 
             def show(line: str) -> None:

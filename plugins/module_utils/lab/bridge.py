@@ -64,7 +64,7 @@ def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
             f"the link {name} exists but is not this lab's bridge ({gateway}/{prefix}); "
             "remove it or choose another testbed_id"
         )
-    _refuse_dropping_firewall(name)
+    refuse_dropping_firewall(name)
     run(["ip", "link", "add", name, "type", "bridge"])
     run(["ip", "address", "add", f"{gateway}/{prefix}", "dev", name])
     run(["ip", "link", "set", name, "up"])
@@ -110,7 +110,7 @@ def _name_of(index: int) -> Optional[str]:
         return None
 
 
-def _refuse_dropping_firewall(name: str) -> None:
+def refuse_dropping_firewall(name: str) -> None:
     """Raise LabError if this machine's FORWARD chain would drop bridged packets."""
     switch = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
     if (

@@ -21,6 +21,7 @@ class Domain:
     """One machine; `bridge` is a link of the hypervisor, `kvm` selects hardware virtualization.
 
     It boots `kernel` and `initrd`, or without them its disk's own boot loader; `seed` is for cloud-init.
+    In a twin, `site_links` has the bridge and the MAC address of each further interface.
     """
 
     name: str
@@ -33,6 +34,7 @@ class Domain:
     kernel: Optional[str] = None
     initrd: Optional[str] = None
     seed: Optional[str] = None
+    site_links: tuple[tuple[str, str], ...] = ()
 
     def xml(self) -> str:
         """Return the definition as XML."""
@@ -61,11 +63,12 @@ class Domain:
         _disk(devices, "vda", "qcow2", self.disk)
         if self.seed is not None:
             ET.SubElement(_disk(devices, "vdb", "raw", self.seed), "readonly")
-        link = ET.SubElement(devices, "interface", type="bridge")
-        ET.SubElement(link, "mac", address=mac_address(self.name))
-        ET.SubElement(link, "source", bridge=self.bridge)
-        ET.SubElement(link, "model", type="virtio")
-        ET.SubElement(link, "rom", enabled="no")
+        for bridge, mac in ((self.bridge, mac_address(self.name)), *self.site_links):
+            link = ET.SubElement(devices, "interface", type="bridge")
+            ET.SubElement(link, "mac", address=mac)
+            ET.SubElement(link, "source", bridge=bridge)
+            ET.SubElement(link, "model", type="virtio")
+            ET.SubElement(link, "rom", enabled="no")
         serial = ET.SubElement(devices, "serial", type="file")
         ET.SubElement(serial, "source", path=self.console, append="on")
         ET.SubElement(serial, "target", port="0")

@@ -63,21 +63,27 @@ def router_rules(gateways: Sequence[str], nameserver: str) -> str:
 """
 
 
-def guard_rules(table: str, link: str) -> str:
-    """Return the rules by which a link of this machine takes only answers, and a VM asking for the time."""
+def guard_rules(table: str, lab_bridge: str, link_prefix: str) -> str:
+    """Return the rules that close this machine to a twin. Pure.
+
+    From the lab's bridge, it takes only answers and a VM's request for the time. From the links that carry
+    the site's networks to VMs, whose names have `link_prefix`, it takes nothing.
+    """
     return f"""table inet {table}
 delete table inet {table}
 table inet {table} {{
   chain input {{
     type filter hook input priority filter - 10
-    iifname != "{link}" accept
+    iifname "{link_prefix}*" drop
+    iifname != "{lab_bridge}" accept
     tcp flags & (syn | ack) != syn accept
     icmp type {{ echo-reply, timestamp-request, destination-unreachable }} accept
     reject with icmpx type admin-prohibited
   }}
   chain forward {{
     type filter hook forward priority filter - 10
-    iifname "{link}" oifname != "{link}" drop
+    iifname "{link_prefix}*" oifname != "{link_prefix}*" drop
+    iifname "{lab_bridge}" oifname != "{lab_bridge}" drop
   }}
 }}
 """
@@ -91,6 +97,7 @@ class SiteNetwork:
         self.namespace = lab.site_namespace
         self.inside = ["nsenter", f"--net={self.namespace}"]
         self._guard = f"tb_twin_{lab.testbed_id.replace('-', '_')}"
+        self._link_prefix = "tbs" + hashlib.sha256(lab.testbed_id.encode()).hexdigest()[:8]
         self._layout = lab.home / "site.txt"
 
     def exists(self) -> bool:
@@ -118,7 +125,40 @@ class SiteNetwork:
             run([*self.inside, "ip", "-batch", "-"], stdin=commands)
             run([*self.inside, "nft", "-f", "-"], stdin=rules)
             self._layout.write_text(commands + rules)
-        run(["nft", "-f", "-"], stdin=guard_rules(self._guard, bridge.bridge_name(self.lab.testbed_id)))
+        lab_bridge = bridge.bridge_name(self.lab.testbed_id)
+        run(["nft", "-f", "-"], stdin=guard_rules(self._guard, lab_bridge, self._link_prefix))
+
+    def bridge_for_machines(self, network: int) -> str:
+        """Return the name of the bridge by which VMs join a network; libvirt cannot use the site's own."""
+        return f"{self._link_prefix}-b{network}"
+
+    def extend_to_machines(self, site: SiteNode) -> None:
+        """Join each network to a bridge on this machine, which has no address there; raises LabError."""
+        for network in range(len(site.gateways)):
+            name = self.bridge_for_machines(network)
+            cable = f"{self._link_prefix}-c{network}"
+            if bridge.present(cable):
+                continue
+            if not bridge.present(name):
+                bridge.refuse_dropping_firewall(name)
+                run(["ip", "link", "add", name, "type", "bridge", "mcast_snooping", "0"])
+            far_end = ["peer", "name", f"machines{network}", "netns", str(self.namespace)]
+            run(["ip", "link", "add", cable, "master", name, "type", "veth", *far_end])
+            for link in (name, cable):
+                run(["sysctl", "--ignore", "--write", f"net.ipv6.conf.{link}.disable_ipv6=1"])
+                run(["ip", "link", "set", link, "arp", "off", "up"])
+            run(
+                [
+                    *self.inside,
+                    "ip",
+                    "link",
+                    "set",
+                    f"machines{network}",
+                    "master",
+                    site_bridge(network),
+                    "up",
+                ]
+            )
 
     def remove(self) -> None:
         """Remove the namespace, the guard and what the lab has kept in memory, if it is a twin."""
@@ -128,6 +168,8 @@ class SiteNetwork:
         shutil.rmtree(self.lab.secrets, ignore_errors=True)
 
     def _remove_namespace(self) -> None:
+        for link in Path("/sys/class/net").glob(f"{self._link_prefix}-*"):
+            run(["ip", "link", "delete", link.name])
         if self.exists():
             run(["umount", "--lazy", str(self.namespace)])
         self._layout.unlink(missing_ok=True)

@@ -88,14 +88,14 @@ def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str)
 
 def _starts_at_boot(path: str) -> bool:
     """Return whether a file is a unit that no socket starts."""
-    return path.startswith(UNITS) and not path.endswith(("@.service", "-metrics.service"))
+    return path.startswith(UNITS) and not path.endswith(("@.service", "-metrics.service", ".conf"))
 
 
 def _network_unit(site: SiteNode, lab_address: str) -> str:
     """Return the unit that sets up the links. At boot, the lab's is eth0, and the site's follow."""
     if site.is_observer:  # Prometheus needs the lab's network, and no playbook runs there
         in_lab = ""
-        commands = ["ip link set eth0 down name lab0", "ip -4 address flush dev lab0"]
+        commands = ["ip link set eth0 down", "ip link set eth0 name lab0", "ip -4 address flush dev lab0"]
     else:
         in_lab = f"nsenter --net={LAB_NAMESPACE} "
         commands = [
@@ -120,9 +120,9 @@ def _network_unit(site: SiteNode, lab_address: str) -> str:
         "[Unit]",
         "Description=Addresses of this host",
         "DefaultDependencies=no",
-        "After=network-pre.target",
         "Wants=network-pre.target network.target",
-        "Before=network.target network-online.target",
+        # As early as real interfaces get their names: firewalls and kernel settings refer to these.
+        "Before=systemd-sysctl.service nftables.service ufw.service network-pre.target sysinit.target",
         "[Service]",
         "Type=oneshot",
         "RemainAfterExit=yes",
@@ -157,6 +157,13 @@ def _server_files(site: SiteNode, authorized_key: str) -> dict[str, str]:
     return {
         **_control_files(authorized_key),
         **_first_boot_files(site),
+        # Only a VM has this unit, which asks the hypervisor for the time.
+        f"{UNITS}-clock.service.d/lab.conf": _lines(
+            "[Unit]",
+            "After=foundation-testbed-site.service",
+            "[Service]",
+            f"NetworkNamespacePath={LAB_NAMESPACE}",
+        ),
         f"{UNITS}-metrics.socket": _lab_socket("Metrics for the testbed", EXPORTER_PORT),
         f"{UNITS}-metrics.service": _lines(
             "[Service]", f"ExecStart=/lib/systemd/systemd-socket-proxyd 127.0.0.1:{EXPORTER_PORT}"

@@ -22,6 +22,7 @@ from .keys import ensure_key, known_hosts_line, write_known_hosts
 from .lab_record import LabRecord
 from .node import NodeSpec, answers_ssh
 from .paths import LabPaths
+from .site_network import SiteNetwork
 
 
 @dataclass(frozen=True)
@@ -99,6 +100,7 @@ class VmLab:
         self.bridge = own_bridge or bridge.bridge_name(paths.testbed_id)
         self.boot = boot or KernelBoot(paths.state_dir)
         self.record = LabRecord(paths)
+        self.site = SiteNetwork(paths)
 
     def domain_name(self, node: str) -> str:
         """Return a machine's name in libvirt."""
@@ -149,6 +151,7 @@ class VmLab:
     def domain(self, spec: NodeSpec, kvm: bool) -> Domain:
         """Return the libvirt definition of a machine."""
         folder = self.paths.node(spec.name).home
+        links = spec.site.links if spec.site else ()
         return Domain(
             name=self.domain_name(spec.name),
             memory_bytes=spec.limits.memory_bytes,
@@ -157,6 +160,7 @@ class VmLab:
             bridge=self.bridge,
             console=str(self.paths.node(spec.name).console),
             kvm=kvm,
+            site_links=tuple((self.site.bridge_for_machines(link.network), link.mac) for link in links),
             **self.boot.parts(spec, folder),
         )
 
@@ -165,6 +169,11 @@ class VmLab:
         _at_once(libvirt.cut, map(self.domain_name, change.cut))
         _at_once(self._remove, change.remove)
         owner.write(self.paths, "vm")
+        if specs[0].site:
+            self.site.ensure(specs[0].site)
+            self.site.extend_to_machines(specs[0].site)
+        else:
+            self.site.remove()
         key = ensure_key(self.paths.ssh / "id_ed25519", f"foundation-testbed-{self.paths.testbed_id}")
         if self.authorized_keys:
             self._authorized.write_text("".join(f"{one}\n" for one in self.authorized_keys), encoding="utf-8")
@@ -257,6 +266,7 @@ class VmLab:
         _at_once(self._remove, names or self.present())
         if not names:
             bridge.remove(self.paths.testbed_id)
+            self.site.remove()
             shutil.rmtree(self.paths.home, ignore_errors=True)
             with contextlib.suppress(OSError):
                 self.paths.home.parent.rmdir()

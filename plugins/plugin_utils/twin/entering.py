@@ -106,7 +106,8 @@ def build_root(request: dict[str, Any]) -> Path:
     """Mount the seal's file system, and return its root; raises OSError."""
     layers = Path(request["layers"])
     root = layers / "root"
-    root.mkdir(parents=True, exist_ok=True)
+    layers.mkdir(0o700, exist_ok=True)
+    root.mkdir(exist_ok=True)
     mountinfo = Path("/proc/self/mountinfo").read_text(encoding="utf-8", errors="surrogateescape")
     outermost, *others = mount_points(mountinfo, request["hidden"])
     overlay(outermost, layers, root)

@@ -1,7 +1,7 @@
 ---
 - name: Find the hypervisor's address on the machine's network
   ansible.builtin.command:
-    argv: [ip, -json, route, get, "{{ testbed_address }}"]
+    argv: [ip, -json, route, get, "{{ testbed_lab_address | default(testbed_address) }}"]
   delegate_to: "{{ testbed_hypervisor_host | default('localhost') }}"
   register: node_route
   changed_when: false
