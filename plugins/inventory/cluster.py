@@ -36,8 +36,16 @@ options:
     type: str
     default: container
     choices: [container, vm, baremetal]
+  twin:
+    description:
+      - Makes the cluster a sealed twin of the site that an Ansible repository deploys. C(testbed new) with
+        C(--inventory) writes it.
+      - Has C(folder), C(inventories), C(playbooks), C(arguments), C(ansible_playbook), C(users), C(networks),
+        C(floating_addresses) and C(downloads). Each of O(nodes) can then have C(interfaces) and C(aliases).
+    type: dict
+    version_added: 0.17.0
   node_count:
-    description: Number of nodes, at least 2. Required unless a Compose file's services are the nodes.
+    description: Number of nodes, at least 2. Required, except in a twin or with a Compose file.
     type: int
   topology:
     description:

@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import ctypes
 import os
+import signal
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +23,7 @@ from ..twin.inputs import Inputs, read_inputs, store
 from ..twin.users_ansible import UsersAnsible
 
 ANSWER_S = 600
+PR_SET_PDEATHSIG = 1
 
 
 class TwinAction(ActionBase):  # type: ignore[misc]
@@ -31,6 +34,8 @@ class TwinAction(ActionBase):  # type: ignore[misc]
         result = super().run(tmp, task_vars)
         self.validate_argument_spec({})
         self.variables = task_vars
+        # If Ansible is killed, this worker must not keep a playbook running and the proxy open.
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
         try:
             if task_vars.get("testbed_id") not in TWIN_LABS:
                 raise InputError(["inventory: given none with a twin; allowed: a cluster.yml with `twin`"])

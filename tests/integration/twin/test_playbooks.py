@@ -49,7 +49,7 @@ FIRST = """
       vars:
         seen:
           all: "{{ groups.all }}"
-          variables: "{{ [beside_inventory, beside_playbook, of_second_inventory, inline | string, given | int] }}"
+          variables: "{{ [by_inventory, by_playbook, second, inline | string, given | int] }}"
           login: "{{ ansible_env.SUDO_USER }}"
           addresses: "{{ ansible_all_ipv4_addresses | sort }}"
           password: "{{ lookup('password', 'generated.txt') }}"
@@ -71,10 +71,10 @@ FILES = {
     "deploy/note.txt": "first",
     "deploy/staging/hosts": "[nodes]\nweb2 ansible_host=10.77.136.12 ansible_port=2200\nweb3\n"
     "vagrant ansible_host=127.0.0.1 ansible_port=2222 ansible_password=vagrant",
-    "deploy/staging/group_vars/nodes.yml": "beside_inventory: 1",
-    "deploy/group_vars/nodes.yml": "beside_playbook: 2",
+    "deploy/staging/group_vars/nodes.yml": "by_inventory: 1",
+    "deploy/group_vars/nodes.yml": "by_playbook: 2",
     "deploy/more/hosts.yml": "all:\n  vars:\n    inline: !vault |\n" + textwrap.indent(SECRET, " " * 6),
-    "deploy/more/group_vars/all.yml": "of_second_inventory: 3",
+    "deploy/more/group_vars/all.yml": "second: 3",
     "deploy/first.yml": FIRST,
     "deploy/second.yml": "- {hosts: web2, gather_facts: false, tasks: []}",
 }
@@ -112,7 +112,8 @@ def test_the_playbooks_get_their_hosts_variables_arguments_and_user(project):
 
 def test_any_name_server_knows_the_sites_hosts_and_the_outside_refuses_at_once(project):
     script = (
-        "cp /etc/hosts /etc/resolv.conf /root; echo > /etc/hosts; echo nameserver 198.51.100.53 > /etc/resolv.conf;"
+        "cp /etc/hosts /etc/resolv.conf /root; echo > /etc/hosts;"
+        "echo nameserver 198.51.100.53 > /etc/resolv.conf;"
         "getent hosts vagrant; cp /root/hosts /root/resolv.conf /etc;"
         "curl -sm 20 http://198.51.100.1:5432; echo $?; ping -c1 198.51.100.1 > /dev/null; echo $?"
     )
