@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 from ..module_utils.lab.image import TOOLS, require_tools
 from ..module_utils.lab.site_network import TWIN_TOOLS
 from ..plugin_utils.run.twin_action import TwinAction
-from ..plugin_utils.twin.inputs import left_out
+from ..plugin_utils.twin.inputs import differences
 from ..plugin_utils.twin.users_ansible import find_ansible
 
 
@@ -25,7 +25,7 @@ class ActionModule(TwinAction):
         twin = self.lab.site.twin
         ansible = find_ansible(self.lab.folder, twin.ansible_playbook)
         inputs = self.read_inputs(ansible)
-        if sentence := left_out(self.lab, inputs.inventory):
+        for sentence in differences(self.lab, inputs.inventory):
             Display().display(sentence)
         if twin.downloads:
             Display().warning(

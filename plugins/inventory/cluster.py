@@ -315,11 +315,11 @@ def read_cluster(data, source, roles, folder):
         raise source.refused(problems)
     for name, system in systems.items():
         if not stopping:
-            check_system(name, system, cluster)
+            check_system(name, system, cluster, roles[name])
     return cluster, systems, fixed
 
 
-def check_system(name, system, cluster):
+def check_system(name, system, cluster, role):
     """Raise InputError if a system names what the cluster lacks. Only a twin comes up without a load."""
     members = cluster.members(name)
     groups = cluster.node_groups()
@@ -329,6 +329,9 @@ def check_system(name, system, cluster):
         raise system.source.refused(problems)
     if not cluster.twin:
         system.require_load()
+    elif (role / "tasks").exists():
+        allowed = "a role without tasks, as they would run outside the seal; move them into a playbook"
+        raise InputError([f"{os.path.relpath(role / 'tasks')}: given in a twin; allowed: {allowed}"])
 
 
 def is_stopping(provider):

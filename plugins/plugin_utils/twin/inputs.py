@@ -14,6 +14,7 @@ from ...module_utils.words import listed
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.validation import InputError
 from .inventory import SiteInventory, read_inventory
+from .logins import host_overrides
 from .users_ansible import UsersAnsible
 from .vault import Ask, VaultPassword, split_vault_arguments, unlock
 
@@ -65,13 +66,17 @@ def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
             yield f"nodes[{place}].groups: given [{given}]; allowed: [{allowed}], as in the inventory"
 
 
-def left_out(lab: TwinLab, inventory: SiteInventory) -> str:
-    """Return a sentence on the inventory's hosts that the twin lacks; empty if there are none."""
+def differences(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
+    """Yield a sentence on each way in which the twin differs from the inventory."""
     names = [name for name in inventory.hosts if name not in lab.site.hosts]
-    if not names:
-        return ""
-    shown = listed(names) if len(names) <= 6 else f"{', '.join(names[:5])} and {len(names) - 5} more hosts"
-    return f"The twin leaves out {shown}, as {lab.file} does not list them."
+    if names:
+        shown = (
+            listed(names) if len(names) <= 6 else f"{', '.join(names[:5])} and {len(names) - 5} more hosts"
+        )
+        yield f"The twin leaves out {shown}, as {lab.file} does not list them."
+    for name, variables in host_overrides(lab.site, inventory).items():
+        if address := variables.get("ansible_host"):
+            yield f"In the twin, the ansible_host of {name} is {address}, unlike in the inventory."
 
 
 def store(inputs: Inputs, folder: Path) -> None:

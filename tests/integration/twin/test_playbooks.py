@@ -88,6 +88,7 @@ def project(tmp_path_factory):
         (folder / name).write_text(text)
     with cluster(folder, "athome") as output:
         assert "The twin leaves out web3" in output
+        assert "the ansible_host of vagrant is 10.77.136.2" in output
         yield folder
 
 
@@ -130,6 +131,14 @@ def test_a_failed_task_is_shown_by_ansible_and_the_lab_stays_up_for_the_next_try
     assert "add to twin.downloads in inventories/athome/cluster.yml: vendor.invalid" in output
     assert seen(project) == before | {"note": "second"}  # with the same password
     assert not (project / "deploy/generated.txt").exists()
+
+
+def test_tasks_of_the_systems_role_are_refused_as_they_would_run_outside_the_seal(project):
+    (project / "roles/athome/tasks").mkdir()
+    try:
+        assert "roles/athome/tasks: given in a twin" in call(project, "up", status=12)
+    finally:
+        (project / "roles/athome/tasks").rmdir()
 
 
 def sleepers():
