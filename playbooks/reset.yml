@@ -4,6 +4,10 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Restore a twin that has no reset steps
+      ansible.builtin.include_tasks: tasks/restore_twin.yml
+      when: testbed_restores | default(false)
+
     - name: Check that the host is enrolled in this testbed
       foundation.testbed.fault_info:
         testbed_id: "{{ testbed_id }}"

@@ -35,5 +35,13 @@
         testbed_id: "{{ testbed_id }}"
         record: "{{ testbed_last_up.inputs }}"
 
+- name: Compare the tiers with what the playbooks have started
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Propose tiers, or name the services that they leave out
+      foundation.testbed.twin_tiers:
+      when: testbed_is_twin | default(false)
+
 - name: Verify health
   ansible.builtin.import_playbook: verify.yml

@@ -6,6 +6,12 @@
     state: started
     systems: "{{ testbed_deploying }}"
 
+- name: Finish a restore that was cut short
+  foundation.testbed.twin_state:
+    state: started
+  run_once: true # noqa: run-once[task]
+  when: testbed_is_twin | default(false)
+
 - name: Run the site's own playbooks
   foundation.testbed.twin_playbooks:
   run_once: true # noqa: run-once[task]
@@ -31,3 +37,9 @@
     state: finished
     systems: "{{ testbed_deploying }}"
     options: "{{ testbed_options | default({}) }}"
+
+- name: Keep the deployed state
+  foundation.testbed.twin_state:
+    state: kept
+  run_once: true # noqa: run-once[task]
+  when: testbed_is_twin | default(false)

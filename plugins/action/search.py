@@ -58,7 +58,7 @@ class ActionModule(CampaignAction):
         """Check all input; returns the folder only of a campaign that is resumed."""
         seed, shard = self.whole_number("seed", 0, 2**63), beginning.parse_shard(self.options["shard"])
         subject, folder, earlier = read_subject(self.options["scenario"], self.cluster, seed), None, None
-        beginning.require_reset(subject.parsed.system)
+        beginning.require_reset(subject.parsed.system, self.cluster)
         if self.options["resume"]:
             folder, earlier = resuming.find_earlier(self.runs_dir, subject.name, shard)
             subject.parsed.seed = earlier.seed if seed is None else seed

@@ -60,7 +60,8 @@ class ActionModule(ActionBase):
         for name, reason in chosen.left_out.items():
             Display().display(f"left out: {name}, {reason}")
         runs_dir, playbook = Path(options["runs_dir"]), Path(options["playbook"])
-        resets = any(task_vars["hostvars"][node].get("testbed_reset") for node in cluster.nodes)
+        has_steps = any(task_vars["hostvars"][node].get("testbed_reset") for node in cluster.nodes)
+        resets = has_steps or cluster.restores
         hosts, target = [*cluster.nodes, *cluster.observers], None if self._task.check_mode else runs_dir
         with Child(partial(engine_runner, self, task_vars, hosts, how, target)) as child:
             runs = _run_all(child, chosen, runs_dir, playbook, resets)

@@ -272,6 +272,8 @@ class InventoryModule(BaseInventoryPlugin):
             TWIN_LABS[cluster.testbed_id] = twin_lab(cluster, cluster.site, path, own_roles, str(original_id))
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
+        if cluster.twin and not any(system.reset for system in systems.values()):
+            lab["testbed_restores"] = True
         lab["testbed_monitored"] = LAB_COPY not in os.environ
         lab["testbed_has_images"] = any(system.containers for system in systems.values())
         lab["testbed_has_fixed_addresses"] = any(fixed.values())

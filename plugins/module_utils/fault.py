@@ -39,6 +39,7 @@ class ClusterView:
     - `exit_rules`: what the `system.yml` of each system says about exits.
     - `described`: the `system.yml` of each system that has a ready-made client.
     - `chaining`: the systems whose episodes may follow each other without a reset.
+    - `restores`: whether this is a twin that returns to its deployed state, as it has no reset steps.
     - `promises`: by system, the promise that its `system.yml` names for a workload; None if it keeps none.
     - `sized`: by system, the workloads for which `workload.value_size` takes effect.
     - `sends_to_leader`: the systems whose clients follow the leader by default.
@@ -89,6 +90,7 @@ class ClusterView:
     described: Mapping[str, Any] = field(default_factory=dict)
     sends_to_leader: Collection[str] = ()
     chaining: Collection[str] = ()
+    restores: bool = False
     containers: Mapping[str, PlannedContainer] = field(default_factory=dict)
     secrets: Collection[str] = ()
     exit_rules: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)

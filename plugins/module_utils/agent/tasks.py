@@ -23,7 +23,7 @@ from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, monitoring, records, resetting, staging, system, tiers
+from . import format_1, lock, monitoring, records, resetting, site_start, site_survey, staging, system, tiers
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
@@ -163,6 +163,32 @@ def reset(check: bool, command: resetting.Step, rest: list[resetting.Step]) -> A
     """Take one step of a reset."""
     resetting.take_step(command, rest)
     return {"changed": True}
+
+
+def survey(check: bool, named: list[str]) -> Answer:
+    """Report what runs on this host of a twin, and which of the `named` units exist."""
+    return site_survey.survey(named)
+
+
+def start_site(
+    check: bool,
+    wanted: list[str],
+    unwanted: list[str],
+    systems: list[str],
+    own_parts: dict[str, tiers.OwnPart],
+    values: dict[str, str],
+    agent: str,
+) -> Answer:
+    """Start the units that this host of a twin lacks, and report how ready it is."""
+    tiers.store(own_parts)  # these two may have changed since the deployment
+    if values:
+        client_variables.store(values)
+    return site_start.readiness(site_start.start_units(wanted, unwanted), systems, agent)
+
+
+def try_load(check: bool, name: str, command: list[str], variables: dict[str, str], agent: str) -> Answer:
+    """Run the load of a twin's system once."""
+    return {"error": site_start.load_error(name, command, variables, agent)}
 
 
 def mark_second_wait(check: bool, run: str, is_start: bool) -> Answer:
@@ -361,13 +387,24 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, mark_second_wait, resume_load)
+OF_A_TWIN = (survey, start_site, try_load)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks,
     recovery_steps, collect, fetch, collected,
 )  # fmt: skip
 TASKS: dict[str, Callable[..., Answer]] = {
     task.__name__: task
-    for task in (*OF_A_CAMPAIGN, *OF_A_RUN, *AD_HOC, heal, healthy, deployment, container, last_up)
+    for task in (
+        *OF_A_CAMPAIGN,
+        *OF_A_TWIN,
+        *OF_A_RUN,
+        *AD_HOC,
+        heal,
+        healthy,
+        deployment,
+        container,
+        last_up,
+    )
 }
 
 

@@ -128,6 +128,8 @@ class Lab:
                 Node(self.paths, name).destroy()
             if specs[0].site:
                 SiteNetwork(self.paths).ensure(specs[0].site)
+                for name in change.keep:
+                    Node(self.paths, name).thaw()
             else:
                 SiteNetwork(self.paths).remove()
             self._create([spec for spec in specs if spec.name in change.create], specs)

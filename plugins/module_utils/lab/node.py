@@ -17,9 +17,10 @@ from typing import Any, Optional
 
 from ..node_names import is_address, kernel_host_name, node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES
-from . import bridge, disk, nspawn_remains, site_server
+from . import bridge, disk, freezer, nspawn_remains, site_server
 from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
 from .command import LabError, run, wait_until
+from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
 from .keys import ensure_key
 from .paths import LabPaths, unpacked_images
@@ -143,10 +144,13 @@ class Node:
             run(["sync", "--file-system", str(self.paths.disk)])
 
     def mount(self, images: Sequence[str]) -> None:
-        """Mount the node's root unless it is mounted; a failed disk is mounted again."""
+        """Mount the node's root unless it is mounted. A failed disk is mounted again; a restore finished."""
         disk.mount(self.paths)
         if self.has_disk() and disk.fails(self.paths):
             self.mount_anew()
+        if DeployedDisk(self.paths).is_marked():
+            self._unmount_root()
+            DeployedDisk(self.paths).finish()
         if not os.path.ismount(self.paths.root):
             run(
                 [
@@ -220,10 +224,13 @@ class Node:
 
     def unmount(self) -> None:
         """Unmount the node's root and its disk, which must not be in use; raises LabError."""
+        self._unmount_root()
+        disk.unmount(self.paths)
+
+    def _unmount_root(self) -> None:
         if os.path.ismount(self.paths.root):
             nspawn_remains.remove(self.machine, self.paths.root)
             disk.unmount_point(self.paths.root)
-        disk.unmount(self.paths)
 
     def has_disk(self) -> bool:
         """Return whether the node has its own disk."""
@@ -231,15 +238,20 @@ class Node:
 
     def disk_limit(self) -> Optional[DiskLimit]:
         """Return the limit of the node's own disk, or None if it has no disk or cannot be limited."""
-        return disk.limit(self.paths, self._v2_group()) if self.has_disk() else None
+        return disk.limit(self.paths, self.v2_group()) if self.has_disk() else None
 
-    def _v2_group(self) -> Optional[Path]:
+    def v2_group(self) -> Optional[Path]:
         """Return the node's cgroup v2 folder, or None."""
         if self.group is not None:
             return next(
                 (h.mount_point / self.group.below for h in self.group.hierarchies if h.version == 2), None
             )
         return unit_group(self.unit)
+
+    def thaw(self) -> None:
+        """Let the node go on, if a kill has left it frozen."""
+        if group := self.v2_group():
+            freezer.thaw(group)
 
     def mount_anew(self) -> None:
         """Unmount and mount the disk of a node that is off, as a booting machine would; raises LabError."""

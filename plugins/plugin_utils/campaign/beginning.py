@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from ...module_utils.fault import ClusterView
 from ...module_utils.values import parse_duration, quoted
 from ...module_utils.words import duration, listed
 from ..cluster.systems import read_system
@@ -19,9 +20,9 @@ from .summary import MOST_SHARDS, Summary, checksum, slug
 BUDGET_S = 600.0
 
 
-def require_reset(system: str) -> None:
-    """Raise InputError unless a system says how to start it again without data."""
-    if not read_system(system).reset:
+def require_reset(system: str, cluster: ClusterView) -> None:
+    """Raise InputError unless a system says how to start it again without data, or is a twin's."""
+    if not (cluster.restores or read_system(system).reset):
         raise InputError(
             [
                 f"system.yml of {system}: reset: is required but missing, as episodes must start without "

@@ -49,6 +49,7 @@ from ..strategy.hangs import after_second_wait, still_hung
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
 from .chain import Chain, can_be_chained, extended
 from .earlier_keys import sample
+from .twin_reset import TwinReset
 
 ScenarioData = Mapping[str, Any]
 
@@ -92,6 +93,8 @@ class Lab:
     reset_steps: Sequence[ResetStep]
     deploy: Callable[[str, Mapping[str, Any]], None]
     """Deploys all roles, with role variables for one system; raises LabUnusable."""
+    twin: TwinReset | None = None
+    """Takes the place of the reset steps, in a twin that has none."""
     _last: Run | None = None
     _is_outdated: bool = False
     _chain: Chain | None = None
@@ -124,6 +127,21 @@ class Lab:
 
         If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
         """
+        outcome, folder = self._run(name, scenario, plant, most)
+        if self.twin:
+            if self.twin.is_only_restored and self._was_not_ready():
+                self.twin.distrust(outcome.reason)
+                outcome, folder = self._run(name, scenario, plant, most)
+            outcome.remarks |= self.twin.take_remarks()
+        return outcome, folder
+
+    def _was_not_ready(self) -> bool:
+        """Return whether the last episode was refused for its system's health, or for a named check."""
+        refused = self._last and self._last.state.refused
+        statuses = (ExitStatus.CLUSTER_NOT_HEALTHY, ExitStatus.VERDICT_UNKNOWN)
+        return bool(refused and refused.status in statuses and not self.user.interrupted())
+
+    def _run(self, name: str, scenario: ScenarioData, plant: bool, most: int) -> tuple[Outcome, Path]:
         chain, self._chain = self._chain, None
         run = self._create(name, scenario)
         most = most if can_be_chained(run.plan, self.cluster) else 1
@@ -164,6 +182,8 @@ class Lab:
     def restore(self) -> None:
         """Leave the system as `testbed up` would: without the options and the damage of the last episode."""
         if self._last:
+            if self.twin:
+                self.twin.is_last = True
             problems = self._reset(self._last)
             if self._last.plan.role_variables:
                 self.deploy(self._last.plan.scenario.system, {})
@@ -173,16 +193,19 @@ class Lab:
     def _deploy_and_reset(self, run: Run) -> list[str]:
         self._is_outdated = False
         self.deploy(run.plan.scenario.system, run.plan.role_variables)
-        return self._reset(run)
+        return self.twin.await_health() if self.twin else self._reset(run)
 
     def _reset(self, run: Run, erase: bool = True) -> list[str]:
         """Make sure that no host is taken, and `erase` the data; returns the problems."""
         previous, self._last = self._last.name if self._last else None, run
         try:
-            return reset(run, self.hosts, self.reset_steps if erase else (), previous)
+            problems = reset(run, self.hosts, self.reset_steps if erase else (), previous)
         except Taken as error:
             self._last = None
             raise LabUnusable(str(error)) from None
+        if self.twin and erase:  # this also helps a host that has not answered
+            return self.twin.reset(run.plan.scenario.system, run.plan.role_variables)
+        return problems
 
     def _create(self, name: str, scenario: ScenarioData) -> Run:
         """Replace the last episode's folder with that of a new one."""

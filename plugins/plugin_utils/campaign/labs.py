@@ -12,7 +12,7 @@ from typing import Any, Protocol
 
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..strategy.outcome import CRASHED, REFUSED, UNHEALTHY, Outcome
+from ..strategy.outcome import CRASHED, REDEPLOYED, REFUSED, UNHEALTHY, Outcome
 from .episode import LabUnusable, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
 from .room import Room, labs_at_first, labs_for
@@ -89,6 +89,7 @@ class Labs:
         self._wanted, self._most = first, most
         self._slots: dict[int, _Slot] = {}
         self._room: Room | None = None
+        self._has_redeployed = False
 
     def __enter__(self) -> Labs:
         return self
@@ -201,6 +202,9 @@ class Labs:
         if job:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)
+            if REDEPLOYED in outcome.remarks and not self._has_redeployed:
+                self._has_redeployed = True
+                self._warn(f"{REDEPLOYED} in lab {number}, as {outcome.remarks[REDEPLOYED]}")
             if outcome.void not in BROKEN:
                 slot.broken = 0
             elif not outcome.follows:  # else a reset may still help

@@ -66,7 +66,7 @@ def choose(
     for each in chosen:
         plan = Plan.model_validate(compile_plan(each.name, each.parsed, cluster))
         each.missing_check = missing_check(each.kind, plan)
-        require_reset(each.parsed.system)
+        require_reset(each.parsed.system, cluster)
         each.add_versions(nearby_plans(each.data, cluster))
     return chosen, [each.name for each in every if each not in chosen]
 

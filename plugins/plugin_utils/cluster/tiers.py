@@ -22,20 +22,20 @@ def layout_of(system: System, members: Sequence[str], groups: Groups) -> Layout:
         containers = {node: member.planned for node, member in system.containers.nodes.items()}
     tiers = None
     if system.tiers is not None:
-        places = _places(members, groups)
+        places = tier_places(members, groups)
         tiers = [Service(name, places[name], units) for name, units in system.tiers.items() if name in places]
     return Layout(list(members), system.units, tiers, containers, groups)
 
 
 def tier_problems(system: System, members: Sequence[str], groups: Groups) -> Iterator[str]:
     """Yield a line for each key of `units` that names none of the system's nodes."""
-    places = _places(members, groups)
+    places = tier_places(members, groups)
     for name in system.tiers or ():
         if name not in places:
             yield f"units.{name}: {not_allowed(name, places)}, the system's groups and nodes in cluster.yml"
 
 
-def _places(members: Sequence[str], groups: Groups) -> dict[str, list[str]]:
+def tier_places(members: Sequence[str], groups: Groups) -> dict[str, list[str]]:
     """Return the members for each possible key of `units`. As in Ansible, a group hides a host."""
     places = {node: [node] for node in members}
     for name, nodes in groups.items():

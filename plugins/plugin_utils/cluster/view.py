@@ -18,6 +18,7 @@ from .client_values import scenario_secrets
 from .monitoring import system_series
 from .placed_commands import PlacedCommands
 from .power_switches import switch_name
+from .system_model import System
 from .systems import read_system
 from .tiers import layout_of, serving_nodes
 
@@ -41,6 +42,8 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
     node_groups = _node_groups(nodes, hostvars)
     layouts = {system: layout_of(descriptions[system], members[system], node_groups) for system in used}
     tiers = {system: layout.tiers for system, layout in layouts.items() if layout.tiers is not None}
+
+    restores = bool(first.get("testbed_restores"))
     return ClusterView(
         testbed_id=str(first["testbed_id"]),
         nodes={name: str(hostvars[name]["testbed_address"]) for name in nodes},
@@ -59,7 +62,8 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         operations={system: each.client.described for system, each in descriptions.items() if each.client},
         described={system: each for system, each in descriptions.items() if each.client},
         sends_to_leader=[system for system, each in descriptions.items() if each.send_to == "leader"],
-        chaining=[system for system, each in descriptions.items() if each.chain_episodes],
+        chaining=[system for system, each in descriptions.items() if _chains(each, restores)],
+        restores=restores,
         promises={system: each.promises for system, each in descriptions.items()},
         sized={system: each.sized_with({}) for system, each in descriptions.items()},
         secrets=scenario_secrets(hostvars[name] for name in (*nodes, *observers)),
@@ -124,6 +128,11 @@ def _further_addresses(variables: Mapping[str, Any]) -> list[str]:
     links = variables.get("testbed_site", {}).get("links", ())
     addresses = [str(link["address"]).partition("/")[0] for link in links]
     return [address for address in addresses if address != variables["testbed_address"]]
+
+
+def _chains(system: System, restores: bool) -> bool:
+    """Return whether episodes may follow each other; those of a twin without reset steps do by default."""
+    return system.chain_episodes if "chain_episodes" in system.model_fields_set else restores
 
 
 def _has_own_disk(name: str, variables: Mapping[str, Any]) -> bool:

@@ -112,7 +112,7 @@ def _check_campaign(step: Step, view: ClusterView) -> None:
     given = step.variables
     if step.kind == "search":
         subject = read_subject(given["scenario"], view, None)
-        require_reset(subject.parsed.system)
+        require_reset(subject.parsed.system, view)
         parse_budget(given["budget"], Space(subject, view))
     else:
         regress.choose(given["findings"], Path(given["testbed_findings_dir"]), view, regress.MISS)

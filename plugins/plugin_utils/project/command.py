@@ -414,7 +414,10 @@ def report(**given: Any) -> None:
 @with_inventory
 @as_playbook
 def reset(**given: Any) -> None:
-    """Erase the data of every system, and start it again."""
+    """Erase the data of every system, and start it again.
+
+    A twin without reset steps returns to its deployed state.
+    """
     play("reset", **given)
 
 

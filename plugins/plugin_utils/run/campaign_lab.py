@@ -19,6 +19,7 @@ from typing import Any
 
 from ansible import context
 from ansible.inventory.manager import InventoryManager
+from ansible.utils.display import Display
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
@@ -28,6 +29,7 @@ from ...module_utils.lab import copies
 from ...module_utils.lab.command import LabError
 from ..campaign.activity import RUNNING, deploying
 from ..campaign.episode import Lab, LabUnusable, ScenarioData
+from ..campaign.twin_reset import TwinReset
 from ..cluster.hosts import LAB_COPY
 from ..cluster.placed_commands import PlacedCommands
 from ..cluster.system_options import role_variables
@@ -44,6 +46,7 @@ from .compiling import shared_state
 from .connections import connected
 from .provider_faults import lab_of
 from .suite import OVERHEAD_S, child_arguments
+from .twin_restorer import restorer_of
 
 Variables = Mapping[str, Any]
 
@@ -95,9 +98,14 @@ def opened_lab(
         )
         steps, deploy = reset_steps(variables, cluster), partial(_deploy, play, cluster)
         lab = Lab(hosts, cluster, user, folder / RUNNING / str(number), shared_state(cluster), steps, deploy)
+        if cluster.restores:
+            repair = partial(_deploy, play, cluster, is_repair=True)
+            lab.twin = TwinReset(restorer_of(variables, cluster, hosts), repair, user.interrupted)
         yield lab
         if number == 1:
             lab.restore()
+            for topic, reason in (lab.twin.take_remarks() if lab.twin else {}).items():
+                Display().display(f"{topic} at the end, as {reason}")
 
 
 @contextlib.contextmanager
@@ -132,9 +140,12 @@ def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]
         copies.remove_copy(original, number)
 
 
-def _deploy(play: Callable[..., None], cluster: ClusterView, system: str, options: Variables) -> None:
+def _deploy(
+    play: Callable[..., None], cluster: ClusterView, system: str, options: Variables, is_repair: bool = False
+) -> None:
     by_node = {node: options for node, systems in cluster.systems.items() if system in systems}
-    play("deploy", {**options, "testbed_campaign_options": by_node})
+    repair = {"testbed_is_repair": True} if is_repair else {}
+    play("deploy", {**options, "testbed_campaign_options": by_node, **repair})
 
 
 def _play(

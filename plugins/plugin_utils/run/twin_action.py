@@ -7,8 +7,9 @@ from __future__ import annotations
 import ctypes
 import os
 import signal
+from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
@@ -29,10 +30,12 @@ PR_SET_PDEATHSIG = 1
 class TwinAction(ActionBase):  # type: ignore[misc]
     """A task on the controller that works on the inventory's twin."""
 
+    ARGUMENTS: ClassVar[Mapping[str, Any]] = {}
+
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         """Carry out the task, and turn its errors into a result."""
         result = super().run(tmp, task_vars)
-        self.validate_argument_spec({})
+        _validation, self.options = self.validate_argument_spec(dict(self.ARGUMENTS))
         self.variables = task_vars
         # If Ansible is killed, this worker must not keep a playbook running and the proxy open.
         ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)

@@ -27,6 +27,8 @@ MISSED_CRITERION = "missed criterion"
 """The kind of any other failure: a finding's file may have been given further criteria."""
 OF_THE_PLAN = (Doubt.NO_TARGET, Doubt.UNPROVED_FAULT, Doubt.OUT_OF_ORDER, Doubt.UNREACHED)
 """The doubts that make even a failed episode void, as it did not run its plan."""
+REDEPLOYED = "The playbooks ran again"
+"""The topic of the remark on an episode for which a restore of its twin was not enough."""
 MOST_VIOLATED = 10
 LONGEST_SENTENCE = 400
 LONGEST_LIST = 8000

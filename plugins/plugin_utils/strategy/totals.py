@@ -12,6 +12,7 @@ from pydantic import BaseModel, model_validator
 
 from ..records.judgement import Doubt
 from .limits import MOST, Amount, Count
+from .outcome import REDEPLOYED
 from .space import Space
 from .trial import Episode
 
@@ -62,6 +63,9 @@ class Totals(BaseModel):
         self.busy += outcome.busy
         self.seen.update({name: int(is_seen) for name, is_seen in outcome.seen.items()})
         self._count_targets(episode, space)
+        if REDEPLOYED in outcome.remarks:
+            self.remarks[REDEPLOYED] += 1
+            self.remark_examples.setdefault(REDEPLOYED, outcome.remarks[REDEPLOYED])
         if not episode.trial.searches:
             return
         if outcome.void == Doubt.UNREACHED and episode.trial.purpose == "sweep":
@@ -77,7 +81,7 @@ class Totals(BaseModel):
         self.continued += not outcome.failures and any(not each.outcome.void for each in earlier)
         if subject.draws_load:
             self.workloads[episode.plan.load.type or subject.workloads[0]] += 1
-        self.remarks.update(outcome.remarks.keys())
+        self.remarks.update(topic for topic in outcome.remarks if topic != REDEPLOYED)
         self.remark_examples = outcome.remarks | self.remark_examples
         names = sorted(
             fault.variant

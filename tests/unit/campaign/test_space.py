@@ -8,7 +8,11 @@ from dataclasses import replace
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import (
+    ClusterView,
+    fault_class,
+    fault_kinds,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     beginning,
 )
@@ -182,4 +186,4 @@ def test_a_system_without_reset_is_refused(project):
     (project / "roles/bare/files/client.py").touch()
     (project / "roles/bare/system.yml").write_text("{title: t, units: [a.service], workloads: [set]}")
     with pytest.raises(InputError, match="reset: is required but missing"):
-        beginning.require_reset("bare")
+        beginning.require_reset("bare", ClusterView("t", {}, {}, {}, {}))

@@ -1,0 +1,64 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Controller side of `foundation.testbed.twin_tiers`."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.utils.display import Display
+
+from ..plugin_utils.cluster.systems import all_systems
+from ..plugin_utils.cluster.tiers import tier_places
+from ..plugin_utils.run.connections import connected
+from ..plugin_utils.run.twin_action import TwinAction
+from ..plugin_utils.twin import units_key
+from ..plugin_utils.twin.running import survey_hosts
+from ..plugin_utils.twin.tier_proposal import propose_tiers
+
+
+class ActionModule(TwinAction):
+    """Fill in the tiers of a new `system.yml`, or compare its units with the services that run."""
+
+    def carry_out(self) -> dict[str, Any]:
+        if self._task.check_mode:
+            return {"changed": False}
+        cluster = self.lab.cluster
+        with connected(self, self.variables, [node.name for node in cluster.nodes]) as hosts:
+            surveys = survey_hosts(hosts.by_name.values())
+            listed_units = {name: list(host.settings.units) for name, host in hosts.by_name.items()}
+        has_changed = False
+        for system in cluster.system_names():
+            file = all_systems()[system] / "system.yml"
+            if not units_key.is_untouched(file.read_bytes()):
+                continue
+            members = cluster.members(system)
+            tiers = self._fill_in(
+                file, {host: surveys[host].unlisted(listed_units[host]) for host in members}
+            )
+            for tier, units in tiers.items():
+                has_changed = True
+                for host in tier_places(members, cluster.node_groups())[tier]:
+                    listed_units[host] += units
+        for sentence in units_key.differences(listed_units, surveys):
+            Display().display(f"units     {sentence}")
+        return {"changed": has_changed}
+
+    def _fill_in(self, file: Path, services: Mapping[str, list[str]]) -> dict[str, list[str]]:
+        """Write the proposal into a system's file; returns the tiers that it then has."""
+        tiers = propose_tiers(services, self.lab.cluster.node_groups())
+        name = os.path.relpath(file)
+        if not tiers:
+            Display().display(f"units     The playbooks have left no service running, so {name} lists none.")
+            return {}
+        lines = "".join(f"\n            {line}" for line in units_key.tier_lines(tiers))
+        try:
+            units_key.replace_content(file, units_key.with_tiers(file.read_bytes(), tiers))
+        except OSError as error:
+            Display().display(f"units     {name} cannot be changed ({error.strerror}). Give it these:{lines}")
+            return {}
+        Display().display(f"units     {name} now lists what the playbooks have started:{lines}")
+        return tiers

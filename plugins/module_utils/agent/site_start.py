@@ -1,0 +1,66 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Bring a twin's host back to what ran on it after its deployment, and say how far that has come."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..checks.executing import execute
+from ..linux.service_units import systemctl
+from ..paths import CHECKSUM
+from . import system
+from .site_survey import Properties, addresses, listening_ports, show
+
+LOAD_S = 10.0
+
+
+def start_units(wanted: Sequence[str], unwanted: Sequence[str]) -> list[str]:
+    """Start and stop units without waiting; returns the wanted ones that are not active yet.
+
+    A unit that has failed is started again, as it may have needed another host.
+    """
+    if unwanted:
+        systemctl("stop", "--no-block", "--", *unwanted)
+    waiting = {name: unit for name, unit in zip(wanted, show(wanted)) if not _is_done(unit)}
+    failed = [name for name, unit in waiting.items() if unit["ActiveState"] == "failed"]
+    if failed:
+        systemctl("reset-failed", "--", *failed)
+    if waiting:
+        systemctl("start", "--no-block", "--", *waiting)
+    return list(waiting)
+
+
+def _is_done(unit: Properties) -> bool:
+    """Return whether a unit is active, or is a one-shot unit whose condition says that its work is done."""
+    was_skipped = unit.get("ConditionResult") == "no" and unit.get("ConditionTimestampMonotonic", "0") != "0"
+    return unit["ActiveState"] in ("active", "reloading") or (was_skipped and unit.get("Type") == "oneshot")
+
+
+def readiness(waiting: list[str], systems: Sequence[str], agent: str) -> dict[str, Any]:
+    """Return the units that are `waiting`, the ports and addresses, and why systems are unhealthy."""
+    health = {name: system.status(name) for name in systems if _is_current(agent) and not waiting}
+    return {
+        "waiting": waiting,
+        "ports": listening_ports(),
+        "addresses": addresses(),
+        "unhealthy": [
+            str(answer["error"] or f"{name} reports that it is not healthy")
+            for name, answer in health.items()
+            if not answer["healthy"]
+        ],
+    }
+
+
+def load_error(name: str, command: Sequence[str], variables: Mapping[str, str], agent: str) -> str:
+    """Run a system's load once, and return how it has failed. One that takes long has not failed."""
+    if not _is_current(agent):
+        return ""
+    ended = execute(name, command, variables, LOAD_S)
+    return ended.words if ended.status else ""
+
+
+def _is_current(agent: str) -> bool:
+    """Return whether this agent has the user's present client and scripts; the next run would update it."""
+    return CHECKSUM.read_text(encoding="utf-8") == agent

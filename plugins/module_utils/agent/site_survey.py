@@ -1,0 +1,128 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Report what runs on a host of a twin: its units, its ports and its addresses.
+
+The host was enrolled before the first playbook ran. So whatever is newer than its enrolment is their work.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import subprocess
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ..linux.service_units import systemctl
+from ..paths import ENROLMENT
+
+UNIT_TYPES = "service,socket,timer,path"
+PROPERTIES = (
+    "Id,LoadState,ActiveState,SubState,Type,Transient,UnitFileState,TriggeredBy,FragmentPath,DropInPaths,"
+    "InactiveExitTimestampMonotonic,ConditionResult,ConditionTimestampMonotonic"
+)
+LISTENING = "0A"
+FIRST_EPHEMERAL_PORT = 32768
+
+Properties = Mapping[str, str]
+
+
+def survey(named: Sequence[str]) -> dict[str, Any]:
+    """Return the loaded units in the order of their start; `real_names` has the `named` ones that exist."""
+    listing = systemctl("list-units", f"--type={UNIT_TYPES}", "--all", "--output=json", "--no-pager")
+    if listing.returncode:
+        raise RuntimeError(f"systemctl list-units: {listing.stderr.strip()}")
+    loaded = [unit["unit"] for unit in json.loads(listing.stdout) if unit["load"] == "loaded"]
+    enrolled_s = ENROLMENT.stat().st_mtime
+    return {
+        "units": [_facts(unit, enrolled_s) for unit in sorted(show(loaded), key=_started_s)],
+        "real_names": {
+            name: unit["Id"] for name, unit in zip(named, show(named)) if unit["LoadState"] != "not-found"
+        },
+        "ports": listening_ports(),
+        "addresses": addresses(),
+    }
+
+
+def show(names: Sequence[str]) -> list[Properties]:
+    """Return the properties of units; raises RuntimeError unless each has some."""
+    if not names:
+        return []
+    done = systemctl("show", f"--property={PROPERTIES}", "--", *names)
+    blocks = [block for block in done.stdout.split("\n\n") if block.strip()]
+    if len(blocks) != len(names):
+        raise RuntimeError(f"systemctl show: {done.stderr.strip() or 'a name stands for several units'}")
+    return [dict(line.split("=", 1) for line in block.splitlines() if "=" in line) for block in blocks]
+
+
+def _started_s(unit: Properties) -> float:
+    return int(unit.get("InactiveExitTimestampMonotonic") or 0) / 1e6
+
+
+def _facts(unit: Properties, enrolled_s: float) -> dict[str, Any]:
+    is_enabled = unit.get("UnitFileState", "").startswith(("enabled", "generated"))
+    booted_s = time.time() - time.monotonic()
+    # After a reboot, every unit has started later than the enrolment.
+    was_started = booted_s + _started_s(unit) > enrolled_s and not (is_enabled and _init_is_newer(enrolled_s))
+    is_running = unit["SubState"] == "running"
+    return {
+        "name": unit["Id"],
+        "state": unit["ActiveState"],
+        "sub_state": unit["SubState"],
+        "is_one_shot": unit.get("Type") == "oneshot",
+        "is_transient": unit.get("Transient") == "yes",
+        "file_state": unit.get("UnitFileState", ""),
+        "is_triggered": bool(unit.get("TriggeredBy")),
+        "is_touched": was_started or (is_running and _has_newer_file(_places(unit), enrolled_s)),
+    }
+
+
+def _init_is_newer(than_s: float) -> bool:
+    """Return whether this host has booted since then. A container shares the uptime of its hypervisor."""
+    ticks = int(Path("/proc/1/stat").read_text(encoding="utf-8").rpartition(")")[2].split()[19])
+    age_s = time.clock_gettime(time.CLOCK_BOOTTIME) - ticks / os.sysconf("SC_CLK_TCK")
+    return time.time() - age_s > than_s
+
+
+def _places(unit: Properties) -> Iterator[Path]:
+    """Yield a unit's own files, and where Debian keeps the configuration of a service of its name."""
+    yield from map(Path, [*unit.get("FragmentPath", "").split(), *unit.get("DropInPaths", "").split()])
+    with contextlib.suppress(OSError):
+        for wants in Path("/etc/systemd/system").glob("*.wants"):
+            yield wants / unit["Id"]
+    if word := re.match(r"[A-Za-z0-9]+", unit["Id"]):
+        for folder in ("/etc", "/etc/default"):
+            yield from Path(folder).glob(f"{word[0]}*")
+
+
+def _has_newer_file(places: Iterable[Path], than_s: float) -> bool:
+    for place in places:
+        inside = [Path(folder, name) for folder, _inner, names in os.walk(place) for name in names]
+        for path in inside if place.is_dir() else [place]:
+            with contextlib.suppress(OSError):
+                if path.lstat().st_ctime > than_s:
+                    return True
+    return False
+
+
+def listening_ports() -> list[int]:
+    """Return the TCP ports that something listens on, except for those that the kernel may have chosen."""
+    ports = set()
+    for table in ("tcp", "tcp6"):
+        with contextlib.suppress(FileNotFoundError):
+            for line in Path("/proc/net", table).read_text(encoding="ascii").splitlines()[1:]:
+                _number, local, _remote, state = line.split()[:4]
+                if state == LISTENING:
+                    ports.add(int(local.rpartition(":")[2], 16))
+    return sorted(port for port in ports if port < FIRST_EPHEMERAL_PORT)
+
+
+def addresses() -> list[str]:
+    """Return this host's IPv4 addresses."""
+    command = ["ip", "-json", "-4", "address"]
+    links = json.loads(subprocess.run(command, capture_output=True, check=True, timeout=20).stdout)
+    return [address["local"] for link in links for address in link.get("addr_info", ())]

@@ -1,0 +1,43 @@
+#!/usr/bin/python
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: twin_state
+short_description: Keep the deployed state of a twin, or return to it (internal)
+version_added: 0.17.0
+author: Foundation Testbed contributors (@foundation)
+description:
+  - The deployed state is what ran on each host after the playbooks, and for containers a copy of each disk.
+  - A twin whose systems have C(reset) steps keeps none.
+options:
+  state:
+    description:
+      - V(started) starts the units that an interrupted restore has left out.
+      - V(kept) makes the present state the deployed one.
+      - V(restored) returns to it.
+      - V(healthy) waits for the site after its playbooks have run again.
+    type: str
+    required: true
+    choices: [started, kept, restored, healthy]
+"""
+
+EXAMPLES = r"""
+- name: Return to the deployed state
+  foundation.testbed.twin_state:
+    state: restored
+  run_once: true
+"""
+
+RETURN = r"""
+needs_playbooks:
+  description: Whether the restore was impossible, or not enough.
+  returned: with O(state=restored)
+  type: bool
+seconds:
+  description: How long it took.
+  returned: when the state was kept or restored
+  type: float
+"""

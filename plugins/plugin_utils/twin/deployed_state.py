@@ -1,0 +1,102 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What ran in a twin when its deployment ended, and in what the site falls short of that."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from pathlib import Path
+
+from pydantic import BaseModel, ValidationError
+
+from ...module_utils.linux.files import write_json
+from ..inputs.printable import printable
+from .running import Survey, Unit
+
+FILE = "deployed.json"
+
+
+class DeployedHost(BaseModel):
+    """The units to start on a host, the enabled ones that the playbooks left stopped, and its TCP ports."""
+
+    started: list[str] = []
+    stopped: list[str] = []
+    ports: list[int] = []
+
+    @classmethod
+    def of(cls, survey: Survey) -> DeployedHost:
+        """Return the state of a host that was just deployed. Pure."""
+        return cls(
+            started=[unit.name for unit in survey.units if _must_be_started(unit)],
+            stopped=[unit.name for unit in survey.units if _must_be_stopped(unit)],
+            ports=survey.ports,
+        )
+
+
+def _must_be_started(unit: Unit) -> bool:
+    """A unit of the base system, or one that a socket or a timer starts, may come and go by itself."""
+    if not (unit.state == "active" or unit.is_running) or not unit.is_touched or unit.is_transient:
+        return False
+    if unit.is_one_shot and unit.state != "active":
+        return False
+    return not unit.is_triggered and (not unit.is_base or unit.file_state == "disabled")
+
+
+def _must_be_stopped(unit: Unit) -> bool:
+    is_left_stopped = unit.is_daemon and unit.state == "inactive" and unit.file_state == "enabled"
+    return is_left_stopped and not (unit.is_base or unit.is_triggered)
+
+
+class DeployedState(BaseModel):
+    """The deployed state of a twin. It is written last, so it also says that the copies belong together."""
+
+    checksum: str
+    """That of the user's repository."""
+    hosts: dict[str, DeployedHost]
+    floating_addresses: list[str] = []
+    """Those that some host held."""
+    without_disks: str = ""
+    """Why the disks were not copied; empty if they were."""
+
+    def write(self, lab_folder: Path) -> None:
+        """Keep the state with its lab."""
+        write_json(lab_folder / FILE, self.model_dump(), durable=True)
+
+    @classmethod
+    def read(cls, lab_folder: Path) -> DeployedState | None:
+        """Return the state that a lab has kept, if any."""
+        try:
+            return cls.model_validate_json((lab_folder / FILE).read_bytes())
+        except (FileNotFoundError, ValidationError):
+            return None
+
+
+def reason_against_disks(state: DeployedState | None, hosts: Collection[str], has_copies: bool) -> str:
+    """Return why a twin cannot return to copies of its disks; empty if it can. Pure."""
+    if state and state.without_disks:
+        return state.without_disks
+    if not (state and has_copies and set(state.hosts) == set(hosts)):
+        return "the lab has no copy of its deployed disks"
+    return ""
+
+
+class Readiness(BaseModel):
+    """What a host reports on its way back to the deployed state."""
+
+    waiting: list[str] = []
+    unhealthy: list[str] = []
+    ports: list[int] = []
+    addresses: list[str] = []
+
+
+def shortfalls(state: DeployedState, reports: Mapping[str, Readiness]) -> Iterator[str]:
+    """Yield what the site still lacks, the likeliest cause first. Pure."""
+    for host, report in reports.items():
+        yield from (f"{printable(unit)} does not run on {host}" for unit in report.waiting)
+    for host, report in reports.items():
+        yield from (f"{host} is not healthy: {printable(reason, 200)}" for reason in report.unhealthy)
+        ports = state.hosts.get(host, DeployedHost()).ports
+        yield from (f"nothing listens on port {port} of {host}" for port in ports if port not in report.ports)
+    for address in state.floating_addresses:
+        if not any(address in report.addresses for report in reports.values()):
+            yield f"no host has the floating address {address}"

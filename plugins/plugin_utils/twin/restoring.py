@@ -1,0 +1,197 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Keep the deployed state of a twin, and return to it."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from hashlib import sha256
+from pathlib import Path
+
+from pydantic import ValidationError
+
+from ...module_utils.lab.cgroup import Limits
+from ...module_utils.lab.command import LabError, wait_until
+from ...module_utils.lab.deployed_disks import DeployedDisks
+from ...module_utils.paths import EXPORTER_PORT
+from ..engine.answers import Answer, problem_of
+from ..engine.hosts import Host, Hosts
+from ..inputs.printable import printable
+from .deployed_state import FILE, DeployedHost, DeployedState, Readiness, reason_against_disks, shortfalls
+from .running import Survey, ask_all, survey_hosts
+
+ON_VMS = "only containers keep a copy of their disks"
+HEALTH_S = 30.0
+"""How long a restored site may take to become healthy."""
+HEALTH_AFTER_PLAYBOOKS_S = 90.0
+FLOATING_S = 5.0
+"""How long a deployed site may take to choose who has a floating address; VRRP needs 3.6 s by default."""
+POLL_S = 0.3
+# The load must succeed so many times in a row, as a balancer may not use all backends yet; or for so long.
+LOAD_TRIES = 4
+LOAD_TRIES_S = 3.0
+UNFINISHED = "restoring"
+"""The file that marks a lab whose hosts may have booted, but lack their units."""
+
+
+@dataclass(frozen=True)
+class LoadTry:
+    """One run of a system's own load, as a sign that the site as a whole works."""
+
+    host: str
+    system: str
+    command: Sequence[str]
+    variables: Mapping[str, str]
+
+
+@dataclass
+class Restorer:
+    """The deployed state of one twin, in its lab's `folder`.
+
+    `keep` notes what runs on the site's hosts, and copies their `disks`, which only containers have.
+    `restore` boots them from the copies, starts what ran, and waits for the site's health. If that is not
+    enough, the caller runs the playbooks, and then `await_health`. The observers are not part of the state.
+    """
+
+    folder: Path
+    checksum: str
+    hosts: Hosts
+    names: Sequence[str]
+    disks: DeployedDisks | None
+    limits: Mapping[str, Limits]
+    floating_addresses: Sequence[str] = ()
+    loads: Sequence[LoadTry] = ()
+
+    def is_current(self) -> bool:
+        """Return whether the lab has all that it can keep of a deployment of the present repository."""
+        state = DeployedState.read(self.folder)
+        return bool(state and state.checksum == self.checksum and self._obstacle(state) in ("", ON_VMS))
+
+    def discard(self) -> None:
+        """Forget the deployed state; raises LabError or OSError."""
+        (self.folder / FILE).unlink(missing_ok=True)
+        (self.folder / UNFINISHED).unlink(missing_ok=True)
+        if self.disks:
+            self.disks.discard()
+
+    def keep(self) -> str:
+        """Make the present state the deployed one; returns why copying has failed. Raises LabError."""
+        self.discard()
+        wait_until(
+            lambda: len(self._held(self._survey())) == len(self.floating_addresses), FLOATING_S, POLL_S
+        )
+        surveys = self._survey()
+        hosts = {name: DeployedHost.of(survey) for name, survey in surveys.items()}
+        for host in hosts.values():
+            host.ports = [port for port in host.ports if port != EXPORTER_PORT]
+        state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
+        state.without_disks = self._keep_disks(self.disks) if self.disks else ON_VMS
+        state.write(self.folder)
+        return state.without_disks if self.disks else ""
+
+    @staticmethod
+    def _keep_disks(disks: DeployedDisks) -> str:
+        try:
+            disks.keep()
+        except (LabError, OSError) as error:  # such as a full disk; the deployment itself has succeeded
+            disks.discard()
+            return f"the deployed disks were not copied: {printable(error)}"
+        return ""
+
+    def _survey(self) -> dict[str, Survey]:
+        return survey_hosts(self._site_hosts())
+
+    def _site_hosts(self) -> list[Host]:
+        return [self.hosts.by_name[name] for name in self.names]
+
+    def _held(self, surveys: Mapping[str, Survey]) -> list[str]:
+        held = {address for survey in surveys.values() for address in survey.addresses}
+        return [address for address in self.floating_addresses if address in held]
+
+    def restore(self, interrupted: Callable[[], bool]) -> str:
+        """Return to the deployed state; returns why the playbooks must run. Raises LabError or OSError."""
+        state = DeployedState.read(self.folder)
+        obstacle = self._obstacle(state)
+        if obstacle or not (state and self.disks):
+            if state:
+                self._ask_readiness(state, stopping=False)  # a playbook may start units only on a change
+            return obstacle
+        (self.folder / UNFINISHED).touch()
+        self.disks.restore(self.limits)
+        self._ask_readiness(state, stopping=True)
+        (self.folder / UNFINISHED).unlink()
+        problem = self._await(state, HEALTH_S, interrupted)
+        return problem and f"the restored site is not healthy: {problem}"
+
+    def finish_restore(self) -> None:
+        """Start the units that a restore would have started, if it was cut short."""
+        state = DeployedState.read(self.folder)
+        if state and (self.folder / UNFINISHED).exists():
+            self._ask_readiness(state, stopping=True)
+
+    def await_health(self, interrupted: Callable[[], bool]) -> str:
+        """Wait for the site after its playbooks have run again; returns why it is not healthy."""
+        kept = DeployedState.read(self.folder)
+        floating_addresses = kept.floating_addresses if kept else []
+        state = DeployedState(checksum=self.checksum, hosts={}, floating_addresses=floating_addresses)
+        problem = self._await(state, HEALTH_AFTER_PLAYBOOKS_S, interrupted)
+        return problem and f"the site is not healthy even after its playbooks: {problem}"
+
+    def _obstacle(self, state: DeployedState | None) -> str:
+        return reason_against_disks(state, self.names, self.disks.exist()) if self.disks else ON_VMS
+
+    def _await(self, state: DeployedState, patience_s: float, interrupted: Callable[[], bool]) -> str:
+        deadline_s = time.monotonic() + patience_s
+        while True:
+            problem = self._ask_readiness(state, stopping=False) or self._try_loads()
+            if not problem or interrupted() or time.monotonic() >= deadline_s:
+                return problem
+            time.sleep(POLL_S)
+
+    def _ask_readiness(self, state: DeployedState, stopping: bool) -> str:
+        """Let each host start the units that it lacks; returns the first thing that the site lacks."""
+        agent = self._agent
+
+        def ask(host: Host) -> Answer:
+            deployed = state.hosts.get(host.name, DeployedHost())
+            wanted = list(dict.fromkeys([*deployed.started, *host.settings.units]))
+            request = {
+                "wanted": wanted,
+                "unwanted": [unit for unit in deployed.stopped if stopping and unit not in wanted],
+                "systems": host.settings.systems,
+                "own_parts": host.settings.tiers,
+                "values": host.settings.client_values,
+                "agent": agent,
+            }
+            return host.ask("start_site", request)
+
+        reports = {}
+        for name, answer in ask_all(self._site_hosts(), ask).items():
+            if problem := problem_of(answer):
+                return f"{name}: {problem}"
+            try:
+                reports[name] = Readiness.model_validate(answer)
+            except ValidationError:
+                return f"{name}: its answer has an unexpected form"
+        return next(shortfalls(state, reports), "")
+
+    def _try_loads(self) -> str:
+        for load in self.loads:
+            enough_s = time.monotonic() + LOAD_TRIES_S
+            for _ in range(LOAD_TRIES):
+                variables = {**load.variables, "TESTBED_ID": f"{secrets.token_hex(4)}-0"}
+                request = {"name": load.system, "command": list(load.command), "variables": variables}
+                answer = self.hosts.by_name[load.host].ask("try_load", {**request, "agent": self._agent})
+                if problem := problem_of(answer) or answer.get("error"):
+                    return f"its load fails: {printable(problem, 200)}"
+                if time.monotonic() >= enough_s:
+                    break
+        return ""
+
+    @cached_property
+    def _agent(self) -> str:
+        return sha256(self.hosts.agent()).hexdigest()

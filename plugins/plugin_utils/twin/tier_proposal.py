@@ -1,0 +1,98 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Group the services of a twin's hosts into tiers, which have the names of the user's groups. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+
+from ...module_utils.services import EVERY_NODE
+from ..cluster.tiers import tier_places
+
+# Words in the names of groups that say where or what a host is, but not what it does.
+VAGUE_WORDS = frozenset({
+    EVERY_NODE, "prod", "production", "stage", "staging", "test", "testing", "dev", "development", "qa",
+    "env", "site", "dc", "datacenter", "region", "zone", "rack", "eu", "us", "east", "west", "north", "south",
+    "linux", "debian", "ubuntu", "vagrant", "vm", "vms", "cloud", "common", "managed", "monitored",
+})  # fmt: skip
+
+Placement = tuple[str, str]
+"""A host, and a unit that runs on it."""
+
+
+@dataclass(frozen=True)
+class _Candidate:
+    """A group or a host, with the units that all of its hosts run."""
+
+    name: str
+    hosts: frozenset[str]
+    units: frozenset[str]
+
+    @property
+    def placements(self) -> set[Placement]:
+        return {(host, unit) for host in self.hosts for unit in self.units}
+
+    @property
+    def vagueness(self) -> int:
+        """0 if its name recalls one of its units, 2 if it says nothing about the hosts' purpose, else 1."""
+        words = _words(self.name)
+        programs = {word for unit in self.units for word in _words(unit)[:1] if len(word) > 2}
+        if any(word.startswith(program) for word in words for program in programs):
+            return 0
+        return 2 if words and VAGUE_WORDS.issuperset(words) else 1
+
+
+def _words(name: str) -> list[str]:
+    return re.findall(r"[a-z]+", name.lower())
+
+
+def propose_tiers(
+    services: Mapping[str, Collection[str]], groups: Mapping[str, Sequence[str]]
+) -> dict[str, list[str]]:
+    """Return the units of each tier, so that the tiers of a host together have exactly its `services`.
+
+    Tiers are as few groups as a greedy search finds. Only what no group has in common goes under the name of
+    a host. A group hides a host of the same name, so the units of that host alone may be left out.
+    """
+    of_groups = []
+    of_hosts = []
+    for name, hosts in tier_places(list(services), groups).items():
+        if name in groups or (name == EVERY_NODE and len(hosts) > 1):
+            of_groups.append(_candidate(name, hosts, services))
+        elif name != EVERY_NODE:
+            of_hosts.append(_candidate(name, hosts, services))
+    chosen = [*_cover(of_groups), *of_hosts]
+    tiers = {}
+    covered: set[Placement] = set()
+    for tier in chosen:
+        units = [unit for unit in tier.units if not covered.issuperset((host, unit) for host in tier.hosts)]
+        covered |= tier.placements
+        if units:
+            tiers[tier] = sorted(units)
+    order = list(services)
+    in_order = sorted(
+        tiers, key=lambda tier: (min(map(order.index, tier.hosts)), -len(tier.hosts), tier.name)
+    )
+    return {tier.name: tiers[tier] for tier in in_order}
+
+
+def _candidate(name: str, hosts: Sequence[str], services: Mapping[str, Collection[str]]) -> _Candidate:
+    shared = frozenset.intersection(*(frozenset(services[host]) for host in hosts))
+    return _Candidate(name, frozenset(hosts), shared)
+
+
+def _cover(candidates: Sequence[_Candidate]) -> list[_Candidate]:
+    """Return few candidates that together have the placements of all; the widest first."""
+    left = {placement for candidate in candidates for placement in candidate.placements}
+    chosen = []
+    while left:
+        best = min(candidates, key=lambda tier: (-len(tier.placements & left), tier.vagueness, tier.name))
+        chosen.append(best)
+        left -= best.placements
+    for tier in sorted(chosen, key=lambda tier: -tier.vagueness):
+        of_others = {placement for other in chosen if other is not tier for placement in other.placements}
+        if tier.placements <= of_others:
+            chosen.remove(tier)
+    return sorted(chosen, key=lambda tier: -len(tier.hosts))

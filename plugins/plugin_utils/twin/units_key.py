@@ -1,0 +1,96 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The key `units` of a twin's `system.yml`: fill it in once, and later say where it differs from the site."""
+
+from __future__ import annotations
+
+import os
+import re
+import stat
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+import yaml
+
+from ...module_utils.words import listed
+from .running import Survey
+
+UNTOUCHED = "units: {} # the first `testbed up` fills in what the playbooks have started"
+"""The line in a new `system.yml`."""
+_UNTOUCHED_LINE = re.compile(
+    rb"(?:\A(?:\xef\xbb\xbf)?|(?<=[\r\n]))(?P<line>%b[ \t]*)(?P<end>\r\n|\r|\n|\Z)"
+    % re.escape(UNTOUCHED.encode())
+)
+MAX_NAMED = 6
+
+Tiers = Mapping[str, Sequence[str]]
+
+
+def tier_lines(tiers: Tiers) -> list[str]:
+    """Return each tier as a line of YAML."""
+    return [f"{_as_yaml([name])[1:-1]}: {_as_yaml(units)}" for name, units in tiers.items()]
+
+
+def _as_yaml(names: Sequence[str]) -> str:
+    return yaml.safe_dump(list(map(str, names)), default_flow_style=True, width=10**6).strip()
+
+
+def is_untouched(content: bytes) -> bool:
+    """Return whether a `system.yml` still has the line that asks for a proposal."""
+    return bool(_UNTOUCHED_LINE.search(content))
+
+
+def with_tiers(content: bytes, tiers: Tiers) -> bytes:
+    """Return a `system.yml` with tiers in place of its untouched line; all other bytes stay. Pure."""
+    match = _UNTOUCHED_LINE.search(content)
+    if not match:
+        return content
+    line_end = match["end"] or (b"\r\n" if b"\r\n" in content else b"\n")
+    lines = [
+        "units: # what the playbooks have started, by tier",
+        *(f"  {line}" for line in tier_lines(tiers)),
+    ]
+    start, end = match.span("line")
+    return content[:start] + line_end.join(line.encode() for line in lines) + content[end:]
+
+
+def replace_content(path: Path, content: bytes) -> None:
+    """Replace a file at once, and keep its owner and mode, and the links to it; raises OSError."""
+    path = path.resolve()
+    status = path.stat()
+    handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+    try:
+        with os.fdopen(handle, "wb") as file:
+            os.fchown(handle, status.st_uid, status.st_gid)
+            os.fchmod(handle, stat.S_IMODE(status.st_mode))
+            file.write(content)
+        Path(name).replace(path)
+    finally:
+        Path(name).unlink(missing_ok=True)
+
+
+def differences(listed_units: Mapping[str, Sequence[str]], surveys: Mapping[str, Survey]) -> Iterator[str]:
+    """Yield a sentence on services that no tier lists, and one on listed units that do not exist. Pure."""
+    unlisted: dict[str, list[str]] = {}
+    missing: dict[str, list[str]] = {}
+    for host, survey in surveys.items():
+        for service in survey.unlisted(listed_units[host]):
+            unlisted.setdefault(service, []).append(host)
+        for unit in listed_units[host]:
+            if not survey.has_unit(unit):
+                missing.setdefault(unit, []).append(host)
+    if unlisted:
+        yield f"No tier lists {_on_hosts(unlisted)}. Faults and the judge leave such services out."
+    if missing:
+        yield f"There is no unit {_on_hosts(missing)}. A run needs every listed unit."
+
+
+def _on_hosts(hosts_by_unit: Mapping[str, Sequence[str]]) -> str:
+    return "; ".join(_few([f"{unit} on {listed(_few(hosts))}" for unit, hosts in hosts_by_unit.items()]))
+
+
+def _few(names: Sequence[str]) -> list[str]:
+    if len(names) <= MAX_NAMED:
+        return list(names)
+    return [*names[: MAX_NAMED - 1], f"{len(names) - MAX_NAMED + 1} more"]

@@ -1,0 +1,203 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A twin without reset steps proposes its tiers, and returns to its deployed state."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import copies
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.units_key import UNTOUCHED
+from own_project import call, cluster
+from support import ROOT, STATE_DIR, kill_tree, left_on_machine, traces_on_machine, wait_until
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.timeout(900)]
+LAB = LabPaths(STATE_DIR, "deployed")
+HOSTS = {"web1": "10.105.10.11", "web2": "10.105.10.12"}
+TWIN = {
+    "plugin": "foundation.testbed.cluster",
+    "testbed_id": LAB.testbed_id,
+    "subnet": "10.105.11.0/24",
+    "applications": ["site"],
+    "partition_tolerance": 1,
+    "twin": {"inventories": "hosts", "playbooks": "site.yml", "networks": [{"subnet": "10.105.10.0/24"}]},
+    "nodes": [
+        {"name": "web1", "groups": ["web"], "interfaces": {"ens5": HOSTS["web1"]}},
+        {
+            "name": "web2",
+            "groups": ["web"],
+            "interfaces": {"ens5": HOSTS["web2"]},
+            "resource_limits": {"disk": "1G"},
+        },
+    ],
+}
+SYSTEM = f"""title: site
+{UNTOUCHED}
+load: curl -fsS -m 1 http://web1:8080/page || curl -fsS -m 1 http://web2:8080/page
+"""
+PLAYBOOK = """
+- hosts: web
+  gather_facts: false
+  tasks:
+    - shell: |
+        mkdir -p /srv/www
+        cd /srv
+        echo deployed > {{ page }}
+        ln -sfn {{ page }} www/page
+        truncate -s 600M sparse
+        echo data > data
+        ln -f data linked
+        python3 -c 'import os; os.setxattr("data", "user.mark", b"kept")'
+        rm -rf /etc/issue /etc/skel
+        mkdir /etc/skel
+        cd /etc/systemd/system
+        unit() { printf '%s\\n' '[Service]' "$2" "$3" '[Install]' WantedBy=multi-user.target > $1.service; }
+        unit app 'ExecStart=python3 -m http.server -d /srv/www 8080' Restart={{ restart }}
+        unit worker@ 'ExecStart=sleep infinity' Restart=always
+        unit spare 'ExecStart=sleep infinity'
+        unit rules 'ExecStart=touch /run/rules' "$(printf 'Type=oneshot\\nRemainAfterExit=yes')"
+        systemctl daemon-reload
+        systemctl enable worker@main spare
+        systemctl restart app worker@main rules cron
+"""
+PLAYBOOKS_RUN = "PLAY RECAP"
+STATE = (
+    "cd /srv; cat www/page; ls . /etc/skel -A; ls /etc/issue /run/rules; "
+    "stat -c '%n %h %s %b %a' data sparse; "
+    'python3 -c \'import os; print(os.getxattr("data", "user.mark"))\'; '
+    "systemctl is-active app worker@main spare rules; true"
+)
+DAMAGE = (
+    "cd /srv; echo damaged > www/page; rm data sparse; touch new /etc/issue /etc/skel/new; "
+    "systemctl stop app rules; systemctl start spare"
+)
+
+
+def set_variables(folder, page="/srv/page", restart="always"):
+    (folder / "group_vars/all.yml").write_text(yaml.safe_dump({"page": page, "restart": restart}))
+
+
+@pytest.fixture(scope="module")
+def deployed(tmp_path_factory):
+    """The folder of a twin that is up, and the output of its first `up`."""
+    folder = tmp_path_factory.mktemp("site")
+    files = {
+        "hosts": "[web]\n" + "".join(f"{name} ansible_host={address}\n" for name, address in HOSTS.items()),
+        "site.yml": PLAYBOOK,
+        "group_vars/all.yml": "",
+        "inventories/site/cluster.yml": yaml.safe_dump(TWIN),
+        "roles/site/system.yml": SYSTEM,
+        "scenarios/calm.yml": "{name: calm, system: site, duration: 2s}",
+        "scenarios/kills.yml": "{name: kills, system: site, duration: 5s, search: {faults: [kill]}}",
+    }
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    set_variables(folder)
+    with cluster(folder, "site") as output:
+        yield folder, output
+    assert not LAB.home.exists()
+
+
+@pytest.fixture
+def site(deployed):
+    return deployed[0]
+
+
+def state(site):
+    return {host: call(site, "ssh", host, f"({STATE}) 2>&1") for host in HOSTS}
+
+
+def damage(site):
+    for host in HOSTS:
+        call(site, "ssh", host, DAMAGE)
+
+
+def summary(site):
+    return json.loads(max(site.glob("runs/*search*/summary.json"), key=os.path.getmtime).read_text())
+
+
+def test_the_first_up_fills_in_the_tiers_and_the_next_run_needs_no_deployment(deployed):
+    site, output = deployed
+    assert "roles/site/system.yml now lists what the playbooks have started" in output
+    assert "No tier lists" not in output
+    units = yaml.safe_load((site / "roles/site/system.yml").read_text())["units"]
+    assert units == {"web": ["app", "worker@main"]}
+    assert PLAYBOOKS_RUN not in call(site, "run", "calm")
+
+
+def test_damaged_files_and_a_stopped_unit_that_is_not_enabled_come_back(site):
+    before = state(site)
+    assert all(text.endswith("active\nactive\ninactive\nactive\n") for text in before.values())
+    damage(site)
+    call(site, "ssh", "web2", "cat /dev/zero > /srv/full || true")
+    Node(LAB, "web1").kill()
+    assert PLAYBOOKS_RUN not in call(site, "reset")
+    assert state(site) == before
+    assert PLAYBOOKS_RUN not in call(site, "run", "calm")
+
+
+def test_a_locked_twin_is_not_restored(site):
+    call(site, "lock")
+    try:
+        assert "this host is locked" in call(site, "reset", status=2)
+    finally:
+        call(site, "unlock")
+
+
+@pytest.mark.parametrize("repair", ["reset", "up"])
+def test_a_restore_that_was_killed_is_finished_by(site, repair):
+    before = state(site)
+    damage(site)
+    resetting = subprocess.Popen(
+        [sys.executable, "-m", command.__name__, "reset"],
+        cwd=site, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, stdin=subprocess.DEVNULL,
+    )  # fmt: skip
+    wait_until((LAB.node("web2").home / "restoring").exists, "the restore", 120)
+    kill_tree(resetting)
+    call(site, repair)
+    assert state(site) == before
+
+
+def test_a_search_in_two_labs_passes_a_correct_site_and_leaves_it_as_deployed(site):
+    before = state(site)
+    copy = copies.copy_of(LAB, 2).testbed_id
+    traces = traces_on_machine(copy)
+    output = call(site, "search", "kills", "--labs", "2", "--budget", "150s", "--min-episodes", "4")
+    assert "Going on without lab" not in output
+    assert "playbooks ran again" not in output
+    assert summary(site)["totals"].get("exits", 0) == 0
+    assert left_on_machine(traces, copy) == []
+    assert state(site) == before
+
+
+def test_a_search_finds_a_server_that_stays_down_and_regress_shows_it_again(site):
+    set_variables(site, restart="no")
+    output = call(site, "search", "kills", "--labs", "1", "--budget", "150s", status=10)
+    assert "app.service" in output
+    assert "playbooks ran again" not in output
+    call(site, "regress", status=10)
+
+
+def test_a_site_with_state_in_memory_gets_the_playbooks_again_and_the_user_is_told(site):
+    set_variables(site, page="/run/page")
+    call(site, "up")
+    output = call(site, "reset")
+    assert "Running the playbooks again, as the restored site is not healthy: its load fails" in output
+    assert PLAYBOOKS_RUN in output
+    output = call(
+        site, "search", "kills", "--labs", "1", "--budget", "100s", "--min-episodes", "1000", status=11
+    )
+    assert "The playbooks ran again in lab 1, as the restored site is not healthy" in output
+    assert re.search(r"The playbooks ran again in \d+ episodes?, such as", output)
+    assert "The playbooks ran again at the end" in output
+    assert call(site, "ssh", "web1", "cat /srv/www/page") == "deployed\n"
