@@ -194,7 +194,8 @@ def _surroundings(
     for text in vagrantfiles:
         hints = hints_in_vagrantfile(text, [host.name for host in hosts]) | hints
     mentioned = {found for text in (*texts.values(), *vagrantfiles) for found in addresses_in(text)}
-    return Surroundings(hints, mentioned, _routes(), number)
+    from_vagrant = {found.ip for text in vagrantfiles for found in addresses_in(text)}
+    return Surroundings(hints, mentioned, _routes(), number, from_vagrant)
 
 
 def _routes() -> list[IPv4Network]:

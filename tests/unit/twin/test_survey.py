@@ -61,7 +61,7 @@ def proposed(hosts=TWO, tasks="[]", texts=(), groups=None, shared=(), per_group=
     hints = addresses.hints_in_vagrantfile(dict(texts).get("Vagrantfile", ""), hosts)
     mentioned = {found for text in all_texts for found in addresses.addresses_in(text)}
     installation = Installation(given.pop("version", "2.19.1"), {"ansible.posix"}, REDIRECTS)
-    around = Surroundings(hints, mentioned, given.pop("routes", ()))
+    around = Surroundings(hints, mentioned, given.pop("routes", ()), from_vagrant=set(hints.values()))
     survey = Survey(list(described.values()), reader.plays, installation, around, 2**36, **given)
     return propose(survey, per_group)
 
@@ -157,6 +157,12 @@ def test_a_second_subnet_gets_the_interface_of_the_same_name_and_a_peer_s_addres
 )
 def test_an_interface_gets_the_name_that_the_playbooks_use(texts, shared, expected):
     assert interfaces_of(texts=texts, shared=shared)["a"] == {expected: "10.1.0.5"}
+
+
+def test_the_address_of_a_vagrantfile_is_on_the_second_interface():
+    texts = role(template="{{ ansible_enp0s3 }} {{ ansible_enp0s3 }} {{ ansible_enp0s8 }}")
+    found = interfaces_of(texts=texts | {"Vagrantfile": '"a" => "10.1.0.5"'})
+    assert found["a"]["enp0s8"] == "10.1.0.5" and "enp0s3" in found["a"]
 
 
 def test_every_interface_whose_facts_are_read_exists():
@@ -310,6 +316,8 @@ def test_downloads_are_listed_but_not_allowed(tasks, expected):
         ({"tasks": "[win_service: {}]"}, "no Windows hosts for win_service"),
         ({"texts": {"site.yml": "- {hosts: localhost, tasks: [route53: {}]}"}}, "route53 cannot reach"),
         ({"tasks": "[apt_repository: {repo: 'ppa:a/b'}]"}, "Ubuntu's PPAs"),
+        ({"texts": {"site.yml": "- {hosts: localhost, tasks: [service: {}]}"}}, "services of the controller"),
+        ({"texts": {"site.yml": "- {hosts: all, vars_prompt: [name: release]}"}}, "Set release with -e"),
         ({"tasks": "[command: swapon -a]"}, "`provider: vm`"),
         ({"shared": {"ansible_python_interpreter": "/usr/bin/python2"}}, "python2, which Debian 12 lacks"),
         ({"shared": {"ansible_connection": "winrm"}}, "remove a and b from its nodes"),
@@ -360,6 +368,8 @@ def test_no_value_of_a_vault_is_written_or_said():
         ("[nginx]", "listen 443 ssl;", "curl -fsSk -m 2 https://10.1.0.5/"),
         ("[apache2]", "", "curl -fsS -m 2 http://10.1.0.5/"),
         ("[haproxy, keepalived]", "bind *:5432", None),
+        ("[haproxy]", "bind *:5672\nlisten stats\n bind :8080\n stats enable", None),
+        ("[haproxy]", "bind :8080", "curl -fsS -m 2 http://10.1.0.5:8080/"),
         ("[redis]", "", None),
     ],
 )

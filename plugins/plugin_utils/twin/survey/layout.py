@@ -18,6 +18,8 @@ from .networks import PREFIXES, addresses_to_reserve, free_addresses, free_subne
 from .variables import leaves
 
 LAB_SPARE_ADDRESSES = 4
+VAGRANTS_OWN = ("eth0", "enp0s3")
+"""Vagrant keeps a machine's first interface for itself, and gives the Vagrantfile's address to the next."""
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,8 @@ class Surroundings:
     """The networks of this machine."""
     number: int = 0
     """Selects the subnets that are made up."""
+    from_vagrant: Collection[IPv4Address] = ()
+    """The addresses in a Vagrantfile."""
 
 
 def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surroundings) -> Layout:
@@ -136,6 +140,8 @@ class _Plan:
         beside_floating = [own for own in addresses if self.network_of(own.address) in of_floating]
         has_enough_names = len({use.name for use in uses}) >= len(addresses)
         chosen_uses = uses if has_enough_names else [*uses, *site_uses]
+        if any(own.address in self._around.from_vagrant for own in addresses):
+            chosen_uses = [use for use in chosen_uses if use.name not in VAGRANTS_OWN] or chosen_uses
         names = interfaces.name_interfaces(addresses, chosen_uses, beside_floating)
         named = {name: own.address for name, own in zip(names, addresses, strict=True)}
         for name in interfaces.ranked_names([use for use in uses if use.evidence > Evidence.TEXT]):

@@ -13,9 +13,11 @@ from .layout import Layout
 
 # Those that stand in front of the others come first.
 WEB_SERVERS = ("haproxy", "traefik", "varnish", "caddy", "nginx", "apache2", "lighttpd")
-WEB_PORTS = (80, 443, 8080, 8000)
+WEB_PORTS = (80, 443)
+OTHER_WEB_PORTS = (8080, 8000)
 INSTALLING_MODULES = ("apt", "package", "service", "systemd", "systemd_service")
 _LISTENING = re.compile(r"^[ \t]*(?:bind|listen)[ \t]+(.+)$", re.MULTILINE | re.IGNORECASE)
+_STATISTICS = re.compile(r"\bstats[ \t]+(enable|uri)\b")
 _PORT = re.compile(r"(?:^|:)(\d{2,5})(?![\d.])")
 
 
@@ -41,7 +43,12 @@ def _web_port(host: Host) -> int | None:
     """Return the usual web port on which a host listens; a package's default is 80."""
     lines = (host.variables.render(line) for text in host.texts.values() for line in _LISTENING.findall(text))
     ports = {int(port) for line in lines for port in _PORT.findall(line)}
-    return next((port for port in WEB_PORTS if port in ports), None) if ports else 80
+    if not ports:
+        return 80
+    # A page of statistics answers while the site is down, so a load on it would pass every run.
+    has_statistics = any(map(_STATISTICS.search, host.texts.values()))
+    allowed = WEB_PORTS if has_statistics else (*WEB_PORTS, *OTHER_WEB_PORTS)
+    return next((port for port in allowed if port in ports), None)
 
 
 def _request(address: IPv4Address, port: int) -> str:

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ....module_utils.words import counted, listed
+from ..inventory import LOCAL_NAMES
 from .hosts import Host
 from .plays import Play, Task
 from .variables import UNKNOWN
@@ -25,6 +26,7 @@ CLOUD_COLLECTIONS = {
     "vultr.cloud", "ovirt.ovirt", "community.proxmox", "community.dns", "ngine_io.cloudstack",
 }  # fmt: skip
 CLOUD_MODULES = ("cloudflare_dns", "proxmox", "proxmox_kvm", "terraform", "linode_v4", "dnsimple", "nsupdate")
+SERVICE_MODULES = ("service", "systemd", "systemd_service")
 PYTHONS = re.compile(r"auto\w*|(/usr)?(/bin/)?(env )?python3(\.11)?")
 _KERNEL_COMMAND = re.compile(r"\b(modprobe|insmod|swapon)\b")
 _NO_DEBIAN_CONNECTION = re.compile(r"winrm|psrp|network_cli|netconf|httpapi")
@@ -99,6 +101,24 @@ def foreign_tasks(hosts: Sequence[Host], plays: Sequence[Play], installation: In
             f"The twin is sealed, so {_modules(found)} cannot reach a provider's API ({_places(found)}). "
             "Skip such tasks with --skip-tags in twin.arguments."
         )
+
+
+def controller_needs(hosts: Sequence[Host], plays: Sequence[Play]) -> Iterator[str]:
+    """Yield a sentence on tasks that set up the controller as a server, and on questions to the user."""
+    found = [
+        task
+        for play in plays
+        if play.hosts in LOCAL_NAMES
+        for task in play.tasks
+        if task.short_module in SERVICE_MODULES
+    ]
+    if found:
+        yield f"Inside the seal, tasks cannot manage services of the controller ({_places(found)})."
+    unanswered = [
+        name for host in hosts for play in host.plays for name in play.prompts if name not in host.overriding
+    ]
+    if unanswered:
+        yield f"The playbooks run without a terminal. Set {few(unanswered)} with -e in twin.arguments."
 
 
 def foreign_hosts(hosts: Sequence[Host]) -> Iterator[str]:

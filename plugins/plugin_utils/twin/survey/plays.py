@@ -60,6 +60,8 @@ class Play:
     texts: dict[str, str] = field(default_factory=dict)
     roles: dict[str, bool] = field(default_factory=dict)
     """Whether each role was found."""
+    prompts: list[str] = field(default_factory=list)
+    """The variables that it asks for, and that have no default."""
 
 
 @dataclass(frozen=True)
@@ -107,6 +109,8 @@ class PlayReader:
         scope = _Scope(play, [path.parent])
         for variables in _mappings(_as_list(entry.get("vars"))):
             play.variables |= _named(variables)
+        prompts = _mappings(entry.get("vars_prompt"))
+        play.prompts = [str(prompt.get("name")) for prompt in prompts if "default" not in prompt]
         for name in _as_list(entry.get("vars_files")):
             play.variables |= self._variables_in(self._included(name, scope, "vars"))
         self._read_tasks(entry.get("pre_tasks"), path, scope)

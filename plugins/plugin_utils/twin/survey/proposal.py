@@ -70,6 +70,7 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
         *obstacles.foreign_tasks(kinds, survey.plays, survey.installation),
+        *obstacles.controller_needs(kinds, survey.plays),
         *obstacles.foreign_hosts(hosts),
         *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python),
         *kernel,
