@@ -19,7 +19,7 @@ import yaml
 from ...module_utils.words import counted, printable
 from ..cluster.description import parse_cluster
 from ..inputs.validation import InputError
-from ..twin.inventory import read_inventory
+from ..twin.inventory import SiteInventory, read_inventory
 from ..twin.logins import ASKING_OPTIONS
 from ..twin.survey import asking, writing
 from ..twin.survey.addresses import addresses_in, hints_in_hosts_files, hints_in_vagrantfile
@@ -39,7 +39,7 @@ from ..twin.survey.request import (
     project_folder,
 )
 from ..twin.users_ansible import UsersAnsible, find_ansible
-from ..twin.vault import split_vault_arguments, unlock, vault_environment
+from ..twin.vault import VaultPassword, split_vault_arguments, unlock, vault_environment
 from .location import CLUSTERS
 from .naming import check_name, lab_identity
 
@@ -146,7 +146,7 @@ def _survey(
         listing = pool.submit(
             asking.installed_collections, ansible, [(folder / one).parent for one in playbooks]
         )
-        inventory = read_inventory(ansible, inventories, passwords)
+        inventory = _read_hosts(ansible, inventories, passwords)
         secrets = asking.secret_names(ansible, inventories, inventory, vault)
         syntax_errors = syntax.result()
         collections = listing.result()
@@ -179,6 +179,19 @@ def _survey(
             f"The repository is too large to read; the proposal rests on up to {MAX_FILES:,} files."
         )
     return survey, warnings
+
+
+def _read_hosts(
+    ansible: UsersAnsible, inventories: Sequence[str], passwords: Sequence[VaultPassword]
+) -> SiteInventory:
+    """Read the inventory; raises InputError, with advice if a vault's password is missing."""
+    try:
+        return read_inventory(ansible, inventories, passwords)
+    except InputError as error:
+        if passwords or "vault" not in str(error):
+            raise
+        advice = "For a vault, end the command with `-- --vault-password-file FILE` or `-- --ask-vault-pass`."
+        raise InputError([*error.problems, advice]) from None
 
 
 def _surroundings(

@@ -107,6 +107,12 @@ def test_wrong_input_gives_one_error_and_writes_nothing(site, options, words):
     assert words in problem and contents(site) == before
 
 
+def test_a_vault_without_its_password_names_the_option(site):
+    (site / "ansible.cfg").unlink()
+    with pytest.raises(InputError, match="-- --vault-password-file FILE"):
+        new(inventories=["staging"])
+
+
 @pytest.mark.parametrize("path", ["roles/site", "inventories/site"])
 def test_a_folder_of_the_user_is_never_written_to(site, path):
     (site / path).mkdir()

@@ -33,7 +33,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.var
     UNKNOWN,
     Variables,
 )
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 TWO = {"a": {"ansible_host": "10.1.0.5"}, "b": {"ansible_host": "10.1.0.6"}}
@@ -236,12 +236,13 @@ HOST = st.fixed_dictionaries(
 )
 
 
+@example({"a": {"ansible_host": "10.1.0.1"}, "007": {"gateway": "10.1.0.11"}}, [])
 @given(st.dictionaries(NAMES, HOST, min_size=2), st.lists(ADDRESSES))
 def test_every_proposal_is_a_valid_cluster_whose_own_addresses_are_not_the_repository_s(hosts, notes):
     proposal = proposed(hosts, texts={"notes": " ".join(notes)})
     cluster = parse_cluster(yaml.safe_load(cluster_text(proposal)), "cluster.yml", {"site"})
     assert [node.name for node in cluster.nodes] == list(hosts)
-    named_routers = {network.gateway for network in cluster.twin.networks}
+    named_routers = {variables.get("gateway") for variables in hosts.values()}
     own = {str(gateway.ip) for gateway in cluster.site.gateways} - named_routers
     own |= {cluster.site.nameserver, *map(str, proposal.layout.invented)}
     assert not own & {*notes, *(value for variables in hosts.values() for value in variables.values())}

@@ -11,20 +11,30 @@ from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 
 from ...cluster.twin import MAX_NETWORKS
 from . import interfaces
-from .addresses import OwnAddress, addresses_in, floating_addresses, gateways_of, own_addresses
+from .addresses import OwnAddress, addresses_in, floating_addresses, gateways_of, login_target, own_addresses
 from .hosts import Host, one_of_each_kind
 from .interfaces import Evidence, Use
-from .networks import PREFIXES, addresses_to_reserve, free_addresses, free_subnets, is_usable, networks_around
+from .networks import (
+    PREFIXES,
+    addresses_to_reserve,
+    free_addresses,
+    free_subnets,
+    is_usable,
+    networks_around,
+    other_router,
+)
 from .variables import leaves
 
 LAB_SPARE_ADDRESSES = 4
+MAX_COMPARED = 20
+"""So many of the hosts that are left out show which variables differ between hosts."""
 VAGRANTS_OWN = ("eth0", "enp0s3")
 """Vagrant keeps a machine's first interface for itself, and gives the Vagrantfile's address to the next."""
 
 
 @dataclass(frozen=True)
 class Layout:
-    """The addresses of a twin. `networks` has the router's address for each, if the repository names one."""
+    """The addresses of a twin. `networks` has each router's address, unless that is the first free one."""
 
     interfaces: Mapping[str, Mapping[str, IPv4Address]]
     networks: Mapping[IPv4Network, IPv4Address | None]
@@ -55,7 +65,7 @@ class Surroundings:
 
 def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surroundings) -> Layout:
     """Return the addresses of a twin of `hosts`; the inventory's hosts that are `left_out` keep theirs."""
-    everyone = [*hosts, *left_out]
+    everyone = [*hosts, *left_out[:MAX_COMPARED]]
     kinds = one_of_each_kind(everyone)
     floating_by_host = floating_addresses(everyone, kinds)
     all_floating = {address for addresses in floating_by_host.values() for address in addresses}
@@ -65,6 +75,7 @@ def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surrounding
     mentioned = {
         *around.mentioned,
         *used,
+        *_addresses_in_inventory([*hosts, *left_out]),
         *(IPv4Interface(one.address) for own in found.values() for one in own),
     }
 
@@ -168,12 +179,12 @@ class _Plan:
     ) -> Layout:
         """Return the layout with these interfaces; `used` has the addresses that the playbooks mention."""
         claimed = {*self._floating, *(address for host in named.values() for address in host.values())}
-        routers = {
-            network: next((one for one in gateways if is_usable(one, network) and one not in claimed), None)
-            for network in self.networks
-        }
+        routers = {}
+        for network in self.networks:
+            named_routers = (one for one in gateways if is_usable(one, network) and one not in claimed)
+            routers[network] = next(named_routers, None) or other_router(network, claimed, self._taken)
         claimed.update(filter(None, routers.values()))
-        reserved = [one for net in self.networks for one in addresses_to_reserve(net, claimed, self._taken)]
+        reserved = addresses_to_reserve(self.networks[0], claimed, self._taken)
         missing = [
             address
             for address in sorted(set(used) - claimed)
@@ -189,6 +200,15 @@ def _addresses_used_by(host: Host) -> Iterator[IPv4Interface]:
     for name in host.variables:
         for _path, text in leaves(host.variables[name]):
             yield from addresses_in(text)
+
+
+def _addresses_in_inventory(hosts: Sequence[Host]) -> Iterator[IPv4Interface]:
+    """Yield the addresses in the hosts' names and variables, except for those in a vault."""
+    texts = {f"{host.name} {login_target(host)}" for host in hosts}
+    for host in hosts:
+        texts.update(str(value) for name, value in host.from_inventory.items() if name not in host.overriding)
+    for text in texts:
+        yield from addresses_in(text)
 
 
 def _likeliest_network(

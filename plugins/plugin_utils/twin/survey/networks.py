@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network, collapse_addresses
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
 from ....module_utils.lab.site_node import OUTSIDE_ADDRESS
 from ...cluster.twin import MAX_NETWORKS
@@ -87,20 +87,23 @@ def free_addresses(network: IPv4Network, taken: Collection[IPv4Address]) -> Iter
         yield from (address for address in map(IPv4Address, part) if address not in taken)
 
 
+def other_router(
+    network: IPv4Network, claimed: Collection[IPv4Address], mentioned: Collection[IPv4Address]
+) -> IPv4Address | None:
+    """Return an address for a network's router, if the first one that no host has is mentioned."""
+    unclaimed = (address for address in network.hosts() if address not in claimed)
+    if next(unclaimed, None) not in mentioned:
+        return None
+    return next((address for address in unclaimed if address not in mentioned), None)
+
+
 def addresses_to_reserve(
     network: IPv4Network, claimed: Collection[IPv4Address], mentioned: Collection[IPv4Address]
 ) -> list[IPv4Address]:
-    """Return the mentioned addresses at both ends of a network, which a router or an observer would get."""
-    numbers = range(int(network.network_address) + 1, int(network.broadcast_address))
-    reserved = set()
-    for from_one_end in (numbers, numbers[::-1]):
-        for address in map(IPv4Address, from_one_end):
-            if address in claimed:
-                continue
-            if address not in mentioned:
-                break
-            reserved.add(address)
-    return sorted(reserved)
+    """Return the mentioned addresses at the end of a network, which the observer would otherwise get."""
+    from_end = map(IPv4Address, range(int(network.broadcast_address) - 1, int(network.network_address), -1))
+    unclaimed = (address for address in from_end if address not in claimed)
+    return sorted(takewhile(lambda address: address in mentioned, unclaimed))
 
 
 def free_subnets(used: Iterable[IPv4Network], number: int, size: int = 256) -> Iterator[IPv4Network]:

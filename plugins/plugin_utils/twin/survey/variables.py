@@ -17,6 +17,8 @@ UNKNOWN = "\ufffc"
 """Stands for a value, or a part of a text, that cannot be known or is secret."""
 MAX_VALUES = 5000
 """The most values that are read of one variable or task; aliases can make a small YAML file endless."""
+MAX_KEY_DEPTH = 4
+MAX_KEY_PARTS = 20
 _DEBIAN = {
     "system": "Linux",
     "os_family": "Debian",
@@ -116,7 +118,7 @@ class Variables(Mapping[str, Any]):
     def leaves(self, pattern: re.Pattern[str]) -> Iterator[tuple[str, str]]:
         """Yield each text in the variables whose path, such as `lb.vips.0`, matches; with that path."""
         for name, written in self.written.items():
-            if pattern.search(name) or isinstance(written, (dict, list)):
+            if pattern.search(name) or any(map(pattern.search, _keys_in(written))):
                 yield from ((path, text) for path, text in leaves(self[name], name) if pattern.search(path))
 
 
@@ -132,6 +134,17 @@ def leaves(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
         elif isinstance(value, (dict, list)):
             parts = value.items() if isinstance(value, dict) else enumerate(value)
             pending += reversed([(f"{path}.{key}", part) for key, part in parts])
+
+
+def _keys_in(value: Any) -> set[str]:
+    """Return the keys near the top of nested lists and mappings."""
+    keys: set[str] = set()
+    level = [value] if isinstance(value, (dict, list)) else []
+    for _ in range(MAX_KEY_DEPTH):
+        keys.update(str(key) for part in level if isinstance(part, dict) for key in part)
+        inner = (one for part in level for one in (part.values() if isinstance(part, dict) else part))
+        level = list(islice((one for one in inner if isinstance(one, (dict, list))), MAX_KEY_PARTS))
+    return keys
 
 
 def words_of(path: str) -> set[str]:

@@ -15,7 +15,7 @@ from .hosts import Host
 from .proposal import Proposal
 
 CLUSTER = """---
-# A twin of your site, as `testbed new` has read it from the repository. Correct what is wrong: docs/cluster.md.
+# A twin of your site, as `testbed new` has read it from the repository. Correct what is wrong: docs/twin.md.
 plugin: foundation.testbed.cluster
 testbed_id: {testbed_id}
 {provider}subnet: {subnet} # the testbed's own way to the nodes; each cluster on this machine needs its own
@@ -34,7 +34,7 @@ DOWNLOADS = (
     "# downloads:",
 )
 SYSTEM = """---
-# What your site runs, and what must be true of it. All keys: docs/applications.md.
+# What your site runs, and what must be true of it. All keys: docs/twin.md and docs/applications.md.
 title: {name}
 units: {{}} # the first `testbed up` fills in what the playbooks have started
 {load}
@@ -45,12 +45,11 @@ units: {{}} # the first `testbed up` fills in what the playbooks have started
 SCENARIO = """---
 # All keys: docs/scenarios.md.
 name: {name}, killed once
-system: {name}
+system: {system}
 duration: 20s
 conditions: # FILL IN: your faults; docs/faults.md lists them
   - {{type: process, action: kill, nodes: [{victim}], at: 4s, for: 5s}}
-{criteria}"""
-CRITERIA = """# FILL IN: your promises; docs/criteria.md lists them
+# FILL IN: your promises; docs/criteria.md lists them
 success_criteria:
   recovery_time: 10s
 """
@@ -84,8 +83,7 @@ def system_text(name: str, load: str | None, proposal: Proposal) -> str:
 
 def scenario_text(name: str, proposal: Proposal) -> str:
     """Return a scenario that kills the services of one host."""
-    text = SCENARIO.format(name=name, victim=scalar(proposal.victim), criteria=CRITERIA)
-    return text.replace(f"system: {name}\n", f"system: {scalar(name)}\n")
+    return SCENARIO.format(name=name, system=scalar(name), victim=scalar(proposal.victim))
 
 
 def scalar(value: object) -> str:
@@ -112,7 +110,7 @@ def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[s
         yield f"  - {{subnet: {network}, gateway: {gateway}}}" if gateway else f"  - {{subnet: {network}}}"
     yield f"floating_addresses: {_list(layout.floating)} # those that move between hosts"
     if layout.reserved:
-        yield f"reserved_addresses: {_list(layout.reserved)} # not for the twin's router and observer"
+        yield f"reserved_addresses: {_list(layout.reserved)} # not for the observer, which sends the load"
     if proposal.downloads:
         yield from DOWNLOADS
         yield from (

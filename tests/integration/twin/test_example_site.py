@@ -1,0 +1,98 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The example site deploys unchanged with `testbed new` and `testbed up`, and survives the loss of a host."""
+
+from __future__ import annotations
+
+import re
+import shutil
+
+import pytest
+import yaml
+from own_project import call
+from support import ROOT, left_on_machine, traces_on_machine
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
+EXAMPLE = ROOT / "examples/site"
+LAB_ID, LAB_SUBNET = "examplesite", "10.103.250.0/24"
+BALANCERS = ("lb1.staging.example.com", "lb2.staging.example.com")
+SECRET = b"Vq7example2Redis9Secret"
+
+
+def contents(folder):
+    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = shutil.copytree(EXAMPLE, tmp_path_factory.mktemp("example") / "site")
+    said = call(folder, "new", "site", "--inventory", "inventories/staging", "--playbook", "site.yml")
+    assert "warning" not in said
+    cluster = folder / "inventories/site/cluster.yml"
+    own = {"testbed_id": LAB_ID, "subnet": LAB_SUBNET}
+    cluster.write_text(
+        re.sub(r"(?m)^(testbed_id|subnet):.*", lambda key: f"{key[1]}: {own[key[1]]}", cluster.read_text())
+    )
+    before = traces_on_machine(LAB_ID)
+    try:
+        call(folder, "up")
+        yield folder
+    finally:
+        call(folder, "down")
+    assert left_on_machine(before, LAB_ID) == []
+
+
+def holder_of_floating_address(site):
+    (holder,) = [name for name in BALANCERS if "10.103.0.10/" in call(site, "ssh", name, "ip address")]
+    return holder
+
+
+def run(site, fault, duration="25s"):
+    """Run a fault under the load that `new` has guessed; the verdict must be a pass."""
+    scenario = {
+        "name": "example",
+        "system": "site",
+        "duration": duration,
+        "conditions": [{"at": "3s", **fault}],
+        "success_criteria": {"recovery_time": "10s", "error_rate": 0.3},
+    }
+    (site / "scenarios/example.yml").write_text(yaml.safe_dump(scenario))
+    call(site, "run", "example")
+
+
+def test_up_finds_the_tiers(site):
+    units = yaml.safe_load((site / "roles/site/system.yml").read_text())["units"]
+    names = {tier: {unit.removesuffix(".service") for unit in own} for tier, own in units.items()}
+    assert names == {"lb": {"haproxy", "keepalived"}, "web": {"nginx"}, "cache": {"redis-server"}}
+
+
+def test_the_scenario_that_new_has_written_passes(site):
+    call(site, "run", "site_killed")
+
+
+def test_the_floating_address_leaves_a_balancer_whose_haproxy_is_killed(site):
+    holder = holder_of_floating_address(site)
+    kill = {"type": "process", "action": "kill", "hold": True, "unit": "haproxy"}
+    run(site, {**kill, "nodes": [holder], "for": "12s"})
+    assert holder_of_floating_address(site) != holder
+
+
+def test_the_site_survives_a_partition(site):
+    run(
+        site,
+        {"type": "partition", "shape": "alone", "nodes": [holder_of_floating_address(site)], "for": "10s"},
+    )
+
+
+def test_the_site_survives_a_reboot(site):
+    run(
+        site,
+        {"type": "power", "action": "reboot", "nodes": [holder_of_floating_address(site)], "for": "20s"},
+        "40s",
+    )
+
+
+def test_no_file_of_the_user_has_changed_and_none_has_the_vault_s_value(site):
+    now = contents(site)
+    assert contents(EXAMPLE).items() <= now.items()
+    assert [path for path, content in now.items() if SECRET in content] == []
