@@ -13,7 +13,7 @@ from .layout import Layout
 
 # Those that stand in front of the others come first.
 WEB_SERVERS = ("haproxy", "traefik", "varnish", "caddy", "nginx", "apache2", "lighttpd")
-WEB_PORTS = (80, 443)
+WEB_PORTS = (443, 80)  # beside 443, port 80 often only redirects
 OTHER_WEB_PORTS = (8080, 8000)
 INSTALLING_MODULES = ("apt", "package", "service", "systemd", "systemd_service")
 _LISTENING = re.compile(r"^[ \t]*(?:bind|listen)[ \t]+(.+)$", re.MULTILINE | re.IGNORECASE)
