@@ -146,8 +146,8 @@ def _survey(
         listing = pool.submit(
             asking.installed_collections, ansible, [(folder / one).parent for one in playbooks]
         )
-        inventory = _read_hosts(ansible, inventories, passwords)
-        secrets = asking.secret_names(ansible, inventories, inventory, vault)
+        inventory = _read_hosts(ansible, inventories, passwords, playbooks[0])
+        secrets = asking.secret_names(ansible, [*inventories, playbooks[0]], inventory, vault)
         syntax_errors = syntax.result()
         collections = listing.result()
 
@@ -182,11 +182,11 @@ def _survey(
 
 
 def _read_hosts(
-    ansible: UsersAnsible, inventories: Sequence[str], passwords: Sequence[VaultPassword]
+    ansible: UsersAnsible, inventories: Sequence[str], passwords: Sequence[VaultPassword], playbook: str
 ) -> SiteInventory:
     """Read the inventory; raises InputError, with advice if a vault's password is missing."""
     try:
-        return read_inventory(ansible, inventories, passwords)
+        return read_inventory(ansible, inventories, passwords, playbook)
     except InputError as error:
         if passwords or "vault" not in str(error):
             raise

@@ -47,7 +47,7 @@ def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask) -> Inputs:
         )
     sources, _others = split_vault_arguments(twin.arguments, ansible.settings)
     passwords = unlock(sources, ansible, ask)
-    inventory = read_inventory(ansible, twin.inventories, passwords)
+    inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
     if problems := list(_contradictions(lab, inventory)):
         raise InputError([f"{lab.file}: {problem}" for problem in problems])
     return Inputs(inventory, passwords, lab.checksum)

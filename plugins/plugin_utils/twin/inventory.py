@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from ..inputs.validation import InputError
@@ -77,9 +78,12 @@ class SiteInventory:
 
 
 def read_inventory(
-    ansible: UsersAnsible, sources: Sequence[str], passwords: Sequence[VaultPassword]
+    ansible: UsersAnsible,
+    sources: Sequence[str],
+    passwords: Sequence[VaultPassword],
+    playbook: str = "site.yml",
 ) -> SiteInventory:
-    """Read inventories with the user's Ansible; raises InputError."""
+    """Read inventories with the user's Ansible, and the variables beside a playbook; raises InputError."""
     if problems := list(_missing_sources(ansible, sources)):
         raise InputError(problems)
     command = [
@@ -90,7 +94,7 @@ def read_inventory(
     with ansible.private_folder() as folder:
         environment = vault_environment(passwords, folder, folder)
         environment["ANSIBLE_INVENTORY_UNPARSED_FAILED"] = "true"
-        merged = _parse(ansible.output([*command, "--playbook-dir=."], environment))
+        merged = _parse(ansible.output([*command, f"--playbook-dir={Path(playbook).parent}"], environment))
         listing = _parse(ansible.output([*command, "--export"], environment | {"ANSIBLE_VARS_ENABLED": ","}))
     return SiteInventory(listing, merged.get("_meta", {}).get("hostvars", {}))
 

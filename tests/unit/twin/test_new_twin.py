@@ -107,6 +107,17 @@ def test_wrong_input_gives_one_error_and_writes_nothing(site, options, words):
     assert words in problem and contents(site) == before
 
 
+def test_the_variables_beside_a_playbook_in_a_subfolder_count(site):
+    (site / "plays/group_vars").mkdir(parents=True)
+    (site / "plays/web.yml").write_text("- hosts: web\n")
+    (site / "plays/group_vars/web.yml").write_text("ansible_user: beside\n")
+    (site / "plays/group_vars/all.yml").write_bytes(VAULT.encrypt("vip: 10.66.0.1\n"))
+    (site / "group_vars/all.yml").write_bytes(VAULT.encrypt("other_vip: 10.66.0.2\n"))
+    new(playbooks=["plays/web.yml"])
+    cluster = (site / "inventories/site/cluster.yml").read_text()
+    assert "users: [beside]" in cluster and "10.66." not in cluster
+
+
 def test_a_vault_without_its_password_names_the_option(site):
     (site / "ansible.cfg").unlink()
     with pytest.raises(InputError, match="-- --vault-password-file FILE"):

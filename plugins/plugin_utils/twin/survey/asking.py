@@ -72,9 +72,9 @@ def module_redirects() -> dict[str, str]:
 def secret_names(
     ansible: UsersAnsible, sources: Sequence[str], inventory: SiteInventory, vault: Mapping[str, str]
 ) -> set[str]:
-    """Return the variables that encrypted files give the inventory's hosts; raises InputError."""
+    """Return the variables that vaults beside inventories and playbooks give the hosts; raises InputError."""
     paths = [ansible.folder / source for source in sources]
-    folders = dict.fromkeys([ansible.folder, *(path if is_folder(path) else path.parent for path in paths)])
+    folders = dict.fromkeys(path if is_folder(path) else path.parent for path in paths)
     files = [
         str(path) for folder in folders for path in _variable_files(folder, inventory) if is_encrypted(path)
     ]
