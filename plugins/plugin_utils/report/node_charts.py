@@ -24,6 +24,7 @@ from .figure import (
 )
 from .lanes import Span, tracks
 from .refusals import REFUSES
+from .short_names import short_names
 
 STATES = {
     "up": GREEN, "not healthy": RED, "silent": GREY, "leader": GOLD, "partitioned": PURPLE, "down": SLATE,
@@ -48,7 +49,8 @@ def lane_chart(
         *zip(faults, rows, strict=True),
     ]  # fmt: skip
     note = "above: health reported by the node; below: faults applied to it"
-    return _lanes("Nodes", note, 38, nodes, _series(placed, STATES), shaded=False)
+    lanes = short_names(nodes)
+    return _lanes("Nodes", note, 38, list(lanes.values()), _series(placed, STATES, lanes), shaded=False)
 
 
 def probe_chart(nodes: Sequence[str], spans: Mapping[str, Sequence[Span]]) -> Chart:
@@ -56,7 +58,10 @@ def probe_chart(nodes: Sequence[str], spans: Mapping[str, Sequence[Span]]) -> Ch
     rows = {"read": (0.22, 0.34), "write": (-0.2, 0.34)}
     placed = [(span, rows[kind]) for kind in rows for span in spans[kind]]
     note = "probes of each node from the observer: reads above, writes below"
-    return _lanes("Availability", note, 30, nodes, _series(placed, ANSWERS), shaded=True)
+    lanes = short_names(nodes)
+    return _lanes(
+        "Availability", note, 30, list(lanes.values()), _series(placed, ANSWERS, lanes), shaded=True
+    )
 
 
 def _lanes(
@@ -69,19 +74,21 @@ def _lanes(
     )  # fmt: skip
 
 
-def _series(placed: Sequence[tuple[Span, Row]], colours: Mapping[str, str]) -> list[Series]:
-    """Return one series of bars for each kind of span."""
+def _series(
+    placed: Sequence[tuple[Span, Row]], colours: Mapping[str, str], lanes: Mapping[str, str]
+) -> list[Series]:
+    """Return one series of bars for each kind of span; `lanes` has the name of each node's lane."""
     by_kind = {kind: [one for one in placed if one[0].kind == kind] for kind in colours}
     return [
-        Series(kind, colours[kind], hatch=HATCHES.get(kind, "blank"), table=_table(own))
+        Series(kind, colours[kind], hatch=HATCHES.get(kind, "blank"), table=_table(own, lanes))
         for kind, own in by_kind.items()
         if own
     ]
 
 
-def _table(placed: Sequence[tuple[Span, Row]]) -> Table:
+def _table(placed: Sequence[tuple[Span, Row]], lanes: Mapping[str, str]) -> Table:
     return {
-        "lane": [(span.node, middle) for span, (middle, _) in placed],
+        "lane": [(lanes.get(span.node, span.node), middle) for span, (middle, _) in placed],
         "height": [height for _, (_, height) in placed],
         "node": [span.node for span, _ in placed], "label": [span.label or span.kind for span, _ in placed],
         "from_s": [span.from_s for span, _ in placed], "to_s": [span.to_s for span, _ in placed],

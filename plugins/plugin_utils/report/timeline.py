@@ -12,6 +12,7 @@ from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
 from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
 from .fault_words import detail, on_state
+from .short_names import short_names
 from .words import Settings, settings_words
 
 WIDTH = 100
@@ -147,10 +148,10 @@ def _cut(text: str, width: int) -> str:
 def chart(plan: Plan, width: int = WIDTH) -> list[str]:
     """Return a row for each node over time, with a letter for each fault type; at most `width` wide."""
     letters = letters_of(sorted({fault.type for fault in plan.faults}))
-    names = [node.name for node in plan.nodes]
-    label = min(NAME_WIDTH, max(map(len, names)))
+    names = short_names([node.name for node in plan.nodes])
+    label = min(NAME_WIDTH, max(map(len, names.values())))
     columns = width - label - 1
-    rows = [f"{_cut(name, label):<{label}} {_row(name, plan, letters, columns)}" for name in names]
+    rows = [f"{_cut(names[name], label):<{label}} {_row(name, plan, letters, columns)}" for name in names]
     end = f"{plan.duration_s:g} s"
     axis = f"{'':<{label}} 0 s{end:>{columns - 3}}"
     legend = [f"{letter} {kind}" for kind, letter in letters.items()]

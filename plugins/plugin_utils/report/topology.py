@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from itertools import combinations
 
 from ..records.plan import Plan, PlannedTopology
+from .short_names import short_names
 
 Place = tuple[float, float]
 
@@ -76,7 +77,8 @@ def drawing(plan: Plan) -> Drawing | None:
         return None
     rows, hub = list(_rows(topology, names)), topology.hub
     places = _places(names, hub)
-    longest = max(map(len, names))
+    shown = short_names(names)
+    longest = max(map(len, shown.values()))
     side, above = NODE + GAP + (longest * LETTER if longest > _INSIDE else 0.0), NODE + GAP + 12.0
     left, top = min(x for x, _ in places.values()) - side, min(y for _, y in places.values()) - above
     width = max(x for x, _ in places.values()) + side - left
@@ -84,7 +86,7 @@ def drawing(plan: Plan) -> Drawing | None:
     at = {name: (round(x - left, 1), round(y - top, 1)) for name, (x, y) in places.items()}
     centre = (-left, -top)
     return Drawing(
-        width=width, height=height, dots=[_dot(name, at[name], centre, name == hub) for name in names],
+        width=width, height=height, dots=[_dot(shown[name], at[name], centre, name == hub) for name in names],
         lines=[Line(*at[row[0]], *at[row[1]], _title(*row)) for row in rows],
         labels=list(_labels(rows, at, centre)),
         sentence=_sentence(topology.kind, hub, names, rows), rows=rows,
