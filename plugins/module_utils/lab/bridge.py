@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import hashlib
 import ipaddress
 import json
 import shutil
@@ -65,7 +66,9 @@ def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
             "remove it or choose another testbed_id"
         )
     refuse_dropping_firewall(name)
-    run(["ip", "link", "add", name, "type", "bridge"])
+    # Without an address of its own, a bridge takes that of a port, and loses it when that node is off.
+    mac = "52:54:03:" + hashlib.sha256(name.encode()).digest()[:3].hex(":")
+    run(["ip", "link", "add", name, "address", mac, "type", "bridge"])
     run(["ip", "address", "add", f"{gateway}/{prefix}", "dev", name])
     run(["ip", "link", "set", name, "up"])
     return True
