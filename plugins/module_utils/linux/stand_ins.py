@@ -24,6 +24,7 @@ REFRESH_S = 1.0
 READ_ONLY = 1
 REMOUNT = 32
 BIND = 4096
+PRIVATE = 262144
 
 
 def mount_all() -> None:
@@ -32,6 +33,7 @@ def mount_all() -> None:
     for name in ("meminfo", "cpuinfo"):
         (FOLDER / f"machine-{name}").touch()
         _bind(Path("/proc", name), FOLDER / f"machine-{name}", READ_ONLY)
+        _mount(Path("/proc", name), FOLDER / f"machine-{name}", PRIVATE)  # or the node's would cover it too
     _overwrite("cpuinfo", own_proc.cpuinfo(_machine("cpuinfo"), own_limits.cpu_limit()))
     _overwrite("meminfo", _meminfo())
     _overwrite("swaps", own_proc.NO_SWAP)
@@ -74,11 +76,15 @@ def _overwrite(name: str, text: str) -> None:
 
 def _bind(source: Path, target: Path, flags: int) -> None:
     """Mount `source` at `target`, unless this kernel has no such file."""
-    mount = ctypes.CDLL(None, use_errno=True).mount
     with contextlib.suppress(FileNotFoundError):
-        for step in (BIND, BIND | REMOUNT | flags):
-            if mount(bytes(source), bytes(target), None, ctypes.c_ulong(step), None) != 0:
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(target))
+        _mount(source, target, BIND)
+        _mount(source, target, BIND | REMOUNT | flags)
+
+
+def _mount(source: Path, target: Path, flags: int) -> None:
+    libc = ctypes.CDLL(None, use_errno=True)
+    if libc.mount(bytes(source), bytes(target), None, ctypes.c_ulong(flags), None) != 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(target))
 
 
 def _print_without_effect() -> None:
