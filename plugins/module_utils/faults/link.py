@@ -23,7 +23,7 @@ from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
 from ..packets.impairment import Impairment
-from ..packets.peers_back import PeersBack
+from ..packets.peers_back import PeersBack, firewall_drops
 from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..values import (
@@ -55,6 +55,7 @@ RECOVERY_S = 5.0
 IMPAIRMENTS = ("delay", "loss", "duplicate", "corrupt", "reorder", "rate")
 _NETEM_NAMES = "tc netem; where the kernel lacks it, NFQUEUE with bypass and the testbed's program"
 _MEASURED = "test packets as they leave the network device"
+PROBES_DROPPED = "the host's own firewall drops the probes that prove it; give it `ports` that may be reached"
 
 
 class Link(Fault):
@@ -140,6 +141,8 @@ class Link(Fault):
         self.handle = _netem.handle_of(self.table)
         self.peers: list[str] = list(self.program["affected"].values())
         self.peers_back = PeersBack(self.peers)
+        self.probed = (self.program.get("protocol") or "udp", (self.program.get("ports") or [DISCARD])[0])
+        self.firewall_drops_probes = firewall_drops(*self.probed, self.peers[0])
         self.match = matches(self.program.get("protocol"), self.program.get("ports", []))
         self.end_s = context.end_wall_ns / 1e9
         self.queue: Optional[int] = None
@@ -274,8 +277,7 @@ class Link(Fault):
         self.measurement = Measurement(asked, self.program, span_s, self.context.observe_every_s)
         self.peers_back.ping_before()
         self.measurement.baseline()
-        ports = self.program.get("ports") or [DISCARD]
-        self.probe = Probe(self.program.get("protocol") or "udp", ports[0])
+        self.probe = Probe(*self.probed)
         if self.backend == NETEM and self._applied_by_netem(began_s):
             return
         self.served_by = NFQUEUE
@@ -345,7 +347,7 @@ class Link(Fault):
             "packets": {"out": counted.get("dropped", 0)},
             "counted": {"matched": rules["packets"], **counted},
             "measured": measured,
-            **self.peers_back.evidence(),
+            **({"note": PROBES_DROPPED} if self.firewall_drops_probes else self.peers_back.evidence()),
         }
 
     @staticmethod

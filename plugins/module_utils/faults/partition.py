@@ -19,10 +19,9 @@ from ..fault import NETWORK, POWER, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, OFTEN, SOMETIMES, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
-from ..packets.peers_back import PeersBack
+from ..packets.peers_back import PeersBack, firewall_drops
 from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
-from ..paths import TWIN
 from ..topology import part
 from ..values import Parameter, choice, many, names, not_allowed, whole
 from . import _cut_rules
@@ -132,10 +131,11 @@ class Partition(Fault):
         protocol, ports = self.program.get("protocol"), self.program.get("ports", [])
         self.match = _cut_rules.matches(protocol, ports)
         self.links = _cut_rules.links_to(part.read(), self.blocked)
-        self.probe = Probe(protocol or "udp", (ports or [DISCARD])[0])
+        probed = (protocol or "udp", (ports or [DISCARD])[0])
+        self.probe = Probe(*probed)
         self.probes = {"sent": 0, "blocked": 0, "passed": 0, "open_sent": 0, "open_passed": 0}
         self.peers_back = PeersBack(self.blocked)
-        self.firewall_drops_probes = False
+        self.firewall_drops_probes = self.feels and firewall_drops(*probed, self.blocked[0])
 
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
@@ -257,8 +257,6 @@ class Partition(Fault):
         left_s = context.end_wall_ns / 1e9 - time.time() + (TIMEOUT_MARGIN_S if window else 0.0)
         timeout_ms = max(int(left_s * 1000), 1)
         self.peers_back.ping_before()
-        if TWIN.exists() and self.feels and not _nft.tables(_cut_rules.FAMILY):
-            self.firewall_drops_probes = not self.probe.passes(self.blocked[0])
         _cut_rules.load(self.table, self.blocked, window, timeout_ms, self.direction, self.match, self.links)
 
     def observe(self) -> None:

@@ -11,8 +11,10 @@ from collections.abc import Sequence
 
 from ..paths import TWIN
 from ..words import listed
-from . import icmp
-from .probe import pings
+from . import icmp, nft
+from .probe import Probe, pings
+
+_FIREWALL_DROPS: dict[tuple[str, int, str], bool] = {}
 
 
 class PeersBack:
@@ -56,6 +58,18 @@ class PeersBack:
         while self._unanswered:
             self._unanswered.popitem()[1].close()
         return await pings([address for address in self._addresses if address not in silent], timeout_s)
+
+
+def firewall_drops(protocol: str, port: int, address: str) -> bool:
+    """Return whether a twin's own firewall keeps such a probe from leaving.
+
+    While any fault has rules, these could be the cause, so the last answer holds. Ask at the start of a run.
+    """
+    question = (protocol, port, address)
+    if TWIN.exists() and not nft.tables("inet"):
+        with contextlib.closing(Probe(protocol, port)) as probe:
+            _FIREWALL_DROPS[question] = not probe.passes(address)
+    return _FIREWALL_DROPS.get(question, False)
 
 
 def _has_answer(pinger: socket.socket) -> bool:
