@@ -60,11 +60,18 @@ PLAYBOOK = """
         content: |
           table inet site {
             chain input { type filter hook input priority 0; policy drop; ct state established accept
-                          iif lo accept; tcp dport 22 accept; }
+                          iif lo accept; tcp dport 80 accept; }
             chain output { type filter hook output priority 0; policy {{ outgoing }}
                            ct state established accept; oif lo accept; }
           }
-    - service: {name: nftables, enabled: true}
+    - copy:
+        dest: /etc/systemd/system/pages.service
+        content: |
+          [Service]
+          ExecStart=python3 -m http.server --directory /srv 80
+          [Install]
+          WantedBy=multi-user.target
+    - {service: {name: "{{ item }}", enabled: true}, loop: [nftables, pages]}
     - copy: {dest: /etc/hosts, content: "127.0.0.1 localhost renamed\\n"}
     - copy: {dest: /etc/ssh/sshd_config, content: "PermitRootLogin no\\n"}
     - {copy: {dest: "{{ item }}/.ssh/authorized_keys", content: ""}, loop: [/root, /home/deploy]}
@@ -111,7 +118,7 @@ def site(tmp_path_factory):
         "db": {"ansible_host": DATABASE, "outgoing": "drop"},
     }
     variables = {"ansible_user": "deploy", "settings": settings}
-    system = {"title": NAME, "units": ["cron"], "load": f"ssh-keyscan -T 2 -t ed25519 {WEB}"}
+    system = {"title": NAME, "units": ["pages"], "load": f"curl -fsS -m 2 http://{WEB}/"}
     write(folder / "hosts", yaml.safe_dump({"all": {"hosts": hosts, "vars": variables}}))
     write(folder / "site.yml", PLAYBOOK)
     write(folder / "cut.yml", yaml.safe_dump(SCENARIO))

@@ -1,0 +1,193 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""When a restore is enough, and when a twin gets its playbooks again."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+from unittest import mock
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.twin_reset import TwinReset
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts, Settings
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import REDEPLOYED
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import restoring
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.deployed_state import DeployedHost
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.restoring import LoadTry, Restorer
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
+
+FLOATING = "10.0.0.10"
+UNITS = [
+    {"name": "app.service", "file_state": "disabled"},
+    {"name": "spare.service", "state": "inactive", "sub_state": "dead"},
+]
+
+
+def never():
+    return False
+
+
+class Site:
+    """One host that gives these `answers`, and the restorer of its twin."""
+
+    def __init__(self, folder, has_disks=True):
+        ready = {"ports": [80], "addresses": [FLOATING]}
+        self.answers = {"survey": {"units": UNITS, **ready}, "start_site": ready, "try_load": {"error": ""}}
+        self.asked = []
+        self.disks = mock.Mock() if has_disks else None
+        self.settings = Settings("t")
+        self.name = "web"
+        hosts = Hosts({"web": self}, mock.Mock(), lambda: b"agent")
+        loads = [LoadTry("web", "site", ["true"], {})]
+        self.restorer = Restorer(folder, "sum", hosts, ["web"], self.disks, {}, [FLOATING], loads)
+
+    def ask(self, task, arguments):
+        self.asked.append((task, arguments))
+        return self.answers[task]
+
+    @property
+    def first_start(self):
+        request = next(arguments for task, arguments in self.asked if task == "start_site")
+        return request["wanted"], request["unwanted"]
+
+
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    monkeypatch.setattr(restoring, "HEALTH_S", 0.0)
+    monkeypatch.setattr(restoring, "HEALTH_AFTER_PLAYBOOKS_S", 0.0)
+    return Site(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("unit", "started", "stopped"),
+    [
+        (Unit(name="app.service", file_state="disabled"), True, False),
+        (Unit(name="app.timer", sub_state="waiting"), True, False),
+        (Unit(name="nftables.service", sub_state="exited", is_one_shot=True), True, False),
+        (Unit(name="firewalld.service", file_state="disabled"), True, False),
+        (Unit(name="job.service", state="activating", sub_state="start", is_one_shot=True), False, False),
+        (Unit(name="packagekit.service", file_state="static"), False, False),
+        (Unit(name="on-demand.service", is_triggered=True), False, False),
+        (Unit(name="run-u1.service", is_transient=True), False, False),
+        (Unit(name="standby.service", state="inactive", sub_state="dead"), False, True),
+        (Unit(name="setup.service", state="inactive", sub_state="dead", is_one_shot=True), False, False),
+        (Unit(name="crashed.service", state="failed", sub_state="failed"), False, False),
+    ],
+    ids=lambda value: getattr(value, "name", ""),
+)
+def test_a_restore_starts_what_ran_and_stops_what_was_left_stopped(unit, started, stopped):
+    host = DeployedHost.of(Survey(units=[unit]))
+    assert (bool(host.started), bool(host.stopped)) == (started, stopped)
+
+
+def test_a_healthy_site_needs_no_playbooks(site):
+    assert site.restorer.keep() == ""
+    assert site.restorer.restore(never) == ""
+    site.disks.restore.assert_called_once()
+    assert site.first_start == (["app.service"], ["spare.service"])
+
+
+def test_a_unit_of_a_tier_is_started_even_if_it_was_down_after_the_deployment(site):
+    site.restorer.keep()
+    site.settings.units.append("spare.service")
+    site.restorer.restore(never)
+    assert site.first_start == (["app.service", "spare.service"], [])
+
+
+@pytest.mark.parametrize(
+    ("task", "answer", "reason"),
+    [
+        ("start_site", {"waiting": ["app.service"]}, "app.service does not run on web"),
+        ("start_site", {"unhealthy": ["no\x1bquorum"]}, "web is not healthy: no"),
+        ("start_site", {"ports": []}, "nothing listens on port 80 of web"),
+        ("start_site", {"addresses": []}, f"no host has the floating address {FLOATING}"),
+        ("start_site", {"ports": "many"}, "web: its answer has an unexpected form"),
+        ("start_site", {"unreachable": True, "msg": "no route"}, "web: no route"),
+        ("try_load", {"error": "exit status 22"}, "its load fails: exit status 22"),
+    ],
+)
+def test_a_restored_site_that_lacks_something_needs_the_playbooks(site, task, answer, reason):
+    site.restorer.keep()
+    site.answers[task] = site.answers[task] | answer
+    problem = site.restorer.restore(never)
+    assert problem.startswith(f"the restored site is not healthy: {reason}")
+    assert problem.isprintable()
+
+
+def test_after_the_playbooks_a_port_that_has_not_come_back_is_no_problem(site):
+    site.restorer.keep()
+    site.answers["start_site"] = {"ports": [], "addresses": [FLOATING]}
+    assert site.restorer.await_health(never) == ""
+
+
+def test_virtual_machines_get_their_units_started_and_then_the_playbooks(tmp_path):
+    site = Site(tmp_path, has_disks=False)
+    assert site.restorer.keep() == ""
+    assert site.restorer.is_current()
+    assert site.restorer.restore(never) == "only containers keep a copy of their disks"
+    assert site.first_start == (["app.service"], [])
+
+
+def test_without_a_copy_of_every_disk_none_is_restored(site):
+    assert site.restorer.restore(never) == "the lab has no copy of its deployed disks"
+    site.restorer.keep()
+    site.disks.exist.return_value = False
+    assert site.restorer.restore(never) == "the lab has no copy of its deployed disks"
+    assert not site.restorer.is_current()
+    site.disks.restore.assert_not_called()
+
+
+def test_a_copy_that_fails_is_reported_and_does_not_fail_the_deployment(site):
+    site.disks.keep.side_effect = LabError("no space left")
+    assert site.restorer.keep() == "the deployed disks were not copied: no space left"
+    assert site.restorer.restore(never) == "the deployed disks were not copied: no space left"
+    site.disks.restore.assert_not_called()
+
+
+def test_the_state_of_another_version_of_the_repository_is_not_current(site):
+    site.restorer.keep()
+    assert site.restorer.is_current()
+    site.restorer.checksum = "other"
+    assert not site.restorer.is_current()
+
+
+def twin_reset(reason="", interrupted=never):
+    site = SimpleNamespace(restore=mock.Mock(return_value=reason), await_health=mock.Mock(return_value=""))
+    playbooks = mock.Mock()
+    return TwinReset(site, playbooks, interrupted), site, playbooks
+
+
+def test_an_episode_after_a_good_restore_gets_no_remark():
+    twin, _site, playbooks = twin_reset()
+    assert twin.reset("site", {}) == []
+    assert twin.is_only_restored
+    assert twin.take_remarks() == {}
+    playbooks.assert_not_called()
+
+
+def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark():
+    twin, _site, playbooks = twin_reset("it is cold")
+    assert twin.reset("site", {"a": 1}) == []
+    playbooks.assert_called_once_with("site", {"a": 1})
+    assert twin.take_remarks() == {REDEPLOYED: "it is cold."}
+    assert twin.take_remarks() == {}
+
+
+def test_a_refused_episode_gets_the_playbooks_once_and_no_second_restore():
+    twin, site, playbooks = twin_reset()
+    twin.distrust("a check is violated.")
+    twin.reset("site", {})
+    site.restore.assert_not_called()
+    assert not twin.is_only_restored
+    twin.reset("site", {})
+    playbooks.assert_called_once()
+
+
+def test_an_interrupt_skips_the_playbooks_except_at_the_end():
+    twin, _site, playbooks = twin_reset("it is cold", interrupted=lambda: True)
+    assert twin.reset("site", {}) == ["it was interrupted"]
+    playbooks.assert_not_called()
+    twin.is_last = True
+    assert twin.reset("site", {}) == []
+    playbooks.assert_called_once()
