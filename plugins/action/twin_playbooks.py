@@ -32,7 +32,9 @@ class ActionModule(TwinAction):
             return {"changed": True, "blocked": result.blocked}
         log = self.paths.home / LOG
         if self.paths != self.original:  # the copy is about to be removed
-            log = shutil.copy(log, self.original.home / f"copy-{LOG}")
+            kept = self.original.home / f"copy-{LOG}"
+            shutil.copy(log, kept)
+            log = kept
         message = "\n".join(explain_failure(result, self.lab, log))
         return {"failed": True, "msg": message, "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
 

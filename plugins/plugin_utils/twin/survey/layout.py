@@ -127,7 +127,7 @@ class _Plan:
         narrow = [one.network for one in self._mentioned if one.network.prefixlen >= PREFIXES.start]
         number = self._around.number + offset
         size = host_count + LAB_SPARE_ADDRESSES
-        choices = ([*self.networks, *narrow, *avoided], [*self.networks, *avoided], self.networks, [])
+        choices = [[*self.networks, *narrow, *avoided], [*self.networks, *avoided], self.networks, []]
         return next(subnet for used in choices for subnet in free_subnets(used, number, size))
 
     def complete(self, found: Sequence[OwnAddress], floating: Sequence[IPv4Address]) -> list[OwnAddress]:

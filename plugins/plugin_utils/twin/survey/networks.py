@@ -29,7 +29,7 @@ def networks_around(
     """
     taken = {*addresses, *(one.ip for one in mentioned)}
     with_prefix = [one for one in mentioned if one.network.prefixlen in PREFIXES]
-    networks = []
+    networks: list[IPv4Network] = []
     for address in addresses:
         if not any(is_usable(address, network) for network in networks):
             network = _mentioned_network(address, with_prefix)

@@ -221,6 +221,7 @@ def parse_task(entry: Mapping[Any, Any], file: str, conditions: Sequence[Any] = 
     """Return the task that a mapping describes; None if it names no module. Pure."""
     keys = _named(entry)
     loops = [key for key in keys if key == "loop" or key.startswith("with_")]
+    given: Any
     if action := keys.get("action") or keys.get("local_action"):
         if isinstance(action, dict):
             module, given = str(action.get("module", "")), action
