@@ -45,7 +45,8 @@ def apt_sources(texts: Iterable[str]) -> list[AptSource]:
 class DownloadRules:
     """The ways out of a twin: the files of apt's `sources`, and whatever the `allowed` hosts serve.
 
-    No rule covers the original hosts, which have the `original_names` or an address in the site's `networks`.
+    The original hosts have the `original_names`, which may be addresses, or an address in the `networks`.
+    Nothing can be sent to them, except a request for a package file.
     """
 
     sources: Sequence[AptSource]
@@ -71,7 +72,7 @@ class DownloadRules:
 
     def is_encrypted_source(self, host: str, port: int) -> bool:
         """Return whether a host is a source with https, whose requests the proxy cannot see."""
-        return any(
+        return host not in self.original_names and any(
             (source.scheme, source.host, source.port) == ("https", host, port) for source in self.sources
         )
 
@@ -81,7 +82,9 @@ class DownloadRules:
 
     def is_in_site(self, address: str) -> bool:
         """Return whether an address, as the controller has resolved it, lies in the original site."""
-        return any(ip_address(address) in network for network in self.networks)
+        return address in self.original_names or any(
+            ip_address(address) in network for network in self.networks
+        )
 
 
 def _matches(rule: str, host: str, port: int) -> bool:

@@ -74,6 +74,16 @@ def test_only_listed_hosts_pass_and_never_an_original_one(host, port, passes):
     assert RULES.allows(host, port) == passes
 
 
+def test_a_source_with_https_is_closed_if_it_is_an_original_host():
+    hosts = ["mirror.example", "db.example.com"]
+    rules = replace(RULES, sources=[AptSource("https", host, 443, "/") for host in hosts])
+    assert [rules.is_encrypted_source(host, 443) for host in hosts] == [True, False]
+
+
+def test_the_address_of_a_host_that_the_twin_leaves_out_is_in_the_site():
+    assert replace(RULES, original_names={"db", "10.9.0.5"}).is_in_site("10.9.0.5")
+
+
 @given(st.text("dispol/.%2eE?#@\\", max_size=20))
 def test_no_path_leaves_an_archive(rest):
     if RULES.is_package_file("mirror.example", 80, f"/debian/pool/{rest}"):
