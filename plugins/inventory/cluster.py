@@ -41,7 +41,8 @@ options:
       - Makes the cluster a sealed twin of the site that an Ansible repository deploys. C(testbed new) with
         C(--inventory) writes it.
       - Has C(folder), C(inventories), C(playbooks), C(arguments), C(ansible_playbook), C(users), C(networks),
-        C(floating_addresses) and C(downloads). Each of O(nodes) can then have C(interfaces) and C(aliases).
+        C(floating_addresses), C(reserved_addresses) and C(downloads). Each of O(nodes) can then have
+        C(interfaces) and C(aliases).
     type: dict
     version_added: 0.17.0
   node_count:
@@ -331,9 +332,12 @@ def check_system(name, system, cluster, role):
         raise system.source.refused(problems)
     if not cluster.twin:
         system.require_load()
-    elif (role / "tasks").exists():
-        allowed = "a role without tasks, as they would run outside the seal; move them into a playbook"
-        raise InputError([f"{os.path.relpath(role / 'tasks')}: given in a twin; allowed: {allowed}"])
+    elif paths := [*role.glob("tasks"), *role.glob("meta/main*")]:
+        allowed = (
+            "a role without tasks or dependencies, as they would run outside the seal; "
+            "move them into a playbook"
+        )
+        raise InputError([f"{os.path.relpath(paths[0])}: given in a twin; allowed: {allowed}"])
 
 
 def is_stopping(provider):

@@ -126,6 +126,16 @@ def test_the_groups_of_a_twin_may_have_any_name_as_they_stay_out_of_the_inventor
     assert fault(cluster, type="link", delay="1ms", nodes=["a"]).targets == ["a"]
 
 
+@pytest.mark.parametrize("file", ["tasks/main.yml", "meta/main.yml"])
+def test_the_role_of_a_twin_has_nothing_that_would_run_outside_the_seal(file, capsys):
+    path = Path("roles/own", file)
+    path.parent.mkdir(parents=True)
+    path.write_text("dependencies: [nginx]" if "meta" in file else "[]")
+    with pytest.raises((SystemExit, InputError)) as error:
+        inventory({"twin": TWIN})
+    assert "given in a twin" in f"{error.value}{capsys.readouterr().err}"
+
+
 def test_a_twin_needs_a_load_only_for_a_run_or_a_search():
     cluster = view({"twin": TWIN}, load=None)
     message = r"system\.yml:1: load: is required but missing; add a command"
