@@ -80,10 +80,20 @@ def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str)
             f"[Unit]\nWants={' '.join(started)}\n"
         ),
         "etc/hostname": f"{kernel_host_name(name)}\n",
-        "etc/hosts": _lines("127.0.0.1 localhost", "::1 localhost ip6-localhost", *site.host_lines),
+        "etc/hosts": _lines("127.0.0.1 localhost", "::1 localhost ip6-localhost", *_host_lines(name, site)),
         "etc/resolv.conf": f"nameserver {site.nameserver}\n",
     }
     return {path: (text, 0o644) for path, text in texts.items()}
+
+
+def _host_lines(name: str, site: SiteNode) -> list[str]:
+    """Return the site's lines for a node's /etc/hosts. Many servers must resolve their own `hostname`."""
+    host_name = kernel_host_name(name)
+    if any(host_name in line.split() for line in site.host_lines):
+        return list(site.host_lines)
+    address = site.links[0].address.partition("/")[0]
+    own = next((line for line in site.host_lines if line.split()[0] == address), address)
+    return [f"{own} {host_name}", *(line for line in site.host_lines if line != own)]
 
 
 def _starts_at_boot(path: str) -> bool:

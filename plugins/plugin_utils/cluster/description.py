@@ -265,11 +265,15 @@ class Cluster(HandWritten):
         return sorted(set(self.applications).union(*(node.applications or [] for node in self.nodes)))
 
     def node_specs(self) -> list[NodeSpec]:
-        """Return the given nodes, filled up to node_count with unused names n1, n2, …."""
+        """Return the given nodes, filled up to node_count with unused names n1, n2, ….
+
+        No playbook deploys those that fill up a twin, so they run no system.
+        """
         taken = {node.name.lower() for node in self.nodes} | set(self.observer_names)
         fresh = (name for i in range(1, 2 * self.node_count + 1) if (name := f"n{i}") not in taken)
         missing = self.node_count - len(self.nodes)
-        return [*self.nodes, *(NodeSpec(name=next(fresh)) for _ in range(missing))]
+        applications: list[str] | None = [] if self.twin else None
+        return [*self.nodes, *(NodeSpec(name=next(fresh), applications=applications) for _ in range(missing))]
 
 
 def _refuse_other_case(names: list[str]) -> None:

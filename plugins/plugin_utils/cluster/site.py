@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
@@ -11,6 +12,7 @@ from itertools import combinations
 from typing import Any
 
 from ...module_utils.lab.site_node import OUTSIDE_ADDRESS
+from ...module_utils.node_names import is_address
 from ..inputs.validation import Mistakes
 from .twin import Twin, argument_problems
 
@@ -51,20 +53,17 @@ class Site:
 
     def host_lines(self) -> list[str]:
         """Return the lines of /etc/hosts for the site's hosts; an address needs none as a name."""
-        lines = []
-        for name, host in self.hosts.items():
-            names = [one for one in (name, *host.aliases) if not is_address(one)]
-            short_names = [one.partition(".")[0] for one in names]
-            names += [short for short in short_names if self._count_short_name(short) == 1]
-            if names:
-                lines.append(" ".join([host.address, *dict.fromkeys(names)]))
-        return lines
-
-    def _count_short_name(self, short: str) -> int:
-        return sum(
-            any(one.partition(".")[0] == short for one in (name, *host.aliases))
+        all_names = {
+            host.address: [one for one in (name, *host.aliases) if not is_address(one)]
             for name, host in self.hosts.items()
-        )
+        }
+        sharing = Counter(short for names in all_names.values() for short in set(_short_names(names)))
+        lines = []
+        for address, names in all_names.items():
+            unique = [short for short in _short_names(names) if sharing[short] == 1]
+            if names:
+                lines.append(" ".join([address, *dict.fromkeys([*names, *unique])]))
+        return lines
 
     def node_request(self, name: str) -> dict[str, Any]:
         """Return a host's part of the site as the providers' modules take it; see `SiteNode`."""
@@ -82,13 +81,8 @@ class Site:
         }
 
 
-def is_address(name: str) -> bool:
-    """Return whether a host's name is an IPv4 address."""
-    try:
-        IPv4Address(name)
-    except ValueError:
-        return False
-    return True
+def _short_names(names: Sequence[str]) -> list[str]:
+    return [name.partition(".")[0] for name in names]
 
 
 def lay_out_site(cluster: Any) -> Site:
@@ -131,6 +125,8 @@ def keys_without_twin(cluster: Any) -> Iterator[str]:
 
 
 def _unsupported(cluster: Any) -> Iterator[str]:
+    if not cluster.nodes:
+        yield "nodes: is required but missing; list the hosts of the inventory that the twin has"
     if cluster.provider == "baremetal":
         yield "provider: given baremetal for a twin; allowed: container, vm"
     for key in ("bridge", "image", "hypervisor"):

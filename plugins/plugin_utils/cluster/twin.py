@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Iterator
 from typing import Annotated, Any
 
-from pydantic import BeforeValidator, Field, model_validator
+from pydantic import BeforeValidator, Field, field_validator, model_validator
 
 from ...module_utils.values import quoted, text
 from ..inputs.hand_written import HandWritten
@@ -22,6 +23,8 @@ REFUSED_ARGUMENTS = {
     ("-C", "--check", "--syntax-check", "--list-hosts", "--list-tasks", "--list-tags"): "it deploys nothing",
     ("--step",): "the playbooks run without a terminal",
 }
+# Several options without a value, such as -bK.
+_JOINED_OPTIONS = re.compile(r"-(?!v+$)[bkvCDJK]{2,}")
 
 InterfaceName = Annotated[
     str,
@@ -80,6 +83,18 @@ class Twin(HandWritten):
             return {**given, "arguments": shlex.split(line)}
         except ValueError:
             raise ValueError(f"arguments: given {quoted(line)}; allowed: closed quotes") from None
+
+    @field_validator("arguments")
+    @classmethod
+    def _split_joined_options(cls, arguments: list[str]) -> list[str]:
+        """Give each option an argument of its own, as the testbed refuses some and handles others itself."""
+        split = []
+        for argument in arguments:
+            if _JOINED_OPTIONS.fullmatch(argument):
+                split += [f"-{letter}" for letter in argument[1:]]
+            else:
+                split.append(argument)
+        return split
 
 
 def argument_problems(arguments: list[str]) -> Iterator[str]:

@@ -76,6 +76,26 @@ def test_the_default_route_lies_on_the_first_interface():
     assert "ip route add default via 192.168.56.2 dev eth1\n" in unit
 
 
+@pytest.mark.parametrize(
+    ("names", "line"),
+    [
+        (["db.example.com", "lb"], "192.168.56.2 db.example.com db"),
+        (["db.east.example", "db.west.example"], "192.168.56.2 db.east.example db"),
+        (["db_1", "lb"], "192.168.56.2 db_1 db-1"),
+        (["10.0.0.7", "lb"], "192.168.56.2 host-10-0-0-7"),
+    ],
+)
+def test_a_host_resolves_its_own_host_name(names, line):
+    site = SiteNode.of(cluster(nodes=[{"name": name} for name in names]).site.node_request(names[0]))
+    hosts, _mode = site_files(names[0], site, "10.81.1.11/24", "key")["etc/hosts"]
+    assert [own for own in hosts.splitlines() if own.startswith("192.168.56.2 ")] == [line]
+
+
+def test_the_second_node_of_a_twin_of_one_host_runs_no_system():
+    data = TWIN | {"applications": ["site"], "nodes": [{"name": "web"}]}
+    assert parse_cluster(data, "cluster.yml", {"site"}).members("site") == ["web"]
+
+
 def test_the_identity_of_a_node_outside_a_twin_is_that_of_earlier_releases():
     node = {"name": "n1", "address": "10.0.0.2", "memory_bytes": 1, "cpus": 1, "pids": 1, "images": ["/a"]}
     (spec,) = node_specs({"subnet": "10.0.0.0/24", "gateway": "10.0.0.1", "nodes": [node]})
@@ -86,9 +106,15 @@ def test_arguments_may_be_one_line():
     assert cluster({"arguments": "-b -e 'a=b c'"}).twin.arguments == ["-b", "-e", "a=b c"]
 
 
+def test_joined_options_are_split_so_that_those_for_a_password_can_be_left_out():
+    assert cluster({"arguments": "-bK -vvv -ekb=1"}).twin.arguments == ["-b", "-K", "-vvv", "-ekb=1"]
+
+
 @pytest.mark.parametrize(
     ("twin", "changes", "expected"),
     [
+        ({}, {"nodes": []}, "nodes: is required but missing"),
+        ({"arguments": "-DC"}, {}, "twin.arguments: given '-C'"),
         ({}, {"subnet": "10.0.5.0/24"}, "subnet: given 10.0.5.0/24; allowed: a network of the lab's own"),
         ({}, {"topology": "star"}, "topology: given for a twin"),
         ({}, {"provider": "baremetal"}, "provider: given baremetal for a twin"),
