@@ -33,7 +33,8 @@ class ActionModule(TwinAction):
         log = self.paths.home / LOG
         if self.paths != self.original:  # the copy is about to be removed
             kept = self.original.home / f"copy-{LOG}"
-            shutil.copy(log, kept)
+            kept.touch(0o600)
+            shutil.copyfile(log, kept)
             log = kept
         message = "\n".join(explain_failure(result, self.lab, log))
         return {"failed": True, "msg": message, "testbed_exit": int(ExitStatus.TESTBED_FAILED)}

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from .twin import Twin
 
-# The testbed's own folders, and those with installed programs.
-SKIPPED_AT_TOP = ("runs", "findings", "scenarios")
+OWN_FOLDERS = ("runs", "findings", "scenarios")
+"""Those of the testbed in a project."""
 SKIPPED = ("__pycache__", "node_modules", "ansible_collections")
 SOURCE_SUFFIXES = (".yml", ".yaml", ".j2", ".cfg", ".ini")
 # In these folders, Ansible may use any file.
@@ -21,24 +21,28 @@ MAX_READ_BYTES = 2**20
 """A larger file counts by its size and time."""
 
 
-def repository_checksum(folder: Path, twin: Twin, own_files: Collection[Path]) -> str:
-    """Return the checksum of what a deployment depends on, without the testbed's `own_files`."""
+def repository_checksum(folder: Path, twin: Twin, own_paths: Collection[Path]) -> str:
+    """Return the checksum of what a deployment depends on, without the testbed's own files and folders."""
+    skipped = {*own_paths, *(folder / name for name in OWN_FOLDERS)}
     digest = sha256(repr([twin.inventories, twin.playbooks, twin.arguments, twin.ansible_playbook]).encode())
-    paths = {path for path in _files(folder) if _is_source(path.relative_to(folder))}
+    paths = {path for path in _files(folder, skipped) if _is_source(path.relative_to(folder))}
     for name in (*twin.inventories, *twin.playbooks):
         named = folder / name
-        paths.update(_files(named) if named.is_dir() else [named])
-    for path in sorted(paths - set(own_files)):
+        paths.update(_files(named, skipped) if named.is_dir() else [named])
+    for path in sorted(paths - skipped):
         digest.update(os.fsencode(os.path.relpath(path, folder)) + sha256(_content(path)).digest())
     return digest.hexdigest()
 
 
-def _files(top: Path) -> Iterator[Path]:
+def _files(top: Path, skipped: Collection[Path]) -> Iterator[Path]:
     for folder, inner, names in os.walk(top):
-        skipped = (*SKIPPED, *SKIPPED_AT_TOP) if Path(folder) == top else SKIPPED
         is_python_environment = "pyvenv.cfg" in names
         inner[:] = [
-            name for name in inner if not (is_python_environment or name[0] == "." or name in skipped)
+            name
+            for name in inner
+            if not (
+                is_python_environment or name[0] == "." or name in SKIPPED or Path(folder, name) in skipped
+            )
         ]
         yield from (Path(folder, name) for name in names if name[0] != "." and not name.endswith("~"))
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from .description import Cluster
-from .repository_checksum import repository_checksum
+from .repository_checksum import OWN_FOLDERS, repository_checksum
 from .site import Site
 
 OBSERVER_PACKAGES = ("curl", "dnsmasq-base")
@@ -48,8 +48,14 @@ TWIN_LABS: dict[str, TwinLab] = {}
 def twin_lab(cluster: Cluster, site: Site, file: Path, roles: Iterable[Path], original_id: str) -> TwinLab:
     """Return the twin in a cluster's `file`; `roles` are those of the cluster's systems."""
     folder = (file.resolve().parent / Path(site.twin.folder).expanduser()).resolve()
-    own_files = [file.resolve(), *(role / "system.yml" for role in roles)]
-    checksum = repository_checksum(folder, site.twin, own_files)
+    # The testbed's project may be a subfolder of the repository, with `file` in its inventories/NAME.
+    project = file.resolve().parent.parent.parent
+    own_paths = [
+        file.resolve(),
+        *(role.resolve() / "system.yml" for role in roles),
+        *(project / name for name in OWN_FOLDERS),
+    ]
+    checksum = repository_checksum(folder, site.twin, own_paths)
     return TwinLab(cluster, site, os.path.relpath(file), folder, checksum, original_id)
 
 

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 import click
+import yaml
 
 from ...module_utils.remote_shell import framed, unframed
 from ...module_utils.values import not_allowed
@@ -23,7 +24,7 @@ from .location import enter_project
 from .settings import HOSTS_ONLY, default_environment, inventory_plugins, twin_environment
 
 LOGS_S = 60
-_TWIN_KEY = re.compile(r"""^[^\w#\n]*twin["']?\s*:""", re.MULTILINE)
+_TWIN_KEY = re.compile(r"""^[^#\n]*\btwin["']?\s*:""", re.MULTILINE)
 
 
 def require_root(inventory: Path) -> None:
@@ -35,16 +36,27 @@ def require_root(inventory: Path) -> None:
 
 
 def _cluster_text(inventory: Path | None) -> str:
-    """Return the text of an inventory's `cluster.yml`; empty if it has none."""
-    file = inventory / "cluster.yml" if inventory and inventory.is_dir() else inventory
-    if not (file and file.name == "cluster.yml" and file.is_file()):
+    """Return the text of an inventory's `cluster.yml` or `cluster.yaml`; empty if it has none."""
+    if inventory is None:
         return ""
-    return file.read_text(encoding="utf-8-sig", errors="replace").replace("\0", "")  # as in UTF-16
+    for name in ("cluster.yml", "cluster.yaml"):
+        file = inventory / name if inventory.is_dir() else inventory
+        if file.name == name and file.is_file():
+            content = file.read_bytes()
+            return content.decode(json.detect_encoding(content), errors="replace")
+    return ""
 
 
 def is_twin(inventory: Path | None) -> bool:
-    """Return whether an inventory's `cluster.yml` describes a twin, without the time that parsing takes."""
-    return bool(_TWIN_KEY.search(_cluster_text(inventory)))
+    """Return whether an inventory describes a twin, without the time that checking its description takes."""
+    text = _cluster_text(inventory)
+    if not _TWIN_KEY.search(text):
+        return False
+    try:
+        description = yaml.load(text, yaml.BaseLoader)
+    except (yaml.YAMLError, RecursionError):  # the inventory plugin reports it
+        return True
+    return isinstance(description, dict) and "twin" in description
 
 
 def environment(inventory: Path | None = None) -> dict[str, str]:

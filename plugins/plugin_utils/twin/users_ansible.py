@@ -34,6 +34,7 @@ WRITES_NOTHING = {
     "ANSIBLE_FORCE_COLOR": "false",
     "PYTHONDONTWRITEBYTECODE": "1",
 }
+_REMOVE_AT_END_OF_INPUT = 'read -r _; command -p rm -rf -- "$1"'
 _SETTING = re.compile(r"^([A-Z_]+)\(.*?\) = (.*)$", re.MULTILINE)
 
 
@@ -102,9 +103,19 @@ class UsersAnsible:
 
     @contextlib.contextmanager
     def private_folder(self) -> Iterator[Path]:
-        """Yield a temporary folder that only the commands of `output` can use; in memory, if possible."""
+        """Yield a temporary folder that only the commands of `output` can use; in memory, if possible.
+
+        It may get a vault's password, so it also goes if this process is killed.
+        """
         memory = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
-        with tempfile.TemporaryDirectory(prefix="testbed-", dir=memory) as folder:
+        folder = tempfile.mkdtemp(prefix="testbed-", dir=memory)
+        with subprocess.Popen(
+            ["/bin/sh", "-c", _REMOVE_AT_END_OF_INPUT, "remove", folder],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+        ):
             if self.owner:
                 os.chown(folder, self.owner.pw_uid, self.owner.pw_gid)
             yield Path(folder)

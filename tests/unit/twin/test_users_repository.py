@@ -6,17 +6,23 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.repository_checksum import (
     repository_checksum,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.twin_hosts import twin_lab
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.node_access import environment
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.node_access import (
+    environment,
+    is_twin,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import users_environment
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import entering
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory import (
@@ -78,6 +84,37 @@ def test_only_the_users_ansible_gets_the_users_settings(home, monkeypatch):
     assert "ANSIBLE_SSH_ARGS" not in ours
     monkeypatch.setattr(os, "environ", ours)
     assert {name for name in users_environment() if "ANSIBLE" in name} == {"ANSIBLE_SSH_ARGS"}
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "expected"),
+    [
+        ("cluster.yml", b"\xef\xbb\xbf'twin' :\r\n  playbooks: site.yml\r\n", True),
+        ("cluster.yml", "twin: {}".encode("utf-16"), True),
+        ("cluster.yaml", b"twin: {}", True),
+        ("cluster.yml", b'{"testbed_id": "a", "twin": {}}', True),
+        ("cluster.yml", b"twin: {not closed", True),
+        ("cluster.yml", b"# twin: {}\nnode_count: 3", False),
+        ("cluster.yml", b"nodes:\n- config_overrides:\n    kv_modes:\n      twin: 1", False),
+    ],
+)
+def test_the_command_knows_a_twin_however_its_file_is_saved(tmp_path, name, content, expected):
+    (tmp_path / name).write_bytes(content)
+    assert (is_twin(tmp_path), is_twin(tmp_path / name)) == (expected, expected)
+
+
+def test_the_folder_with_a_vaults_password_goes_when_the_command_is_killed():
+    program = (
+        "import os, pathlib\n"
+        f"from {find_ansible.__module__} import find_ansible\n"
+        f"with find_ansible(pathlib.Path(), {OURS!r}).private_folder() as folder:\n"
+        "    (folder / 'vault-0').touch()\n"
+        "    print(folder, flush=True)\n"
+        "    os.kill(os.getpid(), 9)\n"
+    )
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False)
+    assert done.returncode == -9, done.stderr
+    assert wait_until(lambda: not Path(done.stdout.strip()).exists(), 10, 0.01)
 
 
 def test_vaults_come_from_settings_and_arguments_and_leave_the_arguments():
@@ -165,6 +202,25 @@ def test_a_twin_is_out_of_date_only_after_a_change_to_what_it_deploys(tmp_path, 
     before = repository_checksum(tmp_path, twin, own_files)
     write(tmp_path, {name: "changed"})
     assert (repository_checksum(tmp_path, twin, own_files) != before) == matters
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["runs/latest/scenario.yml", "findings/a.yml", "scenarios/a.yml", "roles/site/system.yml"],
+)
+def test_the_testbeds_files_in_a_subfolder_of_the_repository_outdate_no_twin(tmp_path, name):
+    write(tmp_path, {"repository/chaos/inventories/site/cluster.yml": ""})
+    (tmp_path / "link").symlink_to("repository/chaos")
+    data = {"testbed_id": "a", "subnet": "10.1.0.0/24", "twin": TWIN | {"folder": "../../.."}}
+    cluster = parse_cluster(data | {"nodes": [{"name": "a"}]}, "cluster.yml", set())
+
+    def checksum():
+        file = tmp_path / "link/inventories/site/cluster.yml"
+        return twin_lab(cluster, cluster.site, file, [tmp_path / "link/roles/site"], "a").checksum
+
+    before = checksum()
+    write(tmp_path / "link", {name: "changed"})
+    assert checksum() == before
 
 
 def test_a_seal_shows_every_file_system_but_the_kernels_and_the_labs():
