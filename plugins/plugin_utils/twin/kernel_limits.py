@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -13,6 +12,7 @@ from ...module_utils.lab.command import LabError, run
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_server import PROGRAM
 from ..records.without_effect import describe_settings
+from .logins import root_login
 
 MODULES = "load or remove kernel modules"
 SWAP = "have swap"
@@ -41,15 +41,11 @@ def beyond_containers(action: str, message: str) -> str:
 
 def settings_without_effect(paths: LabPaths, lab_addresses: Mapping[str, str]) -> list[str]:
     """Ask the servers which kernel settings have no effect, and return the lines to show."""
-    ssh = [
-        *("ssh", "-F", os.devnull, "-i", str(paths.ssh / "id_ed25519")),
-        *(f"-oUserKnownHostsFile={paths.ssh / 'known_hosts'}", "-oBatchMode=yes", "-oConnectTimeout=10"),
-    ]
     command = f"[ ! -e {PROGRAM} ] || {PROGRAM} list"
 
     def ask(address: str) -> list[str] | None:
         try:
-            return run([*ssh, f"root@{address}", command], stdin="", timeout_s=30).splitlines()
+            return run([*root_login(paths, address), command], stdin="", timeout_s=30).splitlines()
         except LabError:
             return None
 

@@ -10,6 +10,7 @@ other ssh command of a task reaches the node's own server, over the site's netwo
 from __future__ import annotations
 
 import json
+import os
 import pwd
 import shlex
 import socket
@@ -19,6 +20,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.lab.paths import LabPaths
 from ..cluster.site import Site
 from .inventory import SiteInventory
 from .seal import Seal
@@ -69,6 +71,12 @@ def names_of(name: str, site: Site) -> list[str]:
     """Return all names and addresses of a host in the site."""
     host = site.hosts[name]
     return [name, *host.aliases, *(str(address.ip) for address in host.interfaces.values())]
+
+
+def root_login(lab: LabPaths, lab_address: str) -> list[str]:
+    """Return the ssh command by which the controller logs in to a host, without the user's settings."""
+    options = [f"-oUserKnownHostsFile={lab.ssh / 'known_hosts'}", "-oBatchMode=yes", "-oConnectTimeout=30"]
+    return ["ssh", "-F", os.devnull, "-i", str(lab.ssh / "id_ed25519"), *options, f"root@{lab_address}"]
 
 
 def open_logins(seal: Seal, lab_addresses: Iterable[str]) -> dict[socket.socket, Handler]:

@@ -132,18 +132,9 @@ class Deployment:
         }
 
     def _refresh_apt_lists(self, show: Callable[[str], None]) -> None:
-        ssh = [
-            *("ssh", "-F", os.devnull, "-i", str(self.paths.ssh / "id_ed25519")),
-            *(
-                f"-oUserKnownHostsFile={self.paths.ssh / 'known_hosts'}",
-                "-oBatchMode=yes",
-                "-oConnectTimeout=30",
-            ),
-        ]
-
         def refresh(name: str) -> None:
             try:
-                run([*ssh, f"root@{self.lab_addresses[name]}", REFRESH_APT_LISTS], stdin="")
+                run([*logins.root_login(self.paths, self.lab_addresses[name]), REFRESH_APT_LISTS], stdin="")
             except LabError as error:
                 reason = str(error).partition("exit status")[2] or "no answer"
                 show(f"{name} keeps its old package lists, as apt-get update has failed: {printable(reason)}")

@@ -11,14 +11,12 @@ from typing import Annotated
 
 from pydantic import BaseModel, Field, ValidationError
 
+from ...module_utils.faults._process_words import UNIT_TYPES
 from ...module_utils.lab.command import LabError
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host
 
 SERVICE = ".service"
-UNIT_TYPES = (
-    "service", "socket", "timer", "path", "target", "mount", "automount", "swap", "slice", "scope", "device",
-)  # fmt: skip
 # The base system of a server or a cloud image, and the testbed itself.
 BASE_UNITS = (
     "foundation-testbed-*", "systemd-*", "dbus", "dbus-broker", "ssh", "sshd", "ssh@*", "sshd@*", "cron",
@@ -34,8 +32,7 @@ UnitName = Annotated[str, Field(pattern=r"^[A-Za-z0-9:_.@\\-]{1,255}$")]
 def short_unit(name: str) -> str:
     """Return the name of a service as users write it, unless systemd would take that for another unit."""
     short = name.removesuffix(SERVICE)
-    _stem, dot, suffix = short.rpartition(".")
-    return name if dot and suffix in UNIT_TYPES else short
+    return name if short.endswith(UNIT_TYPES) else short
 
 
 class Unit(BaseModel):
