@@ -136,6 +136,14 @@ def test_the_role_of_a_twin_has_nothing_that_would_run_outside_the_seal(file, ca
     assert "given in a twin" in f"{error.value}{capsys.readouterr().err}"
 
 
+def test_a_twin_of_one_host_can_be_run_and_searched():
+    one_host = {"twin": TWIN, "nodes": [{"name": "web"}], "node_count": 2, "partition_tolerance": 1}
+    cluster = view(one_host, units={"all": ["nginx"]})
+    plan = plan_for(cluster, conditions=[])
+    assert plan.logs.units_by_node == {"web": ["nginx.service"]}
+    assert Space(read_subject("own", cluster, 1), cluster).members == ["web"]
+
+
 def test_a_twin_needs_a_load_only_for_a_run_or_a_search():
     cluster = view({"twin": TWIN}, load=None)
     message = r"system\.yml:1: load: is required but missing; add a command"
