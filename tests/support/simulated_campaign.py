@@ -95,7 +95,7 @@ def simulate(campaign, system, runs, labs=3):
 def summary_of(campaign, shard=(1, 1), **parts):
     """Return the summary of a campaign that has run to its end."""
     results = {"totals": campaign.totals, "findings": certificates(campaign), "ended_early": ""}
-    results |= {"hangs": open_hangs(campaign), "explained_hangs": campaign.explained_hangs}
+    results |= {"hangs": open_hangs(campaign), "explained_hangs": campaign.hangs.explained}
     about = {
         "run": "r",
         "spent_s": 600.0,

@@ -81,7 +81,7 @@ def restore(campaign: Campaign, inherited: Inherited, folder: Path) -> list[Stor
             raise InputError([f"{folder / journal.EPISODES}: {problem}"]) from None
     unfinished = (each for each in inherited.findings if not each.is_done)
     plans = {each.kind: _plan_of(each, folder, by_number, space) for each in unfinished}
-    campaign.retry({kind: plan for kind, plan in plans.items() if plan})
+    campaign.inherited.retry({kind: plan for kind, plan in plans.items() if plan})
     return stored
 
 

@@ -65,7 +65,7 @@ class Search:
         self._summary.spent_s = self._spent_s()
         self._summary.findings = certificates(self._campaign, self._summary.inherited.findings)
         self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
-        self._summary.explained_hangs = self._campaign.explained_hangs
+        self._summary.explained_hangs = self._campaign.hangs.explained
         self._summary.timing = self._campaign.space.timing
         self._summary.sweep = self._campaign.sweep.results
         self._summary.write(self._folder)
@@ -142,7 +142,7 @@ class Search:
         lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {counted(labs, 'lab')}"]
         lines += words.progress(summary)
         lines += [
-            f"{finding_name(each.kind)}: {each.stage}, {counted(len(each.plan.faults), 'fault')}"
+            f"{finding_name(each.kind)}: {each.phase}, {counted(len(each.plan.faults), 'fault')}"
             for each in self._campaign.findings.values()
         ]
         lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)

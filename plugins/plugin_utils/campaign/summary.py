@@ -302,7 +302,7 @@ def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> l
     """Return the findings so far."""
     own = (_certificate(finding, campaign.space) for finding in campaign.findings.values())
     kept = (
-        each.model_copy(update={"seen": each.seen + campaign.seen_again.get(each.kind, 0)})
+        each.model_copy(update={"seen": each.seen + campaign.inherited.seen_again.get(each.kind, 0)})
         for each in inherited
     )
     return simplest_of_each_kind([*own, *kept])
@@ -312,7 +312,7 @@ def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[O
     """Return the hangs that prevent a pass."""
     own = (
         OpenHang(**dict(hang), plan=campaign.space.plan_words(plan), records=hang_records_name(plan))
-        for plan, hang in campaign.hangs.items()
+        for plan, hang in campaign.hangs.open.items()
     )
     return [*inherited, *own][:MOST_ITEMS]
 
@@ -330,7 +330,7 @@ def _certificate(finding: Finding, space: Space) -> Certificate:
         kind=finding.kind, **finding.descriptions[plan]._asdict(), first_s=finding.first_s, seen=finding.seen,
         retried=finding.confirming.total, drawn_faults=len(origin.faults), chained=finding.chained,
         replayed=replayed, load=load_words(plan.load, space.subject),
-        is_shrunk=finding.is_shrunk, is_complete=not any(finding.wanted()),
+        is_shrunk=finding.is_shrunk, is_complete=not finding.wants_runs,
         duration_s=plan.duration_ms / 1000, faults=faults, rate=finding.certified(),
         default_timers=finding.at_default_timers, stretch=space.stretch(plan),
         records=records_name(finding.kind, plan),

@@ -32,12 +32,17 @@ class Chains:
     def __init__(self) -> None:
         self._open: dict[int, list[Episode]] = {}
 
-    def record(self, episode: Episode) -> list[Episode]:
-        """Return the chain that ends with an episode."""
-        chain = self._open[episode.number] = [*self._open.pop(episode.follows, ()), episode]
+    def record(self, episode: Episode) -> None:
+        """Add an episode to the chain that it follows, or start a new chain with it."""
+        earlier = self._open.pop(episode.follows, [])
+        self._open[episode.number] = [*earlier, episode]
         if len(self._open) > OPEN_CHAINS:
-            del self._open[next(iter(self._open))]
-        return chain
+            oldest = next(iter(self._open))
+            del self._open[oldest]
+
+    def ending_with(self, episode: Episode) -> list[Episode]:
+        """Return the chain of the episode that was just recorded."""
+        return self._open[episode.number]
 
 
 def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:

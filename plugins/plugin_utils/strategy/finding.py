@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from copy import deepcopy
+from enum import StrEnum
 from typing import NamedTuple
 
 from .confirming import Confirming
@@ -15,115 +16,102 @@ from .outcome import Description
 from .shrink import Shrinker
 from .space import Space
 from .statistics import Tally
-from .trial import Trial
+from .trial import WHOLE_PLAN, Trial
 
 DEFAULT_TIMER_RUNS = 5
+"""The most runs that look for the failure with the system's own timers."""
+MIN_RATE_WITHOUT_USELESS_FAULT = 0.1
+"""A fault is useless only if the plan fails more often than this without it."""
 
 
-class Size(NamedTuple):
-    """The `runs` of a certificate, and those `without` each fault.
+class Phase(StrEnum):
+    """How far a finding has got. The values are shown to the user."""
 
-    They are likely to tell the two apart from a rate of `least_rate`, but not after more than `most_passes`.
+    CONFIRMING = "confirming"
+    NOT_REPRODUCED = "not reproduced"
+    SHRINKING = "shrinking"
+    CERTIFYING = "certifying"
+    CERTIFIED = "certified"
+
+
+class CertificateSize(NamedTuple):
+    """The number of `runs` of a plan in its certificate, and of those `without` each fault.
+
+    A rare failure needs more runs to show that a fault matters. A size is enough for a plan that is expected
+    to fail at `min_rate` or more, as long as at most `max_passes` of its runs have passed.
     """
 
     runs: int
     without: int
-    least_rate: float
-    most_passes: int
+    min_rate: float
+    max_passes: int
 
 
-SIZES = (Size(10, 5, 0.8, 3), Size(20, 10, 0.45, 12), Size(40, 40, 0.0, 40))
+SIZES = (
+    CertificateSize(runs=10, without=5, min_rate=0.8, max_passes=3),
+    CertificateSize(runs=20, without=10, min_rate=0.45, max_passes=12),
+    CertificateSize(runs=40, without=40, min_rate=0.0, max_passes=40),
+)
 
 
 class Finding:
-    """`tallies` are by trial, so the runs that guided shrinking never count for the certificate."""
+    """One failure on its way through confirming, shrinking and certifying.
+
+    Confirming looks for a plan that fails again after a reset. Shrinking removes and weakens its faults.
+    Certifying measures the failure rate, with and without each fault.
+
+    Certifying uses only fresh runs: shrinking chose the plan because its runs failed, so they would overstate
+    the rate. If the fresh runs show a useless fault, shrinking resumes.
+
+    A finding runs nothing itself. `wanted` names the trials that it needs, and `record` takes their results
+    in any order.
+    """
 
     def __init__(self, kind: str, first_s: float, space: Space, chained: int = 1):
-        self.kind, self.first_s, self._space = kind, first_s, space
+        self.kind = kind
+        self.first_s = first_s
         self.chained = chained
         """The episodes since the last reset when it was first seen."""
         self.seen = 0
+        """How often it has occurred outside its own trials."""
         self.descriptions: dict[FaultPlan, Description] = {}
         """What went wrong in the first failing run of each of its `candidates`, whose records are kept."""
         self.confirming = Confirming(space)
         self.shrinker: Shrinker | None = None
-        self.tallies: defaultdict[Trial, Tally] = defaultdict(Tally)
-        self.is_certifying = False
-        self._certified: FaultPlan | None = None
-        self._confirmed: FaultPlan | None = None
-        self._expected: dict[FaultPlan, float] = {}
+        """None until a plan is confirmed."""
+        self._space = space
+        self._is_certifying = False
+        self._confirmed_plan: FaultPlan | None = None
+        self._certified_plan: FaultPlan | None = None
+        self._fresh_runs: defaultdict[Trial, Tally] = defaultdict(Tally)
+        """The runs for certificates, and those at the default timers."""
+        self._expected_rates: dict[FaultPlan, float] = {}
         """The estimated rate of each plan when its certificate began."""
+
+    @property
+    def phase(self) -> Phase:
+        """How far the finding has got."""
+        if self.shrinker is None:
+            return Phase.CONFIRMING if self.wants_runs else Phase.NOT_REPRODUCED
+        if not self._is_certifying:
+            return Phase.SHRINKING
+        return Phase.CERTIFYING if self.wants_runs else Phase.CERTIFIED
 
     @property
     def plan(self) -> FaultPlan:
         """The plan of the latest certificate, or else the best one so far."""
-        return (self._certified or self.shrinker.plan) if self.shrinker else self.confirming.best
+        if self.shrinker is None:
+            return self.confirming.best
+        return self._certified_plan or self.shrinker.plan
 
     @property
     def origin(self) -> tuple[FaultPlan, int]:
-        """The plan that it was shrunk from, and how many episodes of a chain that replays."""
-        plan = self._confirmed or self.plan
+        """The plan that it was shrunk from, and the number of episodes of a chain that this plan replays."""
+        plan = self._confirmed_plan or self.plan
         candidate = self.confirming.candidates[plan]
-        return plan if candidate.episodes > 1 else candidate.witness, candidate.episodes
-
-    @property
-    def is_shrunk(self) -> bool:
-        """Whether its `plan` cannot be made simpler."""
-        return bool(self.shrinker and not self.shrinker.wanted and self.plan == self.shrinker.plan)
-
-    @property
-    def has_spare_faults(self) -> bool:
-        """Whether its plan may have useless faults, and has no rate yet."""
-        is_removing = bool(self.shrinker and self.shrinker.is_removing)
-        return is_removing and len(self.plan.faults) > 1 and not self.certified().runs
-
-    @property
-    def can_improve(self) -> bool:
-        """Whether more shrinking is worth more than the rest of its certificate."""
-        return bool(self.shrinker and (self.stage == "certified" or self.shrinker.is_removing))
-
-    def stop_shrinking(self) -> None:
-        """Certify the best plan so far."""
-        if self.shrinker:
-            self._certify(self.shrinker.plan)
-
-    def _certify(self, plan: FaultPlan) -> None:
-        self.is_certifying, self._certified = True, plan
-
-    def shrink(self) -> None:
-        """Go on with shrinking if there is any left; the certificate so far stays until then."""
-        self.is_certifying = False
-        if self.shrinker and not self.shrinker.wanted:
-            self.stop_shrinking()
-
-    @property
-    def candidates(self) -> list[FaultPlan]:
-        """The plans that are or may become its `plan`, and have failed."""
-        if self.shrinker is None:
-            failing = (plan for plan, each in self.confirming.tallies.items() if each.failed)
-            return [*self.confirming.witnesses, *failing]
-        if self.is_shrunk and self.stage == "certified":
-            return [self.plan]
-        # Until its certificate is complete, shrinking may go on with any plan that has failed.
-        trials = (trial for trial, each in self.tallies.items() if trial.without and each.failed)
-        return [self.plan, *self.shrinker.failing, *(each.plan.without(each.without) for each in trials)]
-
-    def certified(self, without: int = 0) -> Tally:
-        """Return the certificate's runs of the plan, or of the plan without a fault."""
-        return self.tallies[Trial("certify", self.plan, self.kind, without)]
-
-    @property
-    def at_default_timers(self) -> Tally | None:
-        """The runs with the system's own timers; None if the scenario changes none."""
-        return (
-            self.tallies[self._timers]
-            if self._space.changed_timers and not self.plan.default_timers
-            else None
-        )
-
-    @property
-    def _timers(self) -> Trial:
-        return Trial("timers", self.plan.at_default_timers(self._space.stretch(self.plan)), self.kind)
+        if candidate.is_replay:
+            return plan, candidate.episodes
+        return candidate.witness, 1
 
     @property
     def rate(self) -> float:
@@ -131,83 +119,177 @@ class Finding:
         return self.shrinker.rate if self.shrinker else 1.0
 
     @property
-    def size(self) -> Size:
-        """The size of its certificate."""
-        rate, tally = self._expected.get(self.plan, self.rate), self.certified()
-        passes = tally.runs - tally.failed
-        return next(
-            (each for each in SIZES if rate >= each.least_rate and passes <= each.most_passes), SIZES[-1]
-        )
+    def is_shrunk(self) -> bool:
+        """Whether its `plan` cannot be made simpler."""
+        if self.shrinker is None:
+            return False
+        return self.shrinker.is_done and self.plan == self.shrinker.plan
 
     @property
-    def stage(self) -> str:
-        """What is being done."""
+    def has_spare_faults(self) -> bool:
+        """Whether its plan may have useless faults, and has no rate yet."""
         if self.shrinker is None:
-            return "confirming" if any(self.wanted()) else "not reproduced"
-        if not self.is_certifying:
-            return "shrinking"
-        return "certifying" if any(self.wanted()) else "certified"
+            return False
+        return self.shrinker.is_removing and len(self.plan.faults) > 1 and not self.certified().runs
 
-    def witness(self, plan: FaultPlan, replays: Mapping[FaultPlan, int] | None = None) -> None:
-        """Note that a plan has shown the failure; `replays` are those of its chain."""
-        self.seen += 1
+    @property
+    def can_improve(self) -> bool:
+        """Whether more shrinking is worth more than the rest of its certificate."""
         if self.shrinker is None:
-            self.confirming.witness(plan, replays or {})
-        elif not self.certified().runs:
-            self.shrinker.suggest(plan)
-            if not self.is_certifying:
-                self.shrink()
+            return False
+        return self.phase == Phase.CERTIFIED or self.shrinker.is_removing
 
-    def record(self, trial: Trial, failed: bool | None) -> None:
-        """Take the result of one of its trials; None if it was void."""
-        if trial.purpose == "certify":
-            self._count_certifying(trial, failed)
-        elif trial.purpose == "timers":
-            self.tallies[trial].add(failed)
-        elif self.shrinker:
-            self.shrinker.record(trial.plan, failed)
-        else:
-            self.confirming.tallies[trial.plan].add(failed)
-            if self.confirming.is_confirmed:
-                self._confirmed = self.confirming.best
-                self.shrinker = Shrinker(self._space, self._confirmed, deepcopy(self.confirming.tallies))
-        if not self.is_certifying:
-            self.shrink()
+    @property
+    def candidates(self) -> list[FaultPlan]:
+        """The plans that are or may become its `plan`, and have failed."""
+        if self.shrinker is None:
+            return self.confirming.failing
+        if self.is_shrunk and self.phase == Phase.CERTIFIED:
+            return [self.plan]
+        # Until its certificate is complete, shrinking may go on with any plan that has failed.
+        failed_without_a_fault = [
+            trial.plan.without(trial.without)
+            for trial, tally in self._fresh_runs.items()
+            if trial.without != WHOLE_PLAN and tally.failed
+        ]
+        return [self.plan, *self.shrinker.failing, *failed_without_a_fault]
 
-    def _count_certifying(self, trial: Trial, failed: bool | None) -> None:
-        """Count a run of a certificate, and tell the shrinker if the runs show that it was wrong."""
-        self._certify(trial.plan)  # a resumed campaign learns it only here
-        self._expected.setdefault(trial.plan, self.rate)
-        size = self.size
-        self.tallies[trial].add(failed)
-        is_complete = not any(each.purpose == "certify" for each, _runs in self._certificate())
-        least = max(self.certified().estimate / 2, 0.1)
-        tallies = {self.plan.without(each.number): self.certified(each.number) for each in self.plan.faults}
-        useless = {
-            plan: each for plan, each in tallies.items() if is_complete and each.failed > least * each.runs
-        }
-        if self.shrinker and self.plan == self.shrinker.plan and (useless or self.size != size):
-            self.shrinker.reconsider(deepcopy({self.plan: self.certified(), **useless}))
+    def certified(self, without: int = WHOLE_PLAN) -> Tally:
+        """Return the certificate's runs of the plan, or of the plan without the fault of a number."""
+        return self._fresh_runs[self._certifying_trial(without)]
+
+    @property
+    def size(self) -> CertificateSize:
+        """The size of its certificate, which grows if the plan fails less often than expected."""
+        rate = self._expected_rates.get(self.plan, self.rate)
+        passes = self.certified().passed
+        for size in SIZES:
+            if rate >= size.min_rate and passes <= size.max_passes:
+                return size
+        return SIZES[-1]
+
+    @property
+    def at_default_timers(self) -> Tally | None:
+        """The runs with the system's own timers; None if the scenario changes none."""
+        if not self._space.changed_timers or self.plan.default_timers:
+            return None
+        return self._fresh_runs[self._default_timers_trial()]
+
+    @property
+    def wants_runs(self) -> bool:
+        """Whether any trial is of use now."""
+        return next(self.wanted(), None) is not None
 
     def wanted(self) -> Iterator[tuple[Trial, int]]:
         """Yield the trials that are of use now, each with a number of runs, the most useful first."""
         if self.shrinker is None:
-            yield from ((Trial("confirm", plan, self.kind), runs) for plan, runs in self.confirming.wanted())
-        elif not self.is_certifying:
-            yield from (
-                (Trial("shrink", plan, self.kind), runs) for plan, runs in self.shrinker.wanted.items()
-            )
+            for plan, runs in self.confirming.wanted():
+                yield Trial("confirm", plan, self.kind), runs
+        elif not self._is_certifying:
+            for plan, runs in self.shrinker.wanted.items():
+                yield Trial("shrink", plan, self.kind), runs
         else:
-            yield from self._certificate()
+            yield from self._missing_certificate_runs()
+            if self._wants_default_timers:
+                yield self._default_timers_trial(), 1  # one at a time: its lab has to be deployed again
 
-    def _certificate(self) -> Iterator[tuple[Trial, int]]:
-        """Yield the plan and each version without a fault in turn, so that a part already says something."""
-        sizes = {0: self.size.runs} | {fault.number: self.size.without for fault in self.plan.faults}
-        has_rate = self.certified().runs >= self.size.runs // 2
-        for without in sorted(sizes, key=lambda each: has_rate * self.certified(each).runs / sizes[each]):
+    def witness(self, plan: FaultPlan, replays: Mapping[FaultPlan, int]) -> None:
+        """Note that a plan has shown the failure outside a trial; `replays` are those of its chain."""
+        self.seen += 1
+        if self.shrinker is None:
+            self.confirming.witness(plan, replays)
+        elif not self.certified().runs:
+            self.shrinker.suggest(plan)
+            self._certify_if_shrunk()
+
+    def record(self, trial: Trial, failed: bool | None) -> None:
+        """Take the result of one of its trials; None if it was void."""
+        if trial.purpose == "certify":
+            self._record_certifying(trial, failed)
+        elif trial.purpose == "timers":
+            self._fresh_runs[trial].add(failed)
+        elif self.shrinker:
+            self.shrinker.record(trial.plan, failed)
+        else:
+            self._record_confirming(trial.plan, failed)
+        self._certify_if_shrunk()
+
+    def shrink(self) -> None:
+        """Go on with shrinking if there is any left; the certificate so far stays until then."""
+        self._is_certifying = False
+        self._certify_if_shrunk()
+
+    def stop_shrinking(self) -> None:
+        """Certify the best plan so far."""
+        if self.shrinker:
+            self._start_certifying(self.shrinker.plan)
+
+    def _certify_if_shrunk(self) -> None:
+        if not self._is_certifying and self.shrinker and self.shrinker.is_done:
+            self._start_certifying(self.shrinker.plan)
+
+    def _start_certifying(self, plan: FaultPlan) -> None:
+        self._is_certifying = True
+        self._certified_plan = plan
+
+    def _record_confirming(self, plan: FaultPlan, failed: bool | None) -> None:
+        self.confirming.record(plan, failed)
+        if self.confirming.is_confirmed:
+            self._confirmed_plan = self.confirming.best
+            self.shrinker = Shrinker(self._space, self._confirmed_plan, deepcopy(self.confirming.tallies))
+
+    def _record_certifying(self, trial: Trial, failed: bool | None) -> None:
+        """Count a run of a certificate, and tell the shrinker if the runs show that it was wrong."""
+        self._start_certifying(trial.plan)  # a resumed campaign learns only here that shrinking had stopped
+        self._expected_rates.setdefault(trial.plan, self.rate)
+        size_before = self.size
+        self._fresh_runs[trial].add(failed)
+        if self.shrinker is None or self.shrinker.plan != self.plan:
+            return
+        simpler_plans = self._plans_without_a_useless_fault()
+        is_rarer_than_expected = self.size != size_before
+        if simpler_plans or is_rarer_than_expected:
+            self.shrinker.reconsider(deepcopy({self.plan: self.certified(), **simpler_plans}))
+
+    def _plans_without_a_useless_fault(self) -> dict[FaultPlan, Tally]:
+        """Return the plans with one fault less that fail over half as often, once the certificate is full."""
+        if list(self._missing_certificate_runs()):
+            return {}
+        min_rate = max(self.certified().estimate / 2, MIN_RATE_WITHOUT_USELESS_FAULT)
+        plans = {}
+        for fault in self.plan.faults:
+            tally = self.certified(fault.number)
+            if tally.failed > min_rate * tally.runs:
+                plans[self.plan.without(fault.number)] = tally
+        return plans
+
+    def _missing_certificate_runs(self) -> Iterator[tuple[Trial, int]]:
+        """Yield the trials of the certificate that lack runs, each with their number.
+
+        The whole plan gets half of its runs first. Then it takes turns with each version without a fault, so
+        that an unfinished certificate already says something about every fault.
+        """
+        size = self.size
+        needed = {WHOLE_PLAN: size.runs} | {fault.number: size.without for fault in self.plan.faults}
+        in_order = list(needed)
+        if self.certified().runs >= size.runs // 2:
+            in_order.sort(key=lambda without: self.certified(without).runs / needed[without])
+        for without in in_order:
             tally = self.certified(without)
-            if tally.runs < sizes[without] and not tally.is_mostly_void:
-                yield Trial("certify", self.plan, self.kind, without), sizes[without] - tally.runs
-        timers = self.at_default_timers
-        if timers and not (timers.failed or timers.is_mostly_void) and timers.runs < DEFAULT_TIMER_RUNS:
-            yield self._timers, 1  # one at a time: its lab has to be deployed again
+            if tally.runs < needed[without] and not tally.is_mostly_void:
+                yield self._certifying_trial(without), needed[without] - tally.runs
+
+    @property
+    def _wants_default_timers(self) -> bool:
+        """Whether it is still open if the failure also occurs with the system's own timers."""
+        tally = self.at_default_timers
+        if tally is None or tally.failed or tally.is_mostly_void:
+            return False
+        return tally.runs < DEFAULT_TIMER_RUNS
+
+    def _certifying_trial(self, without: int) -> Trial:
+        return Trial("certify", self.plan, self.kind, without)
+
+    def _default_timers_trial(self) -> Trial:
+        stretched = self.plan.at_default_timers(self._space.stretch(self.plan))
+        return Trial("timers", stretched, self.kind)

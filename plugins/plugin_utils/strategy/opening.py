@@ -1,61 +1,108 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The plans that come before any random one. Each has one fault, so it needs little shrinking. Pure."""
+"""The plans that come before any random one. Each has one fault, so it needs little shrinking. Pure.
+
+A scenario that sets `search.episode` has none of them, because they take their lengths from measurements.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import cycle
+from typing import NamedTuple
 
 from ...module_utils.fault_variant import OFTEN, RESTART, Variant
 from .draw import CONTENDED_MS, LEAST_WINDOW_MS
-from .fault_plan import LEADER, FaultPlan, Load
+from .fault_plan import LEADER, USUAL, FaultPlan, Load
 from .loads import loads_of
 from .space import Space
 
 
+class OpeningKey(NamedTuple):
+    """The identity of an opening plan. It has no times, because these change with each measurement."""
+
+    variant: str
+    load: Load
+    service: str
+
+
+def opening_key(plan: FaultPlan, space: Space) -> OpeningKey:
+    """Return the identity of an opening plan."""
+    fault = plan.faults[0]
+    return OpeningKey(fault.variant, plan.load, space.services.name(fault.nodes))
+
+
 def opening_plans(space: Space) -> Iterator[FaultPlan]:
-    """Yield each common fault and outage, then contention for each workload; none for a fixed episode."""
+    """Yield the common faults on each service, each common fault and outage, and then contention for keys."""
     if space.pace.episode_ms:
         return
-    variants = sorted(
-        (space.choices[name].variant for name in space.variants), key=lambda each: not each.measures
-    )
+    # The variants that cause a failover or a restart come first.
+    variants = sorted(_drawn_variants(space), key=lambda variant: not variant.measures)
     loads = [
         load for name in space.subject.workloads for load in loads_of(name, space.subject, space.cluster)
     ]
-    plain = cycle([each for each in loads if each == Load(each.type)] or [Load()])
-    yield from on_each_service(space, common=True)
+    yield from common_service_plans(space)
+    yield from _common_faults_and_outages(space, variants, loads)
+    yield from _contention_plans(space, variants[0], loads)
+
+
+def common_service_plans(space: Space) -> Iterator[FaultPlan]:
+    """Yield each common fault on each service of an application, and each fault on each connection."""
+    for variant in _service_variants(space):
+        if _is_common(variant):
+            yield from _on_each_target(space, variant)
+
+
+def rare_service_plans(space: Space) -> Iterator[FaultPlan]:
+    """Yield each of the other faults on each service of an application."""
+    for variant in _service_variants(space):
+        if not _is_common(variant):
+            yield from _on_each_target(space, variant)
+
+
+def _drawn_variants(space: Space) -> list[Variant]:
+    return [space.choices[name].variant for name in space.variants]
+
+
+def _common_faults_and_outages(
+    space: Space, variants: list[Variant], loads: list[Load]
+) -> Iterator[FaultPlan]:
+    """Yield a plan for each of these variants. The workloads take turns, each in its usual shape."""
+    usual_loads = cycle([load for load in loads if load == Load(load.type)] or [USUAL])
+    # Without a leader to aim at, the common faults would only repeat those on each service.
+    is_surveyed = space.is_application and not space.has_leader
     for variant in variants:
-        if (variant.chance >= OFTEN and (space.has_leader or not space.services.names)) or variant.is_outage:
-            yield _long_fault(space, variant.name, next(plain))
-    for load in (each for each in loads if each.users):
-        (fault,) = space.sample(variants[0].name).faults
-        fault = fault._replace(
-            at_ms=space.pace.before_ms + CONTENDED_MS, for_ms=space.shortest_ms(fault.variant, load)
+        if variant.is_outage or (variant.chance >= OFTEN and not is_surveyed):
+            yield _long_fault(space, variant.name, next(usual_loads))
+
+
+def _contention_plans(space: Space, variant: Variant, loads: list[Load]) -> Iterator[FaultPlan]:
+    """Yield a plan for each load whose users contend for keys: a long calm time, and then one short fault."""
+    for load in loads:
+        if not load.users:
+            continue
+        (sample,) = space.sample(variant.name).faults
+        fault = sample._replace(
+            at_ms=space.pace.before_ms + CONTENDED_MS, for_ms=space.shortest_ms(variant.name, load)
         )
-        if space.fits(plan := space.ended(FaultPlan(0, (fault,), load=load))):
+        plan = space.ended(FaultPlan(0, (fault,), load=load))
+        if space.fits(plan):
             yield plan
 
 
-def on_each_service(space: Space, common: bool) -> Iterator[FaultPlan]:
-    """Yield the common faults, or else the others, on each service and connection of an application."""
-    variants = (
-        space.choices[name].variant
-        for name in space.variants
-        if space.services.names and not space.pace.episode_ms
-    )
-    for variant in sorted(variants, key=lambda each: _place(each, space)):
-        is_single = variant.count(len(space.members)) == 1 and not variant.is_outage
-        if (is_single or variant.is_pair) and (variant.is_pair or variant.chance >= OFTEN) == common:
-            plan = _long_fault(space, variant.name, Load())
-            for nodes in space.services.targets(variant.is_pair).values():
-                aimed = plan.with_fault(plan.faults[0]._replace(nodes=nodes))
-                if (variant.is_pair or nodes[0] in space.nodes_for(variant.name)) and space.fits(aimed):
-                    yield aimed
+def _service_variants(space: Space) -> list[Variant]:
+    """Return the variants that hit one service or one connection of an application, in their order."""
+    if not space.is_application or space.pace.episode_ms:
+        return []
+    variants = []
+    for variant in _drawn_variants(space):
+        hits_one_node = variant.count(len(space.members)) == 1 and not variant.is_outage
+        if hits_one_node or variant.is_pair:
+            variants.append(variant)
+    return sorted(variants, key=lambda variant: _survey_order(variant, space))
 
 
-def _place(variant: Variant, space: Space) -> tuple[bool, ...]:
+def _survey_order(variant: Variant, space: Space) -> tuple[bool, ...]:
     """Sort a dead service first, then a cut connection, then a silent service. The rest resemble these."""
     return (
         variant.measures != RESTART,
@@ -65,19 +112,30 @@ def _place(variant: Variant, space: Space) -> tuple[bool, ...]:
     )
 
 
-def opening_name(plan: FaultPlan, space: Space) -> tuple[str, Load, str]:
-    """Return what tells one of these plans from the others, whatever has been measured."""
-    return plan.faults[0].variant, plan.load, space.services.name(plan.faults[0].nodes)
+def _is_common(variant: Variant) -> bool:
+    return variant.is_pair or variant.chance >= OFTEN
+
+
+def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:
+    """Yield a plan for each service that a variant can hit, or for each connection if it needs two nodes."""
+    plan = _long_fault(space, variant.name, USUAL)
+    for nodes in space.services.targets(variant.is_pair).values():
+        aimed = plan.with_fault(plan.faults[0]._replace(nodes=nodes))
+        can_be_hit = variant.is_pair or nodes[0] in space.nodes_for(variant.name)
+        if can_be_hit and space.fits(aimed):
+            yield aimed
 
 
 def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
     """Return a plan with one fault. If that leaves a majority, it hits the leader and outlasts a failover."""
-    sample, pace = space.sample(name), space.pace
-    band = pace.bands[0] if space.is_outage(sample) else pace.beyond
+    sample = space.sample(name)
+    band = space.pace.bands[0] if space.is_outage(sample) else space.pace.beyond
+    middle_ms = (band.least_ms + band.most_ms) // 2
     fault = sample.faults[0]._replace(
-        at_ms=pace.before_ms + LEAST_WINDOW_MS,
-        for_ms=max(space.shortest_ms(name), min((band.least_ms + band.most_ms) // 2, space.longest_ms(name))),
+        at_ms=space.pace.before_ms + LEAST_WINDOW_MS,
+        for_ms=max(space.shortest_ms(name), min(middle_ms, space.longest_ms(name))),
         level=space.strongest(name),
     )
-    aimed = fault._replace(nodes=LEADER) if space.can_hit_leader(name) else fault
-    return space.ended(FaultPlan(0, (aimed,), load=load))
+    if space.can_hit_leader(name):
+        fault = fault._replace(nodes=LEADER)
+    return space.ended(FaultPlan(0, (fault,), load=load))

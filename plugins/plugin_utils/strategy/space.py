@@ -86,6 +86,11 @@ class Space:
         return replace(choice, variant=replace(choice.variant, among=fit))
 
     @property
+    def is_application(self) -> bool:
+        """Whether the system consists of different services, rather than of equal servers."""
+        return bool(self.services.names)
+
+    @property
     def variants(self) -> list[str]:
         """The names of the choices that are drawn at random, unlike those of the sweep."""
         return [name for name, each in self.choices.items() if not each.variant.in_sweep]

@@ -23,9 +23,17 @@ class Tally:
 
     def add(self, failed: bool | None) -> None:
         """Count one run; None is a void one."""
-        self.failed += bool(failed)
-        self.runs += failed is not None
-        self.void += failed is None
+        if failed is None:
+            self.void += 1
+            return
+        self.runs += 1
+        if failed:
+            self.failed += 1
+
+    @property
+    def passed(self) -> int:
+        """The runs that did not fail."""
+        return self.runs - self.failed
 
     @property
     def estimate(self) -> float:

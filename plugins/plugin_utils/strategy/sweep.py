@@ -7,6 +7,7 @@ from __future__ import annotations
 import zlib
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import cached_property
 from typing import NamedTuple
 
 from ...module_utils.tracing.points import CALLS
@@ -37,11 +38,17 @@ class Sweep:
     """Each shard lists all points, and tries its own."""
 
     def __init__(self, space: Space, shard: tuple[int, int] = (1, 1)):
-        self._space, self._shard, self._scenes = space, shard, Scenes(space)
+        self._space = space
+        self._shard = shard
         self._counts: dict[tuple[str, str], dict[Scene, int]] = {}
         """By role and point, how often the point occurred in each scene."""
         self._results: dict[tuple[str, str], PointResult] = {}
         self._attempts, self._done, self._notes = Counter[Target](), set[Target](), set[str]()
+
+    @cached_property
+    def _scenes(self) -> Scenes:
+        """Made on first use, after the hosts have said which variants they support."""
+        return Scenes(self._space)
 
     def next_plan(self, running: Sequence[FaultPlan]) -> FaultPlan | None:
         """Return the most useful plan besides those that are running; None if there is none."""

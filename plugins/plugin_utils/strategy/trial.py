@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 
 from pydantic import BaseModel
 
+from ..inputs.seeds import sub_seed
 from .fault_plan import FaultPlan
 from .outcome import Outcome
 
@@ -18,15 +19,21 @@ Purpose = Literal[
 
 Only releases up to 0.15.0 had `repeat`, for a hang.
 """
+WHOLE_PLAN = 0
+"""Instead of the number of a fault: a trial leaves none out."""
 
 
 class Trial(NamedTuple):
-    """Why an episode is run; a certificate also runs its plan `without` the fault of each number."""
+    """A plan, and why it is run.
+
+    The trials of a finding name its `kind`. A certificate also runs its plan `without` each fault, which is
+    given by its number.
+    """
 
     purpose: Purpose
     plan: FaultPlan
     kind: str = ""
-    without: int = 0
+    without: int = WHOLE_PLAN
 
     @property
     def searches(self) -> bool:
@@ -52,3 +59,8 @@ class Episode(BaseModel):
     def plan(self) -> FaultPlan:
         """The plan that is run."""
         return self.trial.plan.without(self.trial.without)
+
+
+def derive_seed(scenario_seed: int, label: str) -> int:
+    """Return the seed of one episode, short enough to read in its scenario."""
+    return sub_seed(scenario_seed, label) % 10**9

@@ -21,6 +21,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     Drawn,
     FaultPlan,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.finding_schedule import (
+    most_useful_trial,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     NO_ANSWER,
     Outcome,
@@ -47,11 +50,8 @@ def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
     campaign.record(
         Episode(number=1, trial=Trial("search", plan), seed=1, outcome=Outcome(failures={kind: ""}))
     )
-    while any(each.hang.needs_repeat for each in campaign.hangs.values()):
-        episode = Episode(number=1, trial=Trial("repeat", plan), seed=1)
-        campaign.record(episode.model_copy(update={"outcome": system(episode)}))
-    while trial := Budget().next_trial(
-        [each for each in campaign.findings.values() if each.kind == kind], Counter(), 10**6
+    while trial := most_useful_trial(
+        [each for each in campaign.findings.values() if each.kind == kind], Budget(), Counter(), 10**6
     ):
         assert all(each.records in kept for each in certificates(campaign) if each.kind == kind)
         episode = Episode(number=1, trial=trial, seed=1)

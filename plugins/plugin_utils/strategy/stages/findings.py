@@ -1,0 +1,106 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The stage that turns failures into findings, and confirms, shrinks and certifies them. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ...records.judgement import Doubt
+from ..budget import Budget
+from ..chains import Chains, replays
+from ..finding import Finding
+from ..finding_schedule import most_useful_trial, searching_share
+from ..space import Space
+from ..trial import Episode, Trial
+from .stage import Slot
+
+
+class WorkOnFindings:
+    """Starts a finding for each new failure, and runs the trials that the findings want.
+
+    One finding must not stop the search for others. So each of its runs adds to a debt of time, which the
+    episodes that search pay off. While there is a debt, this stage leaves free labs to the later stages.
+    The debt is dropped when no finding is waiting, so searching cannot save up time in advance.
+
+    It adds to `findings`, which other stages read. It ignores the kinds that another release has `certified`.
+    """
+
+    def __init__(
+        self,
+        space: Space,
+        budget: Budget,
+        chains: Chains,
+        findings: dict[str, Finding],
+        certified: Collection[str],
+    ):
+        self._space = space
+        self._budget = budget
+        self._chains = chains
+        self._findings = findings
+        self._certified = certified
+        self._search_debt_s = 0.0
+
+    def next_episode(self, slot: Slot) -> Episode | None:
+        """Return the most useful run of a finding, unless searching is owed time."""
+        trial = most_useful_trial(self._findings.values(), self._budget, slot.running, slot.left_s)
+        if trial is None:
+            return None
+        # Between two runs at the default timers, an episode that searches would cost two deployments.
+        if trial.purpose != "timers" and self._owes_search(slot):
+            return None
+        return slot.fill(trial)
+
+    def record(self, episode: Episode) -> None:
+        """Give the result of a trial to its finding, and note any other failure of an episode."""
+        self._update_debt(episode)
+        trial = episode.trial
+        if trial.kind:
+            self._findings[trial.kind].record(trial, _has_failed(episode))
+        for kind in episode.outcome.failures:
+            if kind not in self._certified and kind != trial.kind:
+                self._note_failure(kind, episode)
+        self._keep_descriptions(episode)
+
+    def _owes_search(self, slot: Slot) -> bool:
+        """Return whether a debt will be left when the running episodes have ended."""
+        running = slot.running.elements()
+        expected_s = sum(_debt_s(trial, self._budget.cost_s(trial.plan)) for trial in running)
+        return self._search_debt_s + expected_s > 0
+
+    def _update_debt(self, episode: Episode) -> None:
+        if any(finding.wants_runs for finding in self._findings.values()):
+            self._search_debt_s += _debt_s(episode.trial, self._budget.took_s(episode))
+        else:
+            self._search_debt_s = 0.0
+
+    def _note_failure(self, kind: str, episode: Episode) -> None:
+        chain = self._chains.ending_with(episode)
+        if kind not in self._findings:
+            self._findings[kind] = Finding(kind, episode.at_s, self._space, len(chain))
+        self._findings[kind].witness(episode.plan, replays(chain, self._space))
+
+    def _keep_descriptions(self, episode: Episode) -> None:
+        """Keep the words for what went wrong, if the episode's plan may become that of a finding."""
+        for kind in episode.outcome.also | episode.outcome.failures:
+            finding = self._findings.get(kind)
+            if finding and episode.plan in finding.candidates:
+                finding.descriptions.setdefault(episode.plan, episode.outcome.describe(kind))
+
+
+def _has_failed(episode: Episode) -> bool | None:
+    """Return whether a trial showed the failure of its finding; None if it was void."""
+    failed = episode.outcome.shows(episode.trial.kind)
+    # A run that misses its crash point counts as a pass. Otherwise, nothing could show that the plan needs
+    # the action which leads to the point.
+    if failed is None and episode.outcome.void == Doubt.UNREACHED and episode.trial.purpose != "timers":
+        return False
+    return failed
+
+
+def _debt_s(trial: Trial, took_s: float) -> float:
+    """Return the time that searching is owed for an episode; it is negative for one that searched."""
+    if trial.searches:
+        return -took_s
+    share = searching_share(trial.kind)
+    return took_s * share / (1 - share)

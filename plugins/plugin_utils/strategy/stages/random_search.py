@@ -1,0 +1,67 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The stage that draws random plans. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+
+from ..coverage import FREE_EPISODES, MOST_ATTEMPTS
+from ..draw import draw_plan
+from ..finding import Finding
+from ..space import Space
+from ..totals import Totals
+from ..trial import Episode, Trial, derive_seed
+from .stage import Slot
+
+
+class RandomSearch:
+    """Draws a random plan whenever no other stage wants a lab.
+
+    Each plan follows from the number of its round. Shard `k` of `n` draws the rounds `k`, `k + n`, and so on,
+    so no two shards draw the same one.
+
+    A pass needs every variant to be proved. So after `FREE_EPISODES`, and as long as nothing was found, the
+    variants that chance has left out are drawn on purpose, one in each plan.
+    """
+
+    def __init__(self, space: Space, shard: tuple[int, int], totals: Totals, findings: Mapping[str, Finding]):
+        self._space = space
+        self._totals = totals
+        self._findings = findings
+        self._next_round = shard[0]
+        self._shard_count = shard[1]
+        self._attempts = Counter[str]()
+        """By variant, the episodes that searched with it, whether or not it was proved."""
+
+    def next_episode(self, slot: Slot) -> Episode:
+        """Return the episode of the next round."""
+        round_number = self._next_round
+        self._next_round += self._shard_count
+        seed = derive_seed(self._space.subject.parsed.seed, f"round/{round_number}")
+        plan = draw_plan(self._space, seed, only=self._missing_variant(slot))
+        return Episode(number=slot.number, trial=Trial("search", plan), seed=seed, round=round_number)
+
+    def record(self, episode: Episode) -> None:
+        """Note the round of an episode, and the variants that it attempted."""
+        self.continue_after(episode.round)
+        if episode.trial.searches and episode.trial.purpose != "sweep":
+            self._attempts.update({fault.variant for fault in episode.plan.faults})
+
+    def continue_after(self, round_number: int | None) -> None:
+        """Never draw this round again, nor an earlier one."""
+        if round_number is not None:
+            self._next_round = max(self._next_round, round_number + self._shard_count)
+
+    def _missing_variant(self, slot: Slot) -> str:
+        """Return the least attempted variant that a pass still needs; empty if there is none."""
+        if self._findings or self._totals.searched < FREE_EPISODES:
+            return ""
+        running = {fault.variant for trial in slot.running for fault in trial.plan.faults}
+        missing = [
+            name
+            for name in self._space.variants
+            if not self._totals.proved[name] and name not in running and self._attempts[name] < MOST_ATTEMPTS
+        ]
+        return min(missing, key=lambda name: self._attempts[name], default="")
