@@ -195,7 +195,7 @@ def write_twin(folder, port):
         "roles/sealtwin/system.yml": {
             "title": "site",
             "units": ["ssh.service"],
-            "load": f"ping -c1 -W1 {WEB}",
+            "load": f"bash -c 'echo >/dev/udp/{WEB}/7000'",  # ping and ssh do not count as load
         },
     }
     for name, data in files.items():
