@@ -27,6 +27,7 @@ from ..twin.survey.files import MAX_FILES, Files
 from ..twin.survey.hosts import Host, describe_hosts
 from ..twin.survey.layout import Surroundings
 from ..twin.survey.obstacles import Installation
+from ..twin.survey.packages import available_packages
 from ..twin.survey.plays import Play, PlayReader
 from ..twin.survey.proposal import Survey, propose
 from ..twin.survey.request import (
@@ -142,6 +143,7 @@ def _survey(
     ]
     with ansible.private_folder() as private, ThreadPoolExecutor() as pool:
         vault = vault_environment(passwords, private, private)
+        packages = pool.submit(available_packages)
         syntax = pool.submit(asking.check_syntax, ansible, checked, vault)
         listing = pool.submit(
             asking.installed_collections, ansible, [(folder / one).parent for one in playbooks]
@@ -172,6 +174,7 @@ def _survey(
         memory_bytes=os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"),
         default_user=users[-1],
         default_python=ansible.settings.get("INTERPRETER_PYTHON", ""),
+        packages=packages.result(),
     )
     warnings = ["\n  ".join(["The syntax check fails:", *syntax_errors])] if syntax_errors else []
     if files.is_cut_short:

@@ -17,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey imp
     addresses,
     asking,
     files,
+    packages,
     writing,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.hosts import (
@@ -325,6 +326,22 @@ def test_downloads_are_listed_but_not_allowed(tasks, expected):
         ({"texts": role(template="server 10.1.0.77")}, "mention 10.1.0.77, which no node has"),
         ({"texts": {"site.yml": "- {hosts: other}"}}, "No play matches"),
         ({"hosts": {f"h{number}": {} for number in range(200)}}, "--hosts-per-group"),
+        ({"texts": {"site.yml": "- {hosts: all, vars_files: [my.yml]}"}}, "no my.yml (site.yml:1)"),
+        ({"tasks": "[include_tasks: a.yaml]", "texts": {"a.yml": "[]"}}, "no a.yaml (site.yml:2)"),
+        ({"tasks": "[expect: {}]"}, "add `image: {packages: [python3-pexpect]}`"),
+        ({"tasks": "[ufw: {}, apt: {name: ufw}]"}, "need ufw (site.yml:2)"),
+        ({"tasks": "[service: {name: rsyslog.service}]"}, "need rsyslog (site.yml:2)"),
+        ({"tasks": "[template: src=a.j2 dest=/a]"}, "no a.j2 (site.yml:2)"),
+        ({"hosts": {name: {"ansible_host": "x.org"} for name in "ab"}}, "a and b are one machine, x.org"),
+        ({"tasks": "[apt: {name: [curl, etcd]}]", "packages": {"curl"}}, "no package etcd (site.yml:2)"),
+        (
+            {"tasks": "[{apt: 'pkg={{ item }} state=latest', with_items: [a1]}]", "packages": {"b"}},
+            "package a1 ",
+        ),
+        (
+            {"tasks": "[package: {name: 'a1,b1=2'}, apt_repository: {}]", "packages": {"b"}},
+            "a1 (site.yml:2) and b1",
+        ),
     ],
 )
 def test_what_will_not_work_is_said_beforehand(options, words):
@@ -335,16 +352,42 @@ def test_what_will_not_work_is_said_beforehand(options, words):
     "options",
     [
         {"tasks": "[sysctl: {}, apt: {}, command: swapoff -a]"},
-        {"tasks": "[include: a.yml]", "version": "2.15.13"},
+        {"tasks": "[include: a.yml]", "texts": {"a.yml": "[]"}, "version": "2.15.13"},
         {"tasks": "[{block: [yum: {}], when: \"ansible_facts['os_family'] == 'RedHat'\"}]"},
         {"tasks": "[include_tasks: '{{ ansible_os_family }}.yml']", "texts": {"RedHat.yml": "- yum: {}"}},
         {"tasks": "[include_tasks: a.yml]", "texts": {"a.yml": "- include_tasks: a.yml"}},
         {"tasks": "[include_tasks: a.yml]", "texts": {"a.yml": "- [broken"}},
         {"shared": {"ansible_python_interpreter": "/usr/bin/env python3"}},
+        {"texts": {"site.yml": "- {hosts: all, vars_files: [[own.yml, a.yml], '{{ b }}.yml']}", "a.yml": ""}},
+        {"tasks": "[{include_vars: a.yml, ignore_errors: true}, {include_vars: a.yml, when: a.stat.exists}]"},
+        {"tasks": "[template: {src: a.j2}]", "texts": {"roles/parent/templates/a.j2": "a"}},
+        {"shared": {"ansible_ssh_common_args": "-o ProxyJump=admin@10.1.0.2"}},
+        {"hosts": {name: {"ansible_host": "<IP>"} for name in "ab"}},
+        {"hosts": {name: {"ansible_host": "x.org", "ansible_port": ord(name)} for name in "ab"}},
+        {"hosts": {name: {"ansible_host": "127.0.0.1"} for name in "ab"}},
+        {"tasks": "[apt: {name: etcd}]", "packages": None},
+        {"tasks": "[{apt: {name: '{{ item }}'}, loop: [python3-pexpect]}, expect: {}]"},
+        {"tasks": "[shell: apt-get install -y rsyslog, service: {name: rsyslog}]"},
+        {"tasks": "[apt: {name: '{{ unknown }}'}, expect: {}]"},
+        {"tasks": "[{expect: {}, when: unknown}, {expect: {}, delegate_to: localhost}]"},
+        {"tasks": "[apt: {name: etcd, state: absent}, apt: {name: ['a*', '{{ b }}']}]", "packages": {"b"}},
+        {
+            "tasks": "[{apt: {name: etcd}, when: unknown}, {apt: {name: etcd}, failed_when: false}]",
+            "packages": {"b"},
+        },
+        {"tasks": "[apt_repository: {}, apt: {name: etcd}]", "packages": {"b"}},
+        {"tasks": "[copy: {dest: /etc/apt/sources.list.d/a.list}, apt: {name: etcd}]", "packages": {"b"}},
+        {"tasks": "[shell: ./setup.sh, apt: {name: etcd}]", "packages": {"b"}},
+        {"tasks": "[{apt: {name: '{{ item.a }}'}, loop: [{a: b1, c: d1}]}]", "packages": {"b1"}},
     ],
 )
 def test_what_will_work_or_is_never_run_gets_no_warning(options):
     assert proposed(**options).warnings == []
+
+
+def test_a_package_that_another_one_provides_counts_as_available():
+    listing = "Package: exim4\nProvides: mail-transport-agent, default-mta (= 4)\nBreaks: exim\n"
+    assert packages.parse_names(listing) == {"exim4", "mail-transport-agent", "default-mta"}
 
 
 def test_no_value_of_a_vault_is_written_or_said():

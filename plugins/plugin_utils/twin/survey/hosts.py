@@ -49,6 +49,11 @@ class Host:
         """Return whether no condition of a task is known to be false."""
         return not any(map(self.variables.rules_out, task.conditions))
 
+    def must_succeed(self, task: Task) -> bool:
+        """Return whether a task is known to run, and to stop the play if it fails."""
+        values = (self.variables.evaluate(one) if isinstance(one, str) else one for one in task.conditions)
+        return not task.may_fail and all(value is True for value in values)
+
     def words_in(self, task: Task, *keys: str) -> str:
         """Return the resolved texts of a task's loop and of some of its arguments, by default all."""
         given = [value for key, value in task.arguments.items() if key in keys or not keys]

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 
 from ...cluster.twin import MAX_NETWORKS
+from ..logins import CLEARED_VARIABLES
 from . import interfaces
 from .addresses import OwnAddress, addresses_in, floating_addresses, gateways_of, login_target, own_addresses
 from .hosts import Host, one_of_each_kind
@@ -198,6 +199,8 @@ def _addresses_used_by(host: Host) -> Iterator[IPv4Interface]:
     for text in host.texts.values():
         yield from addresses_in(text)
     for name in host.variables:
+        if name in CLEARED_VARIABLES:  # such as a jump host, which the twin does not use
+            continue
         for _path, text in leaves(host.variables[name]):
             yield from addresses_in(text)
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from ....module_utils.words import counted, listed
 from ..inventory import LOCAL_NAMES
+from .addresses import login_target
 from .hosts import Host
 from .plays import Play, Task
 from .variables import UNKNOWN
@@ -29,6 +30,7 @@ CLOUD_MODULES = ("cloudflare_dns", "proxmox", "proxmox_kvm", "terraform", "linod
 SERVICE_MODULES = ("service", "systemd", "systemd_service")
 PYTHONS = re.compile(r"auto\w*|(/usr)?(/bin/)?(env )?python3(\.11)?")
 _KERNEL_COMMAND = re.compile(r"\b(modprobe|insmod|swapon)\b")
+_LOGIN_TARGET = re.compile(r"[\w.:-]+")
 _NO_DEBIAN_CONNECTION = re.compile(r"winrm|psrp|network_cli|netconf|httpapi")
 
 
@@ -131,6 +133,29 @@ def foreign_hosts(hosts: Sequence[Host]) -> Iterator[str]:
     pythons = dict.fromkeys(host.variables.text("ansible_python_interpreter") for host in hosts)
     for python in pythons:
         yield from missing_python("ansible_python_interpreter", python)
+
+
+def missing_files(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the files that the hosts' plays need, such as one that git ignores."""
+    plays = dict.fromkeys(play for host in hosts for play in host.plays)
+    if absent := [f"{name} ({place})" for play in plays for name, place in play.absent_files.items()]:
+        yield f"The repository has no {few(absent)}."
+
+
+def shared_machines(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on each machine that has several names in the inventory."""
+    names_by_login: dict[tuple[str, str], list[str]] = {}
+    for host in hosts:
+        target = login_target(host)
+        if _LOGIN_TARGET.fullmatch(target) and target not in LOCAL_NAMES:
+            port = host.variables.text("ansible_ssh_port", "ansible_port") or "22"
+            names_by_login.setdefault((target, port), []).append(host.name)
+    shared = [(target, names) for (target, _port), names in names_by_login.items() if len(names) > 1]
+    for target, names in shared[:SHOWN]:
+        yield (
+            f"{few(names)} are one machine, {target}, and separate hosts in the twin. "
+            f"There, they do not reach each other at localhost or {target}."
+        )
 
 
 def missing_python(setting: str, python: str) -> Iterator[str]:

@@ -6,11 +6,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from .files import Files, files_below, is_file, is_folder
+from .files import MAX_FILES, Files, files_below, is_file, is_folder
 from .variables import UNKNOWN, Variables
 
 MAX_TASKS = 20000
@@ -41,6 +43,9 @@ class Task:
     conditions: Sequence[Any] = ()
     loop: Any = None
     remote_user: Any = None
+    may_fail: bool = False
+    """Whether the play goes on after it fails, as with `ignore_errors` or `rescue`."""
+    is_delegated: bool = False
 
     @property
     def short_module(self) -> str:
@@ -62,6 +67,8 @@ class Play:
     """Whether each role was found."""
     prompts: list[str] = field(default_factory=list)
     """The variables that it asks for, and that have no default."""
+    absent_files: dict[str, str] = field(default_factory=dict)
+    """The place that names each file that it needs, and that the repository lacks."""
 
 
 @dataclass(frozen=True)
@@ -72,10 +79,12 @@ class _Scope:
     folders: Sequence[Path]
     conditions: Sequence[Any] = ()
     including: Sequence[Path] = ()
+    may_fail: bool = False
 
     def under(self, entry: Mapping[str, Any]) -> _Scope:
         conditions = [*self.conditions, *_as_list(entry.get("when"))]
-        return _Scope(self.play, self.folders, conditions, self.including)
+        may_fail = self.may_fail or any(key in entry for key in ("ignore_errors", "failed_when", "rescue"))
+        return replace(self, conditions=conditions, may_fail=may_fail)
 
 
 class PlayReader:
@@ -112,7 +121,10 @@ class PlayReader:
         prompts = _mappings(entry.get("vars_prompt"))
         play.prompts = [str(prompt.get("name")) for prompt in prompts if "default" not in prompt]
         for name in _as_list(entry.get("vars_files")):
-            play.variables |= self._variables_in(self._included(name, scope, "vars"))
+            found = self._included(name, scope, "vars")
+            play.variables |= self._variables_in(found)
+            if not found:
+                self._note_absent(name, f"{self._files.name(path)}:{getattr(entry, 'line', 0)}", scope)
         self._read_tasks(entry.get("pre_tasks"), path, scope)
         for role in _as_list(entry.get("roles")):
             self._read_listed_role(role, scope)
@@ -136,7 +148,7 @@ class PlayReader:
         play.roles[name] = folder is not None
         if folder is None:
             return
-        inner = _Scope(play, [folder, self._playbook_folder], scope.conditions, scope.including)
+        inner = replace(scope, folders=[folder, self._playbook_folder])
         if is_new:
             play.defaults |= self._role_variables(folder / "defaults")
             play.variables |= self._role_variables(folder / "vars")
@@ -172,7 +184,7 @@ class PlayReader:
 
     def _read_task_file(self, path: Path | None, scope: _Scope) -> None:
         if path and path not in scope.including and len(scope.including) <= MAX_DEPTH:
-            inner = _Scope(scope.play, scope.folders, scope.conditions, [*scope.including, path])
+            inner = replace(scope, including=[*scope.including, path])
             self._read_tasks(self._files.data(path), path, inner)
 
     def _read_tasks(self, entries: Any, path: Path, scope: _Scope) -> None:
@@ -186,7 +198,7 @@ class PlayReader:
                 for key in ("block", "always"):
                     self._read_tasks(entry.get(key), path, inner)
             elif task := parse_task(entry, self._files.name(path), inner.conditions):
-                scope.play.tasks.append(task)
+                scope.play.tasks.append(replace(task, may_fail=inner.may_fail))
                 self._follow(task, path, inner)
 
     def _follow(self, task: Task, path: Path, scope: _Scope) -> None:
@@ -194,17 +206,35 @@ class PlayReader:
         arguments = task.arguments
         file = arguments.get("file") or _PAIR.sub("", str(arguments.get("line", ""))).strip()
         if task.module in ("include", "include_tasks", "import_tasks"):
-            self._read_task_file(self._included(file, scope, "tasks", path.parent, task.loop), scope)
+            found = self._included(file, scope, "tasks", path.parent, task.loop)
+            self._read_task_file(found, scope)
+            if not found:
+                self._note_absent(file, task.place, scope)
         elif task.module in ("include_role", "import_role"):
             self._read_role(arguments.get("name"), scope, arguments.get("tasks_from", "main"))
         elif task.module == "include_vars":
             found = self._included(file, scope, "vars", path.parent, task.loop)
             if not any(map(Variables({}).rules_out, scope.conditions)):
                 scope.play.variables |= self._variables_in(found)
+            if not found:
+                self._note_absent(file, task.place, scope)
         elif task.module in ("template", "copy"):
             subfolder = "templates" if task.module == "template" else "files"
             if found := self._included(arguments.get("src", ""), scope, subfolder, path.parent):
                 scope.play.texts[self._files.name(found)] = self._files.text(found)
+            elif task.module == "template":  # what is copied may be built or fetched first
+                self._note_absent(arguments.get("src"), task.place, scope)
+
+    def _note_absent(self, name: Any, place: str, scope: _Scope) -> None:
+        """Note a file that is always needed. Ansible searches more folders, so none may have its name."""
+        is_literal = isinstance(name, str) and re.fullmatch(r"[\w./-]+", name)
+        is_needed = not scope.conditions and not scope.may_fail
+        if is_literal and is_needed and Path(name).name not in self._file_names:
+            scope.play.absent_files.setdefault(name, place)
+
+    @cached_property
+    def _file_names(self) -> set[str]:
+        return {path.name for path in islice(files_below(self._files.folder), MAX_FILES)}
 
     def _included(
         self, given: Any, scope: _Scope, subfolder: str, beside: Path | None = None, loop: Any = None
@@ -241,6 +271,7 @@ def parse_task(entry: Mapping[Any, Any], file: str, conditions: Sequence[Any] = 
         conditions,
         keys[loops[0]] if loops else None,
         keys.get("remote_user"),
+        is_delegated=any(key in keys for key in ("delegate_to", "local_action", "connection")),
     )
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ....module_utils.words import counted, size
@@ -16,6 +16,7 @@ from .hosts import Host, cut_down, one_of_each_kind
 from .layout import Layout, Surroundings, lay_out
 from .load import guess_load
 from .obstacles import Installation, few
+from .packages import assumed_packages, missing_packages
 from .plays import Play
 from .users import login_users
 from .variables import UNKNOWN
@@ -37,6 +38,8 @@ class Survey:
     memory_bytes: int
     default_user: str = ""
     default_python: str = ""
+    packages: Collection[str] | None = None
+    """The names that the twin's apt accepts, if they are known."""
 
 
 @dataclass(frozen=True)
@@ -69,9 +72,13 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
     kernel = list(obstacles.kernel_tasks(kinds))
     warnings = [
         *obstacles.missing_parts(survey.plays, survey.installation),
+        *obstacles.missing_files(kinds),
+        *missing_packages(kinds, survey.packages),
+        *assumed_packages(kinds),
         *obstacles.foreign_tasks(kinds, survey.plays, survey.installation),
         *obstacles.controller_needs(kinds, survey.plays),
         *obstacles.foreign_hosts(hosts),
+        *obstacles.shared_machines(hosts),
         *obstacles.missing_python("interpreter_python in ansible.cfg", survey.default_python),
         *kernel,
         *_gaps(hosts, layout, users, downloads),

@@ -1,0 +1,121 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the packages that tasks install and Debian 12 lacks, and those that tasks take for granted."""
+
+from __future__ import annotations
+
+import platform
+import re
+import subprocess
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cache
+
+from .hosts import Host
+from .obstacles import SERVICE_MODULES, few
+from .plays import Task
+from .variables import UNKNOWN, Variables, leaves
+
+RELEASE = "bookworm"
+MIN_PACKAGES = 50000
+"""With fewer names, this machine has no list of Debian's main archive."""
+TIMEOUT_S = 60
+INSTALLING_MODULES = ("apt", "package", "pip", "command", "shell", "raw")
+SOURCE_MODULES = ("apt_repository", "deb822_repository", "command", "shell", "raw", "script")
+MODULE_PACKAGES = {"expect": "python3-pexpect", "ufw": "ufw", "git": "git"}
+"""What a module needs on its host. Unlike Debian, an Ubuntu server has these from the start."""
+SERVICE_PACKAGES = ("rsyslog", "ufw")
+_NAMES = re.compile(r"^(?:Package|Provides): (.*)$", re.MULTILINE)
+_PACKAGE = re.compile(r"([a-z0-9][a-z0-9+.-]+)(=\S+)?")
+
+
+@cache
+def available_packages() -> Collection[str] | None:
+    """Return the names that apt accepts; None unless this machine has the lists of the twin's release."""
+    try:
+        if platform.freedesktop_os_release().get("VERSION_CODENAME") != RELEASE:
+            return None
+        listing = subprocess.run(
+            ["apt-cache", "dumpavail"], capture_output=True, errors="replace", timeout=TIMEOUT_S, check=True
+        )
+    except (OSError, subprocess.SubprocessError):
+        return None
+    names = parse_names(listing.stdout)
+    return names if len(names) >= MIN_PACKAGES else None
+
+
+def parse_names(listing: str) -> set[str]:
+    """Return the real and virtual packages in the output of `apt-cache dumpavail`. Pure."""
+    return {part.strip().partition(" ")[0] for line in _NAMES.findall(listing) for part in line.split(",")}
+
+
+def missing_packages(hosts: Sequence[Host], available: Collection[str] | None) -> Iterator[str]:
+    """Yield a sentence on the packages that a host must install before it has a source of its own. Pure."""
+    if available is None:
+        return
+    places: dict[str, str] = {}
+    for host in hosts:
+        for task in host.tasks:
+            if _may_add_source(host, task):
+                break
+            if task.module in ("apt", "package") and host.must_succeed(task):
+                for name in _installed_by(host, task):
+                    if name not in available:
+                        places.setdefault(name, task.place)
+    if places:
+        yield f"Debian 12 has no package {_with_places(places)}."
+
+
+def assumed_packages(hosts: Sequence[Host]) -> Iterator[str]:
+    """Yield a sentence on the packages that a task needs and no earlier task names. Pure."""
+    places: dict[str, str] = {}
+    for host in hosts:
+        earlier = ""
+        for task in host.tasks:
+            name = _needed_by(host, task)
+            is_needed = name and host.must_succeed(task) and not task.is_delegated
+            if is_needed and name.removeprefix("python3-") not in earlier:
+                places.setdefault(name, task.place)
+            if task.module in INSTALLING_MODULES:
+                words = host.words_in(task)
+                may_install_anything = UNKNOWN in (host.words_in(task, "loop") if task.loop else words)
+                if may_install_anything:
+                    break
+                earlier += words
+    if places:
+        yield (
+            f"Tasks need {_with_places(places)}, which a new Debian server lacks. "
+            f"If yours have that, add `image: {{packages: [{', '.join(places)}]}}` to cluster.yml."
+        )
+
+
+def _needed_by(host: Host, task: Task) -> str:
+    if task.module not in SERVICE_MODULES:
+        return MODULE_PACKAGES.get(task.short_module, "")
+    service = host.words_in(task, "name").removesuffix(".service")
+    return service if service in SERVICE_PACKAGES else ""
+
+
+def _with_places(places: Mapping[str, str]) -> str:
+    return few([f"{name} ({place})" for name, place in places.items()])
+
+
+def _may_add_source(host: Host, task: Task) -> bool:
+    if task.module in SOURCE_MODULES or "deb" in task.arguments:
+        return True
+    return "/etc/apt/sources" in host.words_in(task, "dest", "path")
+
+
+def _installed_by(host: Host, task: Task) -> Iterator[str]:
+    """Yield the plain names that a task installs; not patterns, or what only Ansible can resolve."""
+    arguments = task.arguments
+    if arguments.get("state", "present") not in ("present", "latest", "installed"):
+        return
+    given = arguments.get("name") or arguments.get("pkg") or arguments.get("package")
+    items = host.variables.resolve(task.loop)
+    if isinstance(items, list):
+        names = [Variables({"item": item}).resolve(given) for item in items]
+    else:
+        names = [host.variables.resolve(given)]
+    for _path, text in leaves(names):
+        matches = (_PACKAGE.fullmatch(part.strip()) for part in text.split(","))
+        yield from (match[1] for match in matches if match)
