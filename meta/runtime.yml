@@ -19,6 +19,7 @@ action_groups:
     - heal
     - healthy
     - install_locust
+    - interface
     - lab_keys
     - last_up
     - link
@@ -48,6 +49,8 @@ plugin_routing:
       action_plugin: foundation.testbed.fault
     healthy:
       action_plugin: foundation.testbed.heal
+    interface:
+      action_plugin: foundation.testbed.fault
     link:
       action_plugin: foundation.testbed.fault
     name_service:

@@ -61,6 +61,7 @@ class ClusterView:
     - `tiers`: by system, if its `units` are a mapping; `backends`: its members that no client talks to.
     - `node_groups`: the groups of `cluster.yml`, with their nodes. Those of a twin are not among `groups`.
     - `further_addresses`: by node, those of its other interfaces; `floating_addresses` belong to no node.
+    - `site_interfaces`: by node of a twin, the names of its interfaces.
     """
 
     testbed_id: str
@@ -109,6 +110,7 @@ class ClusterView:
     node_groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
     further_addresses: Mapping[str, Sequence[str]] = field(default_factory=dict)
     floating_addresses: Sequence[str] = ()
+    site_interfaces: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:

@@ -111,6 +111,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         node_groups=node_groups,
         further_addresses={name: _further_addresses(hostvars[name]) for name in nodes},
         floating_addresses=list(map(str, first.get("testbed_floating_addresses", ()))),
+        site_interfaces={name: _site_interfaces(hostvars[name]) for name in nodes},
     )
 
 
@@ -128,6 +129,11 @@ def _further_addresses(variables: Mapping[str, Any]) -> list[str]:
     links = variables.get("testbed_site", {}).get("links", ())
     addresses = [str(link["address"]).partition("/")[0] for link in links]
     return [address for address in addresses if address != variables["testbed_address"]]
+
+
+def _site_interfaces(variables: Mapping[str, Any]) -> list[str]:
+    """Return the names of a node's interfaces in a twin; none elsewhere."""
+    return [str(link["name"]) for link in variables.get("testbed_site", {}).get("links", ())]
 
 
 def _chains(system: System, restores: bool) -> bool:

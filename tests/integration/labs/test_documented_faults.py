@@ -15,6 +15,8 @@ from support import HERE, Lab, deployed, record
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 # Containers have no kernel of their own; tests/integration/machines/test_vm.py has these faults.
 NEEDS_A_KERNEL = ("step", "skew", "strobe", "panic")
+# tests/integration/twin/test_interface_down.py has this fault type.
+NEEDS_A_TWIN = "interface"
 
 
 @pytest.fixture(scope="module")
@@ -37,6 +39,8 @@ def run(lab, conditions, **times):
 def scenarios():
     """Yield the examples of each fault type; one that may leave its node broken gets its own run."""
     for kind in fault_kinds():
+        if kind == NEEDS_A_TWIN:
+            continue
         conditions = [each for each in documented(kind) if each.get("action") not in NEEDS_A_KERNEL]
         if fault_class(kind).corrupts_data({"action": ""}):
             yield from (pytest.param([each], id=f"{kind}-{n}") for n, each in enumerate(conditions))

@@ -24,7 +24,8 @@ def project(tmp_path_factory):
 
 
 def test_the_witness_knows_every_fault_type():
-    assert {fault["type"] for fault, _feeling in FAULTS.values()} == set(fault_kinds())
+    needs_a_twin = {"interface"}
+    assert {fault["type"] for fault, _feeling in FAULTS.values()} == set(fault_kinds()) - needs_a_twin
 
 
 @pytest.mark.parametrize("name", [name for name in FAULTS if name != "clock"])  # machines/ has that one

@@ -22,6 +22,8 @@ def test_the_examples_of_a_fault_type_compile(kind):
     cluster = with_every_system()
     provider = dict.fromkeys(cluster.nodes, "container" if kind == "disk" else "vm")
     cluster = dataclasses.replace(cluster, provider=provider, **SWEPT)
+    if kind == "interface":
+        cluster = dataclasses.replace(cluster, site_interfaces=dict.fromkeys(cluster.nodes, ("eth0", "eth1")))
     for condition in documented(kind):
         scenario = parse_model(Scenario, in_sequence([condition]), str(condition))
         assert compile_plan("example", scenario, cluster)["faults"]

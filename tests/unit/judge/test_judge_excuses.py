@@ -55,6 +55,7 @@ FAULTS = [
     ("crash_point", {"action": "fail", **UNITS}, GIVES_UP),
     ("disk", {"action": "fail"}, GIVES_UP),
     ("disk_fill", {}, GIVES_UP),
+    ("interface", {}, NOTHING),
     ("link", {}, NOTHING),
     ("name_service", {}, NOTHING),
     ("partition", {}, NOTHING),
