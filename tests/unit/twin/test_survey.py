@@ -329,6 +329,7 @@ def test_downloads_are_listed_but_not_allowed(tasks, expected):
         ({"texts": {"site.yml": "- {hosts: all, vars_files: [my.yml]}"}}, "no my.yml (site.yml:1)"),
         ({"tasks": "[include_tasks: a.yaml]", "texts": {"a.yml": "[]"}}, "no a.yaml (site.yml:2)"),
         ({"tasks": "[expect: {}]"}, "add `image: {packages: [python3-pexpect]}`"),
+        ({"tasks": "[{expect: {}, failed_when: a.rc > 1}]"}, "need python3-pexpect"),
         ({"tasks": "[ufw: {}, apt: {name: ufw}]"}, "need ufw (site.yml:2)"),
         ({"tasks": "[service: {name: rsyslog.service}]"}, "need rsyslog (site.yml:2)"),
         ({"tasks": "[template: src=a.j2 dest=/a]"}, "no a.j2 (site.yml:2)"),

@@ -83,7 +83,8 @@ class _Scope:
 
     def under(self, entry: Mapping[str, Any]) -> _Scope:
         conditions = [*self.conditions, *_as_list(entry.get("when"))]
-        may_fail = self.may_fail or any(key in entry for key in ("ignore_errors", "failed_when", "rescue"))
+        never_fails = entry.get("failed_when") is False
+        may_fail = self.may_fail or never_fails or bool(entry.get("ignore_errors") or entry.get("rescue"))
         return replace(self, conditions=conditions, may_fail=may_fail)
 
 
