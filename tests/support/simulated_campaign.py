@@ -18,7 +18,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.placed_commands import PlacedCommands
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
+    DrawnFault,
+    FaultPlan,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
@@ -29,13 +32,13 @@ SCENARIO = {"name": "s", "system": "etcd", "workload": {"rate": 150}}
 SEVEN = FaultPlan(
     6000,
     (
-        Drawn(300, 300, "pause", 0, ("n3",), 1),
-        Drawn(700, 300, "cut", 0, ("n2", "n3"), 2),
-        Drawn(1200, 1600, "isolate", 0, ("n1",), 3),
-        Drawn(1300, 200, "pause", 0, ("n3",), 4),
-        Drawn(2900, 800, "kill", 0, ("n2",), 5),
-        Drawn(4000, 400, "mute", 0, ("n3",), 6),
-        Drawn(5000, 400, "pause", 0, ("n1",), 7),
+        DrawnFault(300, 300, "pause", 0, ("n3",), 1),
+        DrawnFault(700, 300, "cut", 0, ("n2", "n3"), 2),
+        DrawnFault(1200, 1600, "isolate", 0, ("n1",), 3),
+        DrawnFault(1300, 200, "pause", 0, ("n3",), 4),
+        DrawnFault(2900, 800, "kill", 0, ("n2",), 5),
+        DrawnFault(4000, 400, "mute", 0, ("n3",), 6),
+        DrawnFault(5000, 400, "pause", 0, ("n1",), 7),
     ),
 )
 # What a cluster needs for a sweep and for actions.

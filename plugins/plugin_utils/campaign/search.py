@@ -15,8 +15,8 @@ from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.outcome import Outcome
-from ..strategy.scenes import Scenes
 from ..strategy.space import Space
+from ..strategy.traced_states import TracedStates
 from . import compared_runs, journal, resuming, words
 from .activity import activity
 from .episode import LabUnusable
@@ -161,7 +161,7 @@ def notes_of(space: Space) -> list[str]:
     load = f"{space.short_ms / 1000:g} s of load and " * bool(space.pace.episode_ms)
     most = counted(space.subject.search.max_faults, "fault")
     drawn = f"An episode has {load}up to {most}: {', '.join(space.variants)}."
-    if any(Scenes(space).groups()):
+    if any(TracedStates(space).groups()):
         drawn += (
             f" Crash points get {100 * (space.subject.search.crash_points or SWEEPING):g} % of the searching."
         )

@@ -10,7 +10,7 @@ from typing import Any, Literal
 from pydantic import BaseModel, TypeAdapter
 
 from ...module_utils.record_format import CAMPAIGN_FORMAT
-from ..strategy.fault_plan import LEADER, Drawn, FaultPlan, Load
+from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
 from ..strategy.trial import Episode, Purpose, Trial
@@ -29,7 +29,7 @@ class StoredFault(BaseModel):
     burst: bool = False
 
     @classmethod
-    def of(cls, fault: Drawn, space: Space) -> StoredFault:
+    def of(cls, fault: DrawnFault, space: Space) -> StoredFault:
         """Return a fault with the values of its level."""
         return cls(
             number=fault.number, variant=fault.variant, type=space.choices[fault.variant].type,
@@ -37,12 +37,15 @@ class StoredFault(BaseModel):
             nodes=list(fault.nodes) or "leader", at_ms=fault.at_ms, for_ms=fault.for_ms, burst=fault.burst,
         )  # fmt: skip
 
-    def drawn(self, space: Space) -> Drawn:
+    def drawn(self, space: Space) -> DrawnFault:
         """Return the fault at the level that has its values; raises LookupError if the space has none."""
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
-        own = tuple((key, self.parameters[key]) for key, _value in space.sample(self.variant).faults[0].own)
+        (sample,) = space.sample(self.variant).faults
+        extra = tuple((key, self.parameters[key]) for key, _value in sample.extra_parameters)
         for level in range(len(space.choices[self.variant].variant.levels)):
-            fault = Drawn(self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, own)
+            fault = DrawnFault(
+                self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, extra
+            )
             if self.parameters.items() <= StoredFault.of(fault, space).parameters.items():
                 return fault
         raise LookupError(self.variant)

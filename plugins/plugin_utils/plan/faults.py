@@ -26,20 +26,41 @@ Entry = dict[str, Any]
 BOOT_S = 5.0
 
 
+class TooManyDown(ValueError):
+    """More nodes would be down at once than `max_down` allows."""
+
+
 def compile_faults(scenario: Scenario, cluster: ClusterView) -> tuple[list[Entry], list[str]]:
     """Return the faults of the plan, and a line for each problem."""
+    faults, errors = _compile_conditions(scenario, cluster)
+    problems = [
+        joined(f"conditions[{i}]", problem) for i, error in errors.items() for problem in reasons_of(error)
+    ]
+    return faults, problems
+
+
+def first_fault_error(scenario: Scenario, cluster: ClusterView) -> ValueError | None:
+    """Return the error of the first condition that cannot be compiled; None if all can."""
+    _faults, errors = _compile_conditions(scenario, cluster)
+    return next(iter(errors.values()), None)
+
+
+def _compile_conditions(
+    scenario: Scenario, cluster: ClusterView
+) -> tuple[list[Entry], dict[int, ValueError]]:
+    """Return the faults of the valid conditions, and the errors of the others by their places."""
     faults: list[Entry] = []
-    problems: list[str] = []
+    errors: dict[int, ValueError] = {}
     first: dict[str, int] = {}
     for i, times in enumerate(spans(scenario.conditions, scenario.seed)):
         try:
             repeated = _repeated(i, times, scenario, cluster, faults)
             _once(i, repeated, first)
         except ValueError as error:
-            problems += [joined(f"conditions[{i}]", problem) for problem in reasons_of(error)]
+            errors[i] = error
         else:
             faults += repeated
-    return faults, problems
+    return faults, errors
 
 
 def _once(number: int, planned: Sequence[Entry], first: dict[str, int]) -> None:
@@ -224,9 +245,9 @@ def has_outage(faults: Sequence[Entry], system: str, cluster: ClusterView) -> bo
 
 
 def at_most(allowed: int, down: Collection[str], key: str) -> None:
-    """Raise ValueError if more nodes would be down at once than allowed."""
+    """Raise TooManyDown if more nodes would be down at once than allowed."""
     if len(down) > allowed:
-        raise ValueError(
+        raise TooManyDown(
             f"{key}: given {len(down)} nodes down at once ({', '.join(sorted(down))}); "
             f"allowed: max_down, {allowed}; if this is intended, write `max_down: {len(down)}`"
         )

@@ -11,19 +11,19 @@ from .loads import within_bytes
 from .space import Space
 from .trial import Episode
 
-MOST_EPISODES = 20
+MAX_EPISODES = 20
 REPLAYED = (2, 4, 8)
 """So many of the last plans of a chain are replayed, if the last one alone does not fail."""
-# Between two replayed plans: about as long as a lab takes between two episodes.
 GAP_MS = 1000
-# So many of the latest episodes may still be followed by another.
+"""The time between two replayed plans: about as long as a lab takes between two episodes."""
 OPEN_CHAINS = 256
+"""So many of the latest episodes may still be followed by another."""
 
 
 def draw_length(space: Space, episode: Episode) -> int:
     """Return the most episodes of a chain that starts with this one; 1 if it needs resets around it."""
     may_chain = episode.trial.searches and space.subject.parsed.system in space.cluster.chaining
-    return random.Random(episode.seed).randint(2, MOST_EPISODES) if may_chain else 1
+    return random.Random(episode.seed).randint(2, MAX_EPISODES) if may_chain else 1
 
 
 class Chains:
@@ -47,19 +47,20 @@ class Chains:
 
 def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:
     """Return the plans that replay the end of a chain, and their numbers of episodes; shortest first."""
-    if (
-        space.subject.parsed.system in space.cluster.with_recovery_step
-    ):  # which runs only after the last fault
-        outages = [place for place, each in enumerate(chain[:-1], 1) if space.is_outage(each.plan)]
-        chain = chain[max(outages, default=0) :]
-    counts = sorted({min(count, len(chain)) for count in REPLAYED} - {1})
-    plans = {_replay([each.plan for each in chain[-count:]], space): count for count in counts}
-    return {plan: count for plan, count in plans.items() if space.fits(plan)}
+    plans = [episode.plan for episode in chain]
+    if space.subject.parsed.system in space.cluster.with_recovery_step:
+        # That step runs only after the last fault of a plan, so nothing can follow an outage.
+        outages = [place for place, plan in enumerate(plans[:-1], 1) if space.is_outage(plan)]
+        plans = plans[max(outages, default=0) :]
+    counts = sorted({min(count, len(plans)) for count in REPLAYED} - {1})
+    joined_plans = {_replay(plans[-count:], space): count for count in counts}
+    return {plan: count for plan, count in joined_plans.items() if space.fits(plan)}
 
 
 def _replay(plans: list[FaultPlan], space: Space) -> FaultPlan:
     """Join plans under the last one's workload. A drawn shape of load stays only if it suits all of them."""
     plan = joined(plans, GAP_MS)
-    if plan.load.users or (plan.load.rate and len({each.load.rate for each in plans}) > 1):
+    rates_differ = len({part.load.rate for part in plans}) > 1
+    if plan.load.users or (plan.load.rate and rates_differ):
         plan = plan._replace(load=plan.load._replace(users=0, rate=0, keys=0, operations_per_key=0))
     return within_bytes(plan, space.subject)

@@ -10,12 +10,16 @@ from collections.abc import Iterator
 from ...module_utils.fault import fault_class, fault_kinds
 from ..scenario.search import fault_names
 from .choices import unswept
-from .space import SWEEP, Space
+from .space import SWEEP, Space, not_drawn_sentence
 
-MIN_EPISODES, MOST_MIN_EPISODES = 20, 10**6
-"""The judged episodes that a pass needs by default, and the most that can be asked for."""
-# After so many episodes, a search draws the variants that it has not tried, unless one was void so often.
-FREE_EPISODES, MOST_ATTEMPTS = 10, 8
+MIN_EPISODES = 20
+"""The judged episodes that a pass needs by default."""
+MOST_MIN_EPISODES = 10**6
+"""The most that a user can ask for instead."""
+FREE_EPISODES = 10
+"""After so many episodes, a search draws the variants that it has not tried."""
+MOST_ATTEMPTS = 8
+"""It gives up on a variant that was not proved in so many episodes."""
 # The factor on the estimated time until a search has its minimum.
 MARGIN = 1.25
 
@@ -32,11 +36,7 @@ def minutes_needed(spent_s: float, episode_s: float, episodes: float) -> int:
 
 def not_drawn(space: Space) -> str:
     """Return a sentence with every variant and fault type that a search does not draw, and why."""
-    by_reason: dict[str, list[str]] = {}
-    for name, reason in (*space.left_out.items(), *_not_chosen(space)):
-        by_reason.setdefault(reason, []).append(name)
-    parts = [f"{', '.join(names)} ({reason})" for reason, names in by_reason.items()]
-    return f"Not drawn: {'; '.join(parts)}." if parts else ""
+    return not_drawn_sentence([*space.left_out.items(), *_not_chosen(space)])
 
 
 def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:

@@ -9,12 +9,16 @@ from typing import Any, NamedTuple
 
 LEADER: tuple[str, ...] = ()
 """Instead of names: the node that leads when the fault starts."""
-Own = tuple[tuple[str, Any], ...]
-"""The keys of a fault besides those of its variant's level."""
+ExtraParameters = tuple[tuple[str, Any], ...]
+"""The keys of a fault besides those of its variant's level, such as its crash point."""
 
 
-class Drawn(NamedTuple):
-    """One fault; its `number` stays the same while the plan is shrunk. With `burst`, the load rises."""
+class DrawnFault(NamedTuple):
+    """One fault of a plan: a variant at one of its levels, on some nodes, for some time.
+
+    Its `number` stays the same while the plan is shrunk. With `burst`, the load rises while it is active.
+    The start comes first, so that faults sort by it.
+    """
 
     at_ms: int
     for_ms: int
@@ -23,7 +27,7 @@ class Drawn(NamedTuple):
     nodes: tuple[str, ...]
     number: int
     burst: bool = False
-    own: Own = ()
+    extra_parameters: ExtraParameters = ()
 
     @property
     def id(self) -> str:
@@ -35,7 +39,7 @@ class Drawn(NamedTuple):
         """When the fault ends."""
         return self.at_ms + self.for_ms
 
-    def moved(self, by_ms: int) -> Drawn:
+    def moved(self, by_ms: int) -> DrawnFault:
         """Return the fault with a later start."""
         return self._replace(at_ms=self.at_ms + by_ms)
 
@@ -67,7 +71,7 @@ class FaultPlan(NamedTuple):
     """Faults in the order of their starts; with `default_timers`, the scenario's own timers are left out."""
 
     duration_ms: int
-    faults: tuple[Drawn, ...] = ()
+    faults: tuple[DrawnFault, ...] = ()
     default_timers: bool = False
     load: Load = USUAL
 
@@ -76,7 +80,7 @@ class FaultPlan(NamedTuple):
         """When the last fault ends."""
         return max((fault.end_ms for fault in self.faults), default=0)
 
-    def having(self, faults: Iterable[Drawn]) -> FaultPlan:
+    def having(self, faults: Iterable[DrawnFault]) -> FaultPlan:
         """Return the plan with other faults."""
         return self._replace(faults=tuple(sorted(faults)))
 
@@ -84,7 +88,7 @@ class FaultPlan(NamedTuple):
         """Return the plan without a fault."""
         return self.having(fault for fault in self.faults if fault.number != number)
 
-    def with_fault(self, fault: Drawn) -> FaultPlan:
+    def with_fault(self, fault: DrawnFault) -> FaultPlan:
         """Return the plan with this fault, instead of any with the same number."""
         return self.having([*self.without(fault.number).faults, fault])
 
@@ -99,7 +103,8 @@ class FaultPlan(NamedTuple):
 
 def joined(plans: Sequence[FaultPlan], gap_ms: int = 0) -> FaultPlan:
     """Return one plan that runs several in turn, under the load of the last."""
-    faults, at_ms = list[Drawn](), 0
+    faults: list[DrawnFault] = []
+    at_ms = 0
     for plan in plans:
         faults += [
             fault.moved(at_ms)._replace(number=number)

@@ -25,7 +25,10 @@ def still_hung(first: Outcome, why: str) -> Outcome:
 
 
 class Hang(BaseModel):
-    """Why a hang is open; `starved` counts the waits in which the machine was starved."""
+    """A plan after which the system stopped answering, for a `reason` that a second wait left open.
+
+    `starved` counts the waits in which the machine had no CPU time to spare.
+    """
 
     reason: str
     was_busy: bool = False
@@ -33,7 +36,7 @@ class Hang(BaseModel):
     again: Count = 0
     answered: Count = 0
     void: Count = 0
-    """Releases up to 0.15.0 repeated the plan instead, and counted how those runs ended."""
+    """Only releases up to 0.15.0 set these three: they repeated the plan, and counted the results."""
 
     @classmethod
     def of(cls, outcome: Outcome) -> Hang:
@@ -43,7 +46,7 @@ class Hang(BaseModel):
 
     @property
     def advice(self) -> str:
-        """What decides the hang."""
+        """What the user can do to decide the hang."""
         if self.starved:
             return "Try again on a machine with CPU time to spare."
         return "Read its logs; if the system is only slow, raise final_read_timeout or recovery_wait."

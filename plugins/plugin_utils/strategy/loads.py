@@ -33,13 +33,13 @@ MOST_BYTES = 16 * 2**20
 BURST_FACTOR, BURST_MS = 5, 12_000
 
 
-def draw_load(subject: Subject, cluster: ClusterView, dice: random.Random) -> Load:
+def draw_load(subject: Subject, cluster: ClusterView, rng: random.Random) -> Load:
     """Return the load of one episode."""
     load = USUAL
     if subject.draws_load:
-        loads = loads_of(dice.choice(subject.workloads), subject, cluster)
-        load = dice.choices(list(loads), list(loads.values()))[0]
-    if subject.mix_for_losses(load.type) and dice.random() < WHOLE_MIX_SHARE:
+        loads = loads_of(rng.choice(subject.workloads), subject, cluster)
+        load = rng.choices(list(loads), list(loads.values()))[0]
+    if subject.mix_for_losses(load.type) and rng.random() < WHOLE_MIX_SHARE:
         return load._replace(whole_mix=True)
     return load
 

@@ -12,7 +12,7 @@ from itertools import cycle
 from typing import NamedTuple
 
 from ...module_utils.fault_variant import OFTEN, RESTART, Variant
-from .draw import CONTENDED_MS, LEAST_WINDOW_MS
+from .draw import CONTENDED_MS, MIN_WINDOW_MS
 from .fault_plan import LEADER, USUAL, FaultPlan, Load
 from .loads import loads_of
 from .space import Space
@@ -129,10 +129,10 @@ def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:
 def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
     """Return a plan with one fault. If that leaves a majority, it hits the leader and outlasts a failover."""
     sample = space.sample(name)
-    band = space.pace.bands[0] if space.is_outage(sample) else space.pace.beyond
-    middle_ms = (band.least_ms + band.most_ms) // 2
+    band = space.pace.bands[0] if space.is_outage(sample) else space.pace.beyond_failover
+    middle_ms = (band.min_ms + band.max_ms) // 2
     fault = sample.faults[0]._replace(
-        at_ms=space.pace.before_ms + LEAST_WINDOW_MS,
+        at_ms=space.pace.before_ms + MIN_WINDOW_MS,
         for_ms=max(space.shortest_ms(name), min(middle_ms, space.longest_ms(name))),
         level=space.strongest(name),
     )

@@ -9,33 +9,55 @@ from typing import NamedTuple
 
 from .timing import Timing
 
-# The least milliseconds of load before the first fault and after the last.
-BEFORE_MS, AFTER_MS = 300, 200
-# A system reacts within these milliseconds as far as plans are concerned, and within these if it is unknown.
-QUICKEST_MS, UNKNOWN_MS = 400, 1000
-# An application has no failover; its services are assumed to wait for each other for about so long.
-TIMEOUT_MS = 2000
-# No fault outlasts a failover by more, and no first fault waits longer.
-MOST_BEYOND_MS, MOST_BEFORE_MS = 30_000, 10_000
-# By their share of the plans: the lengths of faults below, around, beyond and far beyond a failover.
-BANDS = ((0.3, 0.0, 0.5), (0.25, 0.7, 1.5), (0.38, 1.5, 4.0), (0.07, 4.0, 10.0))
-PATIENCE_S, MOST_PATIENCE_S = 30, 600
+BEFORE_MS = 300
+"""The shortest load before the first fault."""
+MAX_BEFORE_MS = 10_000
+AFTER_MS = 200
+"""The shortest load after the last fault."""
+MIN_FAILOVER_MS = 400
+"""A faster failover counts as this long, or faults would be too short to prove."""
+DEFAULT_FAILOVER_MS = 1000
+"""What is assumed if no failover was measured."""
+APPLICATION_TIMEOUT_MS = 2000
+"""An application has no failover; its services are assumed to wait for each other for about so long."""
+MAX_BEYOND_FAILOVER_MS = 30_000
+"""No fault outlasts a failover by more, unless `search.longest_fault` says so."""
+PATIENCE_S = 30
+"""The shortest time that the final read and the servers get after the end."""
+MAX_PATIENCE_S = 600
+
+
+class RelativeBand(NamedTuple):
+    """A band whose lengths are multiples of the time that a failover takes."""
+
+    share: float
+    min_failovers: float
+    max_failovers: float
+
+
+BANDS = (
+    RelativeBand(0.3, 0.0, 0.5),  # over before the system reacts
+    RelativeBand(0.25, 0.7, 1.5),  # over while it reacts
+    RelativeBand(0.38, 1.5, 4.0),  # beyond a failover
+    RelativeBand(0.07, 4.0, 10.0),  # far beyond it
+)
 
 
 class Band(NamedTuple):
-    """The `share` of the plans whose longest fault is of this length."""
+    """A range of lengths, and the `share` of the plans whose longest fault is in it."""
 
     share: float
-    least_ms: int
-    most_ms: int
+    min_ms: int
+    max_ms: int
 
 
 class Pace(NamedTuple):
     """The times from which plans are drawn.
 
+    - `bands`: the lengths of faults, the shortest first.
     - `before_ms`, `after_ms`: the load before the first fault, and after the last.
-    - `restart_ms`: the further load after a fault from which a server has to start again.
     - `unsettled_ms`: after the start or the end of a fault, there may be no leader for so long.
+    - `restart_ms`: the further load after a fault from which a server has to start again.
     - `patience_s`: how long the final read and the servers get after the end.
     - `episode_ms`: the duration of every episode; 0 if it follows from the faults.
     """
@@ -49,40 +71,64 @@ class Pace(NamedTuple):
     episode_ms: int = 0
 
     @property
-    def beyond(self) -> Band:
-        """The lengths that outlast a failover by a safe margin, if it was measured."""
-        return self.bands[-2:][0]
+    def beyond_failover(self) -> Band:
+        """The lengths that outlast a failover by a safe margin. A fixed pace has only one band."""
+        return self.bands[-2] if len(self.bands) > 1 else self.bands[0]
 
 
 def fixed_pace(episode_ms: int, longest_ms: int) -> Pace:
-    """Return the pace of a scenario that sets `search.episode`."""
-    bands = (Band(1.0, 0, longest_ms or episode_ms // 2),)
-    return Pace(bands, BEFORE_MS, AFTER_MS, round(0.3 * episode_ms), episode_ms=episode_ms)
+    """Return the pace of a scenario that sets `search.episode`; `longest_ms` is 0 if it sets no limit."""
+    return Pace(
+        bands=(Band(1.0, 0, longest_ms or episode_ms // 2),),
+        before_ms=BEFORE_MS,
+        after_ms=AFTER_MS,
+        unsettled_ms=round(0.3 * episode_ms),
+        episode_ms=episode_ms,
+    )
 
 
 def measured_pace(
     timing: Timing, longest_ms: int, has_peers: bool = True, is_application: bool = False
 ) -> Pace:
-    """Return the pace of a system. Without a failover, its peers are assumed to wait for about a restart."""
-    restart_ms = _step_ms(timing.restart_s or 0)
-    unknown_ms = max(restart_ms * has_peers, TIMEOUT_MS if is_application else UNKNOWN_MS)
-    scale_ms = unknown_ms if timing.failover_s is None else max(_step_ms(timing.failover_s), QUICKEST_MS)
-    most_ms = longest_ms or scale_ms + MOST_BEYOND_MS
-    bands = [
-        Band(share, round(min(least * scale_ms, (scale_ms + most_ms) / 2)), round(most * scale_ms))
-        for share, least, most in BANDS
-    ]
-    bands[-1] = bands[-1]._replace(most_ms=most_ms) if longest_ms else bands[-1]
+    """Return the pace that suits a system's timing; `longest_ms` is 0 if the scenario sets no limit."""
+    failover_ms = _failover_ms(timing, has_peers, is_application)
+    restart_ms = _rounded_ms(timing.restart_s)
+    patience_s = 3 * (failover_ms + restart_ms) // 1000
     return Pace(
-        tuple(Band(share, min(least, most_ms), min(most, most_ms)) for share, least, most in bands),
-        before_ms=min(max(BEFORE_MS, _step_ms(timing.answers_s or 0)), MOST_BEFORE_MS),
-        after_ms=2 * AFTER_MS + scale_ms // 2,
+        bands=_bands(failover_ms, longest_ms),
+        before_ms=min(max(BEFORE_MS, _rounded_ms(timing.answers_s)), MAX_BEFORE_MS),
+        after_ms=2 * AFTER_MS + failover_ms // 2,
+        unsettled_ms=3 * failover_ms // 2,
         restart_ms=restart_ms,
-        unsettled_ms=3 * scale_ms // 2,
-        patience_s=min(max(PATIENCE_S, 3 * (scale_ms + restart_ms) // 1000), MOST_PATIENCE_S),
+        patience_s=min(max(PATIENCE_S, patience_s), MAX_PATIENCE_S),
     )
 
 
-def _step_ms(seconds: float) -> int:
+def _failover_ms(timing: Timing, has_peers: bool, is_application: bool) -> int:
+    """Return how long the system takes to react. Without a failover, peers wait for about a restart."""
+    if timing.failover_s is not None:
+        return max(_rounded_ms(timing.failover_s), MIN_FAILOVER_MS)
+    assumed_ms = APPLICATION_TIMEOUT_MS if is_application else DEFAULT_FAILOVER_MS
+    return max(assumed_ms, _rounded_ms(timing.restart_s)) if has_peers else assumed_ms
+
+
+def _bands(failover_ms: int, longest_ms: int) -> tuple[Band, ...]:
+    """Return the bands within the limit. If the scenario sets that limit, the last band reaches up to it."""
+    limit_ms = longest_ms or failover_ms + MAX_BEYOND_FAILOVER_MS
+    halfway_ms = (failover_ms + limit_ms) / 2  # a band that the limit cuts off still has some room
+    bands = []
+    for band in BANDS:
+        min_ms = round(min(band.min_failovers * failover_ms, halfway_ms))
+        max_ms = round(band.max_failovers * failover_ms)
+        bands.append(Band(band.share, min(min_ms, limit_ms), min(max_ms, limit_ms)))
+    if longest_ms:
+        bands[-1] = bands[-1]._replace(max_ms=longest_ms)
+    return tuple(bands)
+
+
+def _rounded_ms(seconds: float | None) -> int:
     """Round a time to steps of about 40 %, so that searches with one seed mostly draw the same plans."""
-    return int(round(1000 * 2 ** (round(2 * math.log2(seconds)) / 2), -1)) if seconds else 0
+    if not seconds:
+        return 0
+    exponent = round(2 * math.log2(seconds)) / 2
+    return int(round(1000 * 2**exponent, -1))

@@ -8,21 +8,26 @@ from collections.abc import Hashable, Iterator
 from itertools import combinations
 
 from .choices import weaker_names
-from .fault_plan import LEADER, Drawn, FaultPlan, Load
+from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from .space import SHORT_MS, Space
 
 Steps = Iterator[tuple[Hashable, FaultPlan]]
 """Other plans, each with a name for its change: a change that was rejected is not tried again in a pass."""
-# Faults with a smaller gap may act as one.
 NEAR_MS = 200
-# A plan with more faults loses half of them at a time.
+"""Faults with a smaller gap may act as one."""
 FEW_FAULTS = 7
-# The least milliseconds of load that are kept between the first answers and the first fault, and at the end.
-LEAD_MS, TAIL_MS = 1500, 1000
-# A shorter plan is worth its runs if it has at most this share of the duration.
-WORTHWHILE = 0.7
-# A fault that seldom shows a failure is tried so many times as long.
-LONGER = 3
+"""A plan with more faults loses half of them at a time."""
+LEAD_MS = 1500
+"""The load that is kept between the first answers and the first fault."""
+TAIL_MS = 1000
+"""The load that is kept after the last fault."""
+EARLY_SHORTENING = 0.7
+"""While faults are removed, a shorter plan is worth its runs if it has at most this share of the duration."""
+LATE_SHORTENING = 0.8
+"""At the end, a plan or a fault is worth shortening to less than this share."""
+LENGTHENING = 3
+"""A fault that seldom shows a failure is tried so many times as long."""
+MIN_LENGTHENING = 1.5
 
 
 def alone(plan: FaultPlan, space: Space) -> Steps:
@@ -31,115 +36,136 @@ def alone(plan: FaultPlan, space: Space) -> Steps:
         yield "none", plan.having(())
     for fault in _longest(plan):
         single = _without_idle_time(plan.having([fault]), space)
-        yield ("alone", fault.number), next((aimed for _change, aimed in by_role(single, space)), single)
-
-
-def _longest(plan: FaultPlan) -> list[Drawn]:
-    return sorted(plan.faults, key=lambda each: -each.for_ms)[:FEW_FAULTS]
-
-
-def fewer(plan: FaultPlan, space: Space) -> Steps:
-    """Remove idle time or faults, or replace two faults that follow each other closely on a node with one."""
-    if (shorter := _without_idle_time(plan, space)).duration_ms <= WORTHWHILE * plan.duration_ms:
-        yield ("idle", len(plan.faults)), shorter
-    if (count := len(plan.faults)) > FEW_FAULTS:
-        halves = (plan.faults[count // 2 :], plan.faults[: count // 2])
-        yield from ((half, _without_idle_time(plan.having(half), space)) for half in halves)
-    for fault in sorted(plan.faults, key=lambda each: each.for_ms):
-        yield fault.number, plan.without(fault.number)
-    if count > 2:
-        yield from ((("only", fault.number), plan.having([fault])) for fault in _longest(plan))
-    for one, other in combinations(plan.faults, 2):
-        if other.at_ms < one.end_ms + NEAR_MS and (joint := _joined(one, other, space)):
-            yield (one.number, other.number), plan.without(other.number).with_fault(joint)
-
-
-def _without_idle_time(plan: FaultPlan, space: Space) -> FaultPlan:
-    """Return the plan with no more load before and after its faults than the system needs."""
-    if not plan.faults:
-        return plan
-    early_ms = max(plan.faults[0].at_ms - space.pace.before_ms - LEAD_MS, 0)
-    moved = plan.having(fault.moved(-early_ms) for fault in plan.faults)
-    needed_ms = max(space.needed_ms(moved), round(moved.end_ms + TAIL_MS, -2))
-    return moved._replace(duration_ms=min(needed_ms, plan.duration_ms))
-
-
-def _joined(one: Drawn, other: Drawn, space: Space) -> Drawn | None:
-    """Return a fault that covers two of one type: a longer one, or the type's first variant on their node."""
-    kind, shared = space.choices[one.variant].kind, tuple(set(one.nodes) & set(other.nodes))
-    joint = one._replace(for_ms=max(one.end_ms, other.end_ms) - one.at_ms)
-    if (one.variant, one.nodes) == (other.variant, other.nodes):
-        return joint
-    name = next((each.name for each in kind.variants if not each.in_sweep), "")
-    fits = kind is space.choices[other.variant].kind and name in space.choices and len(shared) == 1
-    fits = fits and shared[0] in space.nodes_for(name)
-    return joint._replace(variant=name, level=0, nodes=shared) if fits else None
+        aimed = [at_leader for _change, at_leader in by_role(single, space)]
+        yield ("alone", fault.number), aimed[0] if aimed else single
 
 
 def by_role(plan: FaultPlan, space: Space) -> Steps:
     """Aim a fault at the leader: the named node may have been the leader by chance."""
-    if len(space.members) == 1 or (len(plan.faults) > 1 and any(map(space.is_swept, plan.faults))):
-        return  # the faults of a scene belong on one node
+    if len(space.members) == 1:
+        return
+    if len(plan.faults) > 1 and any(space.is_swept(fault) for fault in plan.faults):
+        return  # a crash point and the faults that lead to it belong on one node
     for fault in plan.faults:
         if fault.nodes != LEADER and space.can_hit_leader(fault.variant):
             yield ("leader", fault.number), plan.with_fault(fault._replace(nodes=LEADER))
 
 
+def fewer(plan: FaultPlan, space: Space) -> Steps:
+    """Remove idle time or faults, or replace two faults that follow each other closely on a node with one."""
+    count = len(plan.faults)
+    shorter = _without_idle_time(plan, space)
+    if shorter.duration_ms <= EARLY_SHORTENING * plan.duration_ms:
+        yield ("idle", count), shorter
+    if count > FEW_FAULTS:
+        for half in (plan.faults[count // 2 :], plan.faults[: count // 2]):
+            yield half, _without_idle_time(plan.having(half), space)
+    for fault in sorted(plan.faults, key=lambda fault: fault.for_ms):
+        yield fault.number, plan.without(fault.number)
+    if count > 2:
+        for fault in _longest(plan):
+            yield ("only", fault.number), plan.having([fault])
+    for one, other in combinations(plan.faults, 2):
+        is_near = other.at_ms < one.end_ms + NEAR_MS
+        if is_near and (joint := _join(one, other, space)):
+            yield (one.number, other.number), plan.without(other.number).with_fault(joint)
+
+
 def surer(plan: FaultPlan, space: Space) -> Steps:
     """Make a plan fail more often: aim at the leader or an earlier occurrence, or make it longer."""
     yield from by_role(plan, space)
-    for fault in (each for each in plan.faults if dict(each.own).get("occurrence", 1) > 1):
-        earlier = tuple((key, max(each // 4, 1) if key == "occurrence" else each) for key, each in fault.own)
-        yield ("earlier", fault.number), plan.with_fault(fault._replace(own=earlier))
-    most_ms = space.pace.bands[-1].most_ms
+    for fault in plan.faults:
+        parameters = dict(fault.extra_parameters)
+        if parameters.get("occurrence", 1) > 1:
+            parameters["occurrence"] = max(parameters["occurrence"] // 4, 1)
+            earlier = fault._replace(extra_parameters=tuple(parameters.items()))
+            yield ("earlier", fault.number), plan.with_fault(earlier)
     for fault in _longest(plan)[:2]:
-        if (for_ms := min(LONGER * fault.for_ms, most_ms)) >= 1.5 * fault.for_ms:
-            yield ("longer", fault.number), _resized(plan, fault, for_ms)
+        for_ms = min(LENGTHENING * fault.for_ms, space.pace.bands[-1].max_ms)
+        if for_ms >= MIN_LENGTHENING * fault.for_ms:
+            yield ("longer", fault.number), _resize(plan, fault, for_ms)
     if not plan.faults and plan.duration_ms <= 10 * SHORT_MS:
         yield "longer", plan._replace(duration_ms=2 * plan.duration_ms)
 
 
 def milder(plan: FaultPlan, space: Space) -> Steps:
     """Use the usual load, cut idle time, and make a fault shorter or weaker."""
-    if plan.load != (usual := Load(plan.load.type)):
-        yield "load", plan._replace(load=usual)
-    halved = plan._replace(duration_ms=max(SHORT_MS, round(plan.duration_ms // 2, -2)))
-    if (
-        shorter := _without_idle_time(plan, space) if plan.faults else halved
-    ).duration_ms < 0.8 * plan.duration_ms:
+    usual_load = Load(plan.load.type)
+    if plan.load != usual_load:
+        yield "load", plan._replace(load=usual_load)
+    if plan.faults:
+        shorter = _without_idle_time(plan, space)
+    else:
+        shorter = plan._replace(duration_ms=max(SHORT_MS, round(plan.duration_ms // 2, -2)))
+    if shorter.duration_ms < LATE_SHORTENING * plan.duration_ms:
         yield "idle", shorter
     for fault in plan.faults:
-        if weaker := _weaker(fault, space):
+        if weaker := _weaken(fault, space):
             yield ("weaker", fault.number), plan.with_fault(weaker)
+        if fault.extra_parameters:  # a crash point is over at once, however long it is waited for
+            continue
         shortest_ms = space.shortest_ms(fault.variant, plan.load)
         for change, for_ms in (("shortest", shortest_ms), ("half", round(fault.for_ms // 2, -1))):
-            if shortest_ms <= for_ms < 0.8 * fault.for_ms and not fault.own:  # a point is over at once
-                yield (change, fault.number, fault.variant), _resized(plan, fault, for_ms)
+            if shortest_ms <= for_ms < LATE_SHORTENING * fault.for_ms:
+                yield (change, fault.number, fault.variant), _resize(plan, fault, for_ms)
 
 
-def _resized(plan: FaultPlan, fault: Drawn, for_ms: int) -> FaultPlan:
+def _longest(plan: FaultPlan) -> list[DrawnFault]:
+    return sorted(plan.faults, key=lambda fault: -fault.for_ms)[:FEW_FAULTS]
+
+
+def _without_idle_time(plan: FaultPlan, space: Space) -> FaultPlan:
+    """Return the plan with no more load before and after its faults than the system needs."""
+    if not plan.faults:
+        return plan
+    idle_ms = max(plan.faults[0].at_ms - space.pace.before_ms - LEAD_MS, 0)
+    moved = plan.having(fault.moved(-idle_ms) for fault in plan.faults)
+    needed_ms = max(space.needed_ms(moved), round(moved.end_ms + TAIL_MS, -2))
+    return moved._replace(duration_ms=min(needed_ms, plan.duration_ms))
+
+
+def _join(one: DrawnFault, other: DrawnFault, space: Space) -> DrawnFault | None:
+    """Return a fault that covers two of one type: a longer one, or the type's first variant on their node."""
+    joint = one._replace(for_ms=max(one.end_ms, other.end_ms) - one.at_ms)
+    if one.variant == other.variant and one.nodes == other.nodes:
+        return joint
+    kind = space.choices[one.variant].kind
+    shared_nodes = tuple(set(one.nodes) & set(other.nodes))
+    if kind is not space.choices[other.variant].kind or len(shared_nodes) != 1:
+        return None
+    name = next((variant.name for variant in kind.variants if not variant.in_sweep), "")
+    if name not in space.choices or shared_nodes[0] not in space.nodes_for(name):
+        return None
+    return joint._replace(variant=name, level=0, nodes=shared_nodes)
+
+
+def _resize(plan: FaultPlan, fault: DrawnFault, for_ms: int) -> FaultPlan:
     """Return the plan with another length for a fault; what comes later keeps its distance to its end."""
-    more_ms, resized = for_ms - fault.for_ms, fault._replace(for_ms=for_ms)
-    changed = plan.having(
-        each._replace(at_ms=max(each.at_ms + more_ms, fault.at_ms))
-        if each != resized and each.at_ms >= min(fault.end_ms - NEAR_MS * (more_ms > 0), resized.end_ms)
-        else each
-        for each in plan.with_fault(resized).faults
-    )
+    resized = fault._replace(for_ms=for_ms)
+    growth_ms = for_ms - fault.for_ms
+    # A fault that starts just before the end of a growing one may depend on that end, so it moves too.
+    moves_from_ms = fault.end_ms - NEAR_MS if growth_ms > 0 else resized.end_ms
+    faults = [resized]
+    for other in plan.without(fault.number).faults:
+        if other.at_ms >= moves_from_ms:
+            faults.append(other._replace(at_ms=max(other.at_ms + growth_ms, fault.at_ms)))
+        else:
+            faults.append(other)
+    changed = plan.having(faults)
     duration_ms = plan.duration_ms + changed.end_ms - plan.end_ms
     return changed._replace(duration_ms=max(duration_ms, min(SHORT_MS, plan.duration_ms)))
 
 
-def _weaker(fault: Drawn, space: Space) -> Drawn | None:
+def _weaken(fault: DrawnFault, space: Space) -> DrawnFault | None:
+    """Return the fault without its burst, or else a level lower, or else as the next weaker variant."""
     if fault.burst:
         return fault._replace(burst=False)
     if fault.level:
         return fault._replace(level=fault.level - 1)
-    name = next(
-        (each for each in weaker_names(space.choices[fault.variant].variant) if each in space.choices), ""
-    )
+    names = weaker_names(space.choices[fault.variant].variant)
+    name = next((name for name in names if name in space.choices), "")
     if not name:
         return None
     count = space.choices[name].variant.count(len(space.members))
     weaker = fault._replace(variant=name, level=space.strongest(name), nodes=fault.nodes[:count])
-    return weaker if space.is_swept(weaker) else weaker._replace(own=())
+    return weaker if space.is_swept(weaker) else weaker._replace(extra_parameters=())

@@ -12,7 +12,7 @@ from pydantic import AfterValidator, BaseModel
 from ...module_utils.values import choice
 from ...module_utils.words import counted, listed
 from .limits import MOST, Count
-from .scenes import ROLES
+from .traced_states import ROLES
 
 SHOWN_NOTES = 3
 
@@ -36,7 +36,10 @@ class PointResult(BaseModel):
 
 
 class SweepResults(BaseModel):
-    """`unlisted` are the scenes that were not traced; `notes` say what the tracers could not see."""
+    """What a sweep has listed and tried.
+
+    `unlisted` are the states that were not traced; `notes` say what the tracers could not see.
+    """
 
     points: list[PointResult] = []
     unlisted: list[str] = []
@@ -45,40 +48,44 @@ class SweepResults(BaseModel):
     @property
     def roles(self) -> list[str]:
         """The roles that have points."""
-        return [role for role in ROLES if any(each.role == role for each in self.points)]
+        return [role for role in ROLES if any(result.role == role for result in self.points)]
 
     @property
     def table(self) -> dict[str, dict[str, PointResult]]:
         """The results by point and role, in the order of the files."""
         table: dict[str, dict[str, PointResult]] = {}
-        for each in sorted(self.points, key=lambda each: each.point.split()[1:2]):
-            table.setdefault(each.point, {})[each.role] = each
+        for result in sorted(self.points, key=lambda result: result.point.split()[1:2]):
+            table.setdefault(result.point, {})[result.role] = result
         return table
 
     @property
     def headline(self) -> str:
         """How many points were tried in any role; empty if none was listed."""
-        tried = {each.point for each in self.points if each.tried}
-        unreached = {each.point for each in self.points if each.unreached} - tried
+        if not self.points:
+            return ""
+        tried = {result.point for result in self.points if result.tried}
+        unreached = {result.point for result in self.points if result.unreached} - tried
         line = f"{len(tried)} of {counted(len(self.table), 'crash point')} tried"
-        return (line + f", {len(unreached)} not reached" * bool(unreached)) * bool(self.points)
+        return f"{line}, {len(unreached)} not reached" if unreached else line
 
     def gaps(self) -> Iterator[str]:
         """Yield a sentence for whatever the list of points lacks."""
         if self.unlisted:
-            scenes = f" for {listed(self.unlisted)}" * bool(self.points)
-            yield f"No crash points were listed{scenes}: there was no time, or an action failed."
+            states = f" for {listed(self.unlisted)}" if self.points else ""
+            yield f"No crash points were listed{states}: there was no time, or an action failed."
         yield from (f"The crash points are incomplete: {note}." for note in self.notes[:SHOWN_NOTES])
 
     @classmethod
     def merged(cls, shards: Sequence[SweepResults]) -> SweepResults:
         """Return the sum of some shards' results."""
         points: dict[tuple[str, str], PointResult] = {}
-        for each in (each for shard in shards for each in shard.points):
-            empty = PointResult(point=each.point, role=each.role, action=each.action)
-            total = points.setdefault((each.role, each.point), empty)
-            for count in ("tried", "failed", "unreached"):
-                setattr(total, count, min(getattr(total, count) + getattr(each, count), MOST))
+        for shard in shards:
+            for result in shard.points:
+                empty = PointResult(point=result.point, role=result.role, action=result.action)
+                total = points.setdefault((result.role, result.point), empty)
+                total.tried = min(total.tried + result.tried, MOST)
+                total.failed = min(total.failed + result.failed, MOST)
+                total.unreached = min(total.unreached + result.unreached, MOST)
         return cls(
             points=list(points.values()),
             unlisted=sorted(set.intersection(*(set(shard.unlisted) for shard in shards))),

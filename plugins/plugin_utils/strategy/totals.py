@@ -11,8 +11,9 @@ from itertools import combinations
 from pydantic import BaseModel, model_validator
 
 from ..records.judgement import Doubt
+from .fault_plan import DrawnFault
 from .limits import MOST, Amount, Count
-from .outcome import REDEPLOYED
+from .outcome import REDEPLOYED, Outcome
 from .space import Space
 from .trial import Episode
 
@@ -58,12 +59,13 @@ class Totals(BaseModel):
     def count(self, chain: Sequence[Episode], space: Space) -> None:
         """Add the last episode of a chain."""
         *earlier, episode = chain
-        outcome, subject = episode.outcome, space.subject
+        outcome = episode.outcome
         self.episodes += 1
         self.busy += outcome.busy
-        self.seen.update({name: int(is_seen) for name, is_seen in outcome.seen.items()})
+        for name, is_seen in outcome.seen.items():
+            self.seen[name] += 1 if is_seen else 0
         self._count_targets(episode, space)
-        if REDEPLOYED in outcome.remarks:
+        if REDEPLOYED in outcome.remarks:  # it costs time in any episode
             self.remarks[REDEPLOYED] += 1
             self.remark_examples.setdefault(REDEPLOYED, outcome.remarks[REDEPLOYED])
         if not episode.trial.searches:
@@ -77,37 +79,46 @@ class Totals(BaseModel):
             self.void[outcome.void] += 1
             self.void_reasons.setdefault(outcome.void, outcome.reason)
             return
-        self.passed += not outcome.failures
-        self.continued += not outcome.failures and any(not each.outcome.void for each in earlier)
-        if subject.draws_load:
-            self.workloads[episode.plan.load.type or subject.workloads[0]] += 1
+        if not outcome.failures:
+            self.passed += 1
+            if any(not before.outcome.void for before in earlier):
+                self.continued += 1
+        self._count_judged(episode, space)
+
+    def _count_judged(self, episode: Episode, space: Space) -> None:
+        """Count what an episode that searched and was not void has covered."""
+        outcome = episode.outcome
+        if space.subject.draws_load:
+            self.workloads[episode.plan.load.type or space.subject.workloads[0]] += 1
         self.remarks.update(topic for topic in outcome.remarks if topic != REDEPLOYED)
         self.remark_examples = outcome.remarks | self.remark_examples
-        names = sorted(
+        variants = sorted(
             fault.variant
             for fault in episode.plan.faults
-            if not space.is_swept(fault)
-            and not any(f"{each}-".startswith(f"{fault.id}-") for each in outcome.refused)
+            if not space.is_swept(fault) and not _was_refused(fault, outcome)
         )
-        self.proved.update(set(names))
-        self.pairs.update(set(map(" ".join, combinations(names, 2))))
-        self.planted.update({each.violation: each.planted for each in outcome.caught})
-        self.caught.update({each.violation: each.caught for each in outcome.caught})
+        self.proved.update(set(variants))
+        self.pairs.update({f"{one} {other}" for one, other in combinations(variants, 2)})
+        self.planted.update({detection.violation: detection.planted for detection in outcome.caught})
+        self.caught.update({detection.violation: detection.caught for detection in outcome.caught})
 
     def _count_targets(self, episode: Episode, space: Space) -> None:
-        faults = episode.plan.faults if episode.trial.searches and not episode.outcome.void else ()
+        """Count the services and connections that an episode has hit, and list the others with 0."""
+        is_counted = episode.trial.searches and not episode.outcome.void
+        faults = episode.plan.faults if is_counted else ()
         for is_pair, counts in ((False, self.services), (True, self.connections)):
             hit = {
-                space.services.name(each.nodes)
-                for each in faults
-                if space.choices[each.variant].variant.is_pair == is_pair
+                space.services.name(fault.nodes)
+                for fault in faults
+                if space.choices[fault.variant].variant.is_pair == is_pair
             }
-            counts.update({name: int(name in hit) for name in space.services.targets(is_pair)})
+            for name in space.services.targets(is_pair):
+                counts[name] += 1 if name in hit else 0
 
     @model_validator(mode="after")
     def _sound(self) -> Totals:
         for name, counts in self:
-            if isinstance(counts, Counter) and not all(0 <= each <= MOST for each in counts.values()):
+            if isinstance(counts, Counter) and not all(0 <= count <= MOST for count in counts.values()):
                 raise ValueError(f"{name}: given a count out of range; allowed: from 0 to {MOST}")
         if not self.passed + self.void.total() <= self.searched <= self.episodes:
             raise ValueError(f"searched: given {self.searched}; allowed: from passed and void to episodes")
@@ -129,3 +140,8 @@ class Totals(BaseModel):
         for name in ("seen", "services", "connections"):  # a sum of counters drops their zeros
             sums[name].update(dict.fromkeys([*getattr(self, name), *getattr(other, name)], 0))
         return Totals.model_construct(**sums, **texts)
+
+
+def _was_refused(fault: DrawnFault, outcome: Outcome) -> bool:
+    """Return whether the system refused a fault, or its turn on one node, whose id has a suffix."""
+    return any(refused == fault.id or refused.startswith(f"{fault.id}-") for refused in outcome.refused)

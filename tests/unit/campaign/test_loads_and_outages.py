@@ -20,7 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.covera
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     USUAL,
-    Drawn,
+    DrawnFault,
     FaultPlan,
     Load,
 )
@@ -91,7 +91,7 @@ def test_no_users_are_drawn_if_they_would_escape_a_limit_on_the_load(cluster, wo
 
 
 def test_a_burst_raises_the_rate_while_its_node_is_away(plans):
-    plan = FaultPlan(6000, (Drawn(1000, 2000, "kill", 0, ("n1",), 1, burst=True),))
+    plan = FaultPlan(6000, (DrawnFault(1000, 2000, "kill", 0, ("n1",), 1, burst=True),))
     assert compiled(plan)["load"][0]["levels"] == [[0, 150], [1, 150], [1, 750], [3, 750], [3, 150], [6, 150]]
     assert 2 < sum(any(fault.burst for fault in each.faults) for each in plans) < 25
 
@@ -129,7 +129,10 @@ def test_a_power_cut_is_not_listed_for_nodes_without_a_disk():
 
 def test_no_fault_hits_a_node_that_is_still_booting():
     def after_a_power_cut(at_ms):
-        faults = (Drawn(500, 2000, "crash", 0, ("n1",), 1), Drawn(at_ms, 500, "pause", 0, ("n1",), 2))
+        faults = (
+            DrawnFault(500, 2000, "crash", 0, ("n1",), 1),
+            DrawnFault(at_ms, 500, "pause", 0, ("n1",), 2),
+        )
         return SPACE.fits(FaultPlan(12_000, faults))
 
     assert (after_a_power_cut(4000), after_a_power_cut(8000)) == (False, True)

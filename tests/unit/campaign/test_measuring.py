@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import LEADER
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.pace import (
-    MOST_BEYOND_MS,
+    MAX_BEYOND_FAILOVER_MS,
     measured_pace,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing, observe
@@ -103,8 +103,8 @@ def test_any_measurement_gives_lengths_in_order_and_within_the_limit(
     answers_s, failover_s, restart_s, longest_ms
 ):
     pace = measured_pace(Timing(answers_s=answers_s, failover_s=failover_s, restart_s=restart_s), longest_ms)
-    limit_ms = longest_ms or 1500 * max(failover_s or 0, restart_s or 0, 1) + MOST_BEYOND_MS
-    assert all(0 <= each.least_ms <= each.most_ms <= limit_ms for each in pace.bands)
+    limit_ms = longest_ms or 1500 * max(failover_s or 0, restart_s or 0, 1) + MAX_BEYOND_FAILOVER_MS
+    assert all(0 <= each.min_ms <= each.max_ms <= limit_ms for each in pace.bands)
 
 
 def observed(answers, leaders=None):

@@ -9,7 +9,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length, replays
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
-    Drawn,
+    DrawnFault,
     FaultPlan,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
@@ -28,7 +28,7 @@ def chain_of(campaign, *episodes):
     for place, (variant, outcome) in enumerate(episodes):
         number, plan = (
             campaign.totals.episodes + 1,
-            FaultPlan(3000, (Drawn(500, 400, variant, 0, ("n1",), 1),)),
+            FaultPlan(3000, (DrawnFault(500, 400, variant, 0, ("n1",), 1),)),
         )
         trial, follows = Trial("search", plan), number - 1 if place else 0
         campaign.record(Episode(number=number, trial=trial, seed=1, follows=follows, outcome=outcome))

@@ -18,7 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.budget
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
-    Drawn,
+    DrawnFault,
     FaultPlan,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.finding_schedule import (
@@ -97,7 +97,9 @@ def test_data_loss_is_shrunk_before_the_stale_reads_that_come_with_it():
 
 
 def test_a_fault_gets_as_weak_as_the_failure_allows():
-    plan = FaultPlan(3000, (Drawn(300, 2000, "delay", 2, ("n1",), 1), Drawn(400, 200, "kill", 0, ("n2",), 2)))
+    plan = FaultPlan(
+        3000, (DrawnFault(300, 2000, "delay", 2, ("n1",), 1), DrawnFault(400, 200, "kill", 0, ("n2",), 2))
+    )
     finding, _episodes = worked_out(
         system_with(lost=lambda plan: len(plan.faults) == 2 and plan.faults[0].level >= 1), plan
     )
@@ -151,7 +153,7 @@ def test_two_cuts_that_isolate_a_node_become_one_fault():
     def is_alone(plan):
         return sum({"cut": 1, "isolate": 2}[each.variant] for each in plan.faults) == 2
 
-    cuts = (Drawn(300, 900, "cut", 0, ("n1", "n2"), 1), Drawn(500, 900, "cut", 0, ("n1", "n3"), 2))
+    cuts = (DrawnFault(300, 900, "cut", 0, ("n1", "n2"), 1), DrawnFault(500, 900, "cut", 0, ("n1", "n3"), 2))
     finding, _episodes = worked_out(system_with(lost=is_alone), FaultPlan(3000, cuts))
     assert [each.words for each in finding.faults] == ["n1 cut off"]
 

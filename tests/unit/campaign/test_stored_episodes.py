@@ -16,7 +16,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import Drawn, FaultPlan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
+    DrawnFault,
+    FaultPlan,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.plugins.plugin_utils.version import VERSION
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
@@ -34,7 +37,7 @@ SPACE = space_of(
 )
 NEWER = f"format: given {CAMPAIGN_FORMAT + 1}; allowed: 1 to {CAMPAIGN_FORMAT}; a newer release wrote it"
 DELAYED = Episode(
-    number=1, seed=2, trial=Trial("search", FaultPlan(6000, (Drawn(300, 2000, "delay", 1, (), 1),)))
+    number=1, seed=2, trial=Trial("search", FaultPlan(6000, (DrawnFault(300, 2000, "delay", 1, (), 1),)))
 )
 
 

@@ -12,10 +12,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.scenes import Scenes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import ANY_POINT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep_results import SweepResults
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.traced import Traced
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.traced_states import TracedStates
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SWEPT,
     simulate,
@@ -36,7 +36,8 @@ def server(bug=None):
         outcome, faults = system_with()(episode), episode.plan.faults
         for fault in (each for each in faults if each.variant.startswith("point-")):
             beside = {each.variant for each in faults if fault.at_ms < each.at_ms < fault.end_ms}
-            counts, own = {COMMON: 200, **({RARE: 3} if "do-compact" in beside else {})}, dict(fault.own)
+            counts = {COMMON: 200, **({RARE: 3} if "do-compact" in beside else {})}
+            own = dict(fault.extra_parameters)
             reached = not own or own["occurrence"] <= counts.get(own["point"], 0)
             listed = {} if own else counts | {ELUSIVE: 1, "write log": 1}
             outcome.traced[fault.id] = Traced(
@@ -66,7 +67,9 @@ def test_each_point_is_tried_in_each_role_and_one_that_is_never_reached_is_not_v
 
 
 def test_a_follower_that_turns_out_to_lead_is_replaced(swept):
-    faults = [fault for each in swept[1] for fault in each.plan.faults if ("point", RARE) in fault.own]
+    faults = [
+        fault for each in swept[1] for fault in each.plan.faults if ("point", RARE) in fault.extra_parameters
+    ]
     assert ("n2",) in {fault.nodes for fault in faults}
 
 
@@ -98,15 +101,17 @@ def test_shards_share_out_the_points():
 
 
 @pytest.mark.parametrize("nodes", [1, 3])
-def test_every_way_in_every_scene_compiles_and_is_recognised_again(nodes):
-    scenes = Scenes(space := space_of(nodes, SWEPT | {"allow_outages": True}))
-    for group in scenes.groups():
-        plans = [(group, scenes.plan(group, scenes.listing))]
+def test_every_action_in_every_state_compiles_and_is_recognised_again(nodes):
+    states = TracedStates(space := space_of(nodes, SWEPT | {"allow_outages": True}))
+    for group in states.groups():
+        plans = [(group, states.plan(group, states.listing))]
         plans += [
-            ([each], scenes.plan([each], way, ANY_POINT)) for each in group for way in scenes.ways(each)
+            ([each], states.plan([each], action, ANY_POINT))
+            for each in group
+            for action in states.point_actions(each)
         ]
         for wanted, plan in plans:
-            assert space.fits(plan) and [scene for scene, _point in scenes.of(plan)] == list(wanted)
+            assert space.fits(plan) and [state for state, _point in states.of(plan)] == list(wanted)
 
 
 @pytest.mark.parametrize(
@@ -120,11 +125,11 @@ def test_every_way_in_every_scene_compiles_and_is_recognised_again(nodes):
 )
 def test_a_search_without_a_sweep_says_why(cluster, search, reason):
     space = space_of(cluster=SWEPT | cluster, search=search)
-    assert f"crash points ({reason}" in not_drawn(space) and not any(Scenes(space).groups())
+    assert f"crash points ({reason}" in not_drawn(space) and not any(TracedStates(space).groups())
 
 
 def test_a_sweep_that_was_asked_for_runs_on_existing_hosts_or_is_an_error():
-    assert any(Scenes(space_of(cluster=SWEPT | EXISTING, search={"crash_points": True})).groups())
+    assert any(TracedStates(space_of(cluster=SWEPT | EXISTING, search={"crash_points": True})).groups())
     with pytest.raises(InputError, match=r"search\.crash_points"):
         space_of(search={"crash_points": True})
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from ....module_utils.fault_variant import FAILOVER, RESTART
 from ....module_utils.words import duration
 from ..budget import Budget
-from ..fault_plan import LEADER, Drawn, FaultPlan
+from ..fault_plan import LEADER, DrawnFault, FaultPlan
 from ..outcome import Outcome
 from ..space import Space
 from ..timing import Timing
@@ -77,7 +77,7 @@ class Measuring:
                 parts.append(f"no {reaction} was seen within {waited}")
         if not parts:
             return ""
-        longest = duration(round(self._space.pace.bands[-1].most_ms / 1000, 1))
+        longest = duration(round(self._space.pace.bands[-1].max_ms / 1000, 1))
         return f"Measured: {'; '.join(parts)}. Faults last up to {longest}."
 
     def _take_times(self, plan: FaultPlan, outcome: Outcome) -> None:
@@ -124,7 +124,7 @@ class Measuring:
             for_ms = wait_ms if reaction == FAILOVER else DOWN_MS
             tail_ms = TAIL_MS if reaction == FAILOVER else wait_ms
             for_ms = max(min(for_ms, space.longest_ms(name)), space.shortest_ms(name))
-            fault = Drawn(at_ms=LEAD_MS, for_ms=for_ms, variant=name, level=0, nodes=nodes, number=1)
+            fault = DrawnFault(at_ms=LEAD_MS, for_ms=for_ms, variant=name, level=0, nodes=nodes, number=1)
             yield FaultPlan(LEAD_MS + for_ms + tail_ms, (fault,))
 
     @property
