@@ -39,7 +39,7 @@ def group_of(episode: Episode, kind: str, plan: FaultPlan) -> str | None:
 
 def keep(folder: Path, campaign: Campaign, episode: Episode, records: Path | None) -> None:
     """Keep an episode for each finding that has room for it; remove the runs of plans that were replaced."""
-    findings = {records_name(each.kind, each.plan): each for each in campaign.findings.values()}
+    findings = {records_name(each.kind, each.plan): each for each in campaign.findings}
     for name, finding in findings.items():
         if records and (group := group_of(episode, finding.kind, finding.plan)):
             with contextlib.suppress(OSError, ValueError):  # the page says how many runs were compared

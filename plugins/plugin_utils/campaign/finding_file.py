@@ -49,14 +49,11 @@ def read_scenario(records: Path) -> dict[str, Any]:
 
 def write_finding(finding: Certificate, summary: Summary, folder: Path, findings_dir: Path) -> None:
     """Write the scenario and the report of a failing run, and complete the finding."""
-    records, mark = (
-        folder / words.RECORDS / finding.records,
-        f"# {finding.kind!r}, found by {summary.run!r}\n",
-    )
-    path, scenario = (
-        _own_path(findings_dir, f"{summary.scenario}-{finding.name}", mark),
-        read_scenario(records),
-    )
+    records = folder / words.RECORDS / finding.records
+    cause = f" by {[tuple(hit) for hit in finding.cause or ()]!r}" if finding.is_further else ""
+    mark = f"# {finding.kind!r}{cause}, found by {summary.run!r}\n"
+    path = _own_path(findings_dir, f"{summary.scenario}-{finding.name}", mark)
+    scenario = read_scenario(records)
     cleaned = with_secret_variables(scenario, summary.scenario, _declared(scenario["system"]))
     finding.secrets = cleaned.advice
     rate = finding.rate

@@ -76,6 +76,6 @@ def _wanted_records(campaign: Campaign) -> Iterator[str]:
     """Yield the names for one run of each cause, open hang, and plan that may become that of a finding."""
     yield from map(void_records_name, campaign.totals.void)
     yield from map(hang_records_name, campaign.hangs.open)
-    for finding in campaign.findings.values():
+    for finding in campaign.findings:
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

@@ -20,7 +20,7 @@ from ..strategy.totals import Totals
 from .beginning import differences
 from .publish import about_finding, publish, report_episode
 from .shard import Shard, find_shards, read_shard
-from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary, simplest_of_each_kind
+from .summary import LONGEST_TEXT, MOST_ITEMS, Inherited, Summary, simplest_of_each_cause
 from .words import RECORDS, void_sentence
 
 # The records of a shard may be made so that their report never ends.
@@ -57,7 +57,7 @@ def _copy_records(shards: Sequence[Shard], summary: Summary, folder: Path) -> No
         names = (name for name, files in shard.files.items() if files)
         owners |= {name: shard for name in names if name.startswith(("void-", "hang-"))}
     for finding in summary.findings:
-        own = finding.model_dump(exclude={"seen", "first_s", "file", "secrets"})
+        own = finding.model_dump(exclude={"seen", "unexplained", "first_s", "is_further", "file", "secrets"})
         owners[finding.records] = next(
             shard
             for shard in shards
@@ -116,7 +116,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "spent_s": max(shard.spent_s for shard in shards),
         "totals": sum((shard.totals for shard in shards), Totals()),
         "sweep": SweepResults.merged([shard.sweep for shard in shards]),
-        "findings": simplest_of_each_kind(findings),
+        "findings": simplest_of_each_cause(findings),
         "hangs": [hang for shard in shards for hang in shard.hangs][:MOST_ITEMS],
         "explained_hangs": min(sum(shard.explained_hangs for shard in shards), MOST),
         "min_episodes": max(shard.min_episodes for shard in shards),

@@ -141,10 +141,9 @@ class Search:
         summary.spent_s = self._spent_s()
         lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {counted(labs, 'lab')}"]
         lines += words.progress(summary)
-        lines += [
-            f"{finding_name(each.kind)}: {each.phase}, {counted(len(each.plan.faults), 'fault')}"
-            for each in self._campaign.findings.values()
-        ]
+        for finding in self._campaign.findings:
+            name = finding_name(finding.kind) + ("" if finding.is_first else ", another cause")
+            lines.append(f"{name}: {finding.phase}, {counted(len(finding.plan.faults), 'fault')}")
         lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
         self._live.show([*lines, *(activity(self._folder, self._doing) if self._live.is_due else ())])
 

@@ -22,12 +22,14 @@ from ..inputs.validation import InputError, problems_of
 from ..records.results import Verdict
 from ..records.run_records import write_json
 from ..strategy.campaign import Campaign
+from ..strategy.cause import Hit
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
+from ..strategy.failure_kind import FailureKind
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.finding import Finding
 from ..strategy.hangs import Hang
 from ..strategy.leads import Leads
-from ..strategy.limits import Amount, Count
+from ..strategy.limits import MOST, Amount, Count
 from ..strategy.loads import load_words
 from ..strategy.outcome import title_of
 from ..strategy.space import Space
@@ -118,6 +120,12 @@ class Certificate(BaseModel):
     """The output of the check that it violates."""
     first_s: Amount
     seen: Count
+    cause: tuple[Hit, ...] | None = None
+    """The types and services of the faults that it needs; None if unknown, as in releases up to 0.16.0."""
+    is_further: bool = False
+    """Whether another finding of its kind comes before it."""
+    unexplained: Count = 0
+    """The failures of its kind that lack the needed faults of every finding; the first finding has them."""
     retried: Runs
     drawn_faults: Count
     chained: Count = 1
@@ -147,8 +155,12 @@ class Certificate(BaseModel):
 
     @property
     def name(self) -> str:
-        """Its kind, as a part of a file's name."""
-        return finding_name(self.kind)
+        """Its kind as a part of a file's name. A further finding of a kind adds its cause."""
+        if not self.is_further:
+            return finding_name(self.kind)
+        types = dict.fromkeys(hit.type for hit in self.cause or ())
+        services = dict.fromkeys(hit.service for hit in self.cause or ())
+        return f"{finding_name(self.kind)}-{slug(' '.join([*types, *services]) or 'no fault')}"
 
     @property
     def is_done(self) -> bool:
@@ -283,29 +295,51 @@ def _as_printable(data: Any) -> Any:
     return printable(data, LONGEST_TEXT) if isinstance(data, str) else data
 
 
-def simplest_of_each_kind(findings: Iterable[Certificate]) -> list[Certificate]:
-    """Return the best finding of each kind. Choosing by the rate would make its certificate too good."""
+def simplest_of_each_cause(findings: Iterable[Certificate]) -> list[Certificate]:
+    """Return the best finding of each kind and cause."""
     by_kind: dict[str, list[Certificate]] = {}
     for finding in findings:
         by_kind.setdefault(finding.kind, []).append(finding)
-    return [_simplest(alike) for alike in by_kind.values()]
+    simplest = [
+        _simplest(alike, is_further=place > 0)
+        for of_kind in by_kind.values()
+        for place, alike in enumerate(_by_cause(of_kind))
+    ]
+    return simplest[:MOST_ITEMS]
 
 
-def _simplest(alike: list[Certificate]) -> Certificate:
+def _by_cause(findings: list[Certificate]) -> list[list[Certificate]]:
+    """Group the findings of one kind. Those whose cause is not known join the first group."""
+    first_cause = next((finding.cause for finding in findings if finding.cause is not None), ())
+    groups: dict[tuple[Hit, ...], list[Certificate]] = {}
+    for finding in findings:
+        groups.setdefault(first_cause if finding.cause is None else finding.cause, []).append(finding)
+    return list(groups.values())
+
+
+def _simplest(alike: list[Certificate], is_further: bool) -> Certificate:
+    """Return the best of some findings. Choosing by the rate would make its certificate too good."""
     best = min(alike, key=lambda each: (not each.rate.failed, not each.is_complete, len(each.faults)))
-    return best.model_copy(
-        update={"seen": sum(each.seen for each in alike), "first_s": min(each.first_s for each in alike)}
-    )
+    together = {
+        "seen": min(sum(finding.seen for finding in alike), MOST),
+        "unexplained": min(sum(finding.unexplained for finding in alike), MOST),
+        "first_s": min(finding.first_s for finding in alike),
+        "is_further": is_further,
+    }
+    return best.model_copy(update=together)
 
 
 def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> list[Certificate]:
     """Return the findings so far."""
-    own = (_certificate(finding, campaign.space) for finding in campaign.findings.values())
-    kept = (
-        each.model_copy(update={"seen": each.seen + campaign.inherited.seen_again.get(each.kind, 0)})
-        for each in inherited
-    )
-    return simplest_of_each_kind([*own, *kept])
+    findings = [
+        _certificate(finding, failure, campaign.space)
+        for failure in campaign.failures.values()
+        for finding in failure.reported
+    ]
+    seen_again = dict(campaign.inherited.seen_again)
+    for finding in inherited:
+        findings.append(finding.model_copy(update={"seen": finding.seen + seen_again.pop(finding.kind, 0)}))
+    return simplest_of_each_cause(findings)
 
 
 def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[OpenHang]:
@@ -317,7 +351,7 @@ def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[O
     return [*inherited, *own][:MOST_ITEMS]
 
 
-def _certificate(finding: Finding, space: Space) -> Certificate:
+def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certificate:
     plan, (origin, replayed) = finding.plan, finding.origin
     faults = [
         CertifiedFault(
@@ -327,7 +361,9 @@ def _certificate(finding: Finding, space: Space) -> Certificate:
         for fault in plan.faults
     ]  # fmt: skip
     return Certificate(
-        kind=finding.kind, **finding.descriptions[plan]._asdict(), first_s=finding.first_s, seen=finding.seen,
+        kind=finding.kind, **finding.descriptions[plan]._asdict(), first_s=finding.first_s,
+        seen=failure.times_seen(finding), unexplained=failure.unexplained if finding.is_first else 0,
+        cause=None if finding.cause is None else tuple(sorted(finding.cause)),
         retried=finding.confirming.total, drawn_faults=len(origin.faults), chained=finding.chained,
         replayed=replayed, load=load_words(plan.load, space.subject),
         is_shrunk=finding.is_shrunk, is_complete=not finding.wants_runs,

@@ -244,6 +244,9 @@ def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
     if len(finding.faults) < finding.drawn_faults:
         seen += f"; shrunk from {counted(finding.drawn_faults, 'fault')}"
     yield "seen", seen
+    if finding.unexplained:
+        others = counted(finding.unexplained, "more failure")
+        yield "also", f"{others} of this kind with other faults; search again after the fix"
     if finding.replayed > 1:
         yield "chain", f"its last episode alone did not fail; the plan comes from the last {finding.replayed}"
     elif finding.chained > 1 and not retried.failed:

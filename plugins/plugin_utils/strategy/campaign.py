@@ -11,6 +11,7 @@ from typing import Any
 
 from .budget import Budget
 from .chains import Chains
+from .failure_kind import FailureKind
 from .finding import Finding
 from .space import Space
 from .stages.findings import WorkOnFindings
@@ -30,7 +31,7 @@ class Campaign:
     """Chooses each episode of a search from the outcomes so far.
 
     The stages make the decisions. A free lab goes to the first stage that wants it, and every stage learns
-    from every finished episode. The campaign keeps only what they share: the space, the totals, the findings,
+    from every finished episode. The campaign keeps only what they share: the space, the totals, the failures,
     the chains and the time spent.
 
     All state follows from the episodes that were recorded, so recording them again resumes a campaign.
@@ -41,26 +42,34 @@ class Campaign:
     def __init__(self, space: Space, shard: tuple[int, int] = (1, 1), certified: Collection[str] = ()):
         self.space = copy(space)  # the campaign adds what it measures and sees
         self.totals = Totals()
-        self.findings: dict[str, Finding] = {}
+        self.failures: dict[str, FailureKind] = {}
         self._budget = Budget()
         self._chains = Chains()
         self._episode_number = 0
 
-        self.inherited = InheritedFindings(certified, self.findings)
+        self.inherited = InheritedFindings(certified, self.failures.keys())
         self.measuring = Measuring(self.space, self._budget)
         self.sweep = Sweep(self.space, shard)
         self.hangs = Hangs()
-        self._random_search = RandomSearch(self.space, shard, self.totals, self.findings)
+        self._work_on_findings = WorkOnFindings(
+            self.space, self._budget, self._chains, self.failures, certified
+        )
+        self._random_search = RandomSearch(self.space, shard, self.totals, self.failures.keys())
         self._stages: tuple[Stage, ...] = (
             self.inherited,
             self.measuring,
             ServiceSurvey(self.space, self._budget),
-            WorkOnFindings(self.space, self._budget, self._chains, self.findings, certified),
+            self._work_on_findings,
             SingleFaults(self.space, self.totals),
             Sweeping(self.space, self._budget, self.sweep),
             self.hangs,
             self._random_search,  # last, because it always has an episode
         )
+
+    @property
+    def findings(self) -> list[Finding]:
+        """The findings that are worked on, including those that are not reported yet."""
+        return self._work_on_findings.findings
 
     def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
         """Return the episode of the first stage that wants one; the labs have `left_s` together."""

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple
 
 from .fault_plan import FaultPlan
@@ -57,12 +57,14 @@ class Confirming:
     A *witness* is a plan that has shown the failure. Each witness brings several candidates: itself, some
     guesses (no fault, each fault alone, a fault aimed at the leader), and replays of the chain that led to
     it. The candidate that is likely to fail soonest runs next, so shrinking often starts from a single fault.
+    A guess is made only if `may_try` accepts it.
     """
 
-    def __init__(self, space: Space):
+    def __init__(self, space: Space, may_try: Callable[[FaultPlan], bool]):
         self.candidates: dict[FaultPlan, Candidate] = {}
         self.tallies = defaultdict[FaultPlan, Tally](Tally)
         """The runs of each candidate. The run that made a plan a witness is not among them."""
+        self._may_try = may_try
         self._space = space
         self._witnesses: list[FaultPlan] = []
 
@@ -123,7 +125,7 @@ class Confirming:
 
     def _add_guesses(self, witness: FaultPlan, steps: Steps, after_passes: int) -> None:
         for _change, guess in steps:
-            if self._space.fits(guess):
+            if self._may_try(guess):
                 self.candidates.setdefault(guess, Candidate(witness, GUESS_RUNS, after_passes))
 
     def _priority(self, plan: FaultPlan) -> tuple[bool, float]:

@@ -1,22 +1,23 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One kind of failure, from the first plan that showed it to its certificate. Pure."""
+"""One cause of a failure, from the first plan that showed it to its certificate. Pure."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from copy import deepcopy
 from enum import StrEnum
 from typing import NamedTuple
 
-from .confirming import Confirming
+from .cause import Cause, cause_of
+from .confirming import CONFIRMING_RUNS, FAILURES_TO_CONFIRM, Confirming
 from .fault_plan import FaultPlan
 from .outcome import Description
-from .shrink import Shrinker
+from .shrink import RARE_RATE, Shrinker
 from .space import Space
 from .statistics import Tally
-from .trial import WHOLE_PLAN, Trial
+from .trial import WHOLE_PLAN, Purpose, Trial
 
 DEFAULT_TIMER_RUNS = 5
 """The most runs that look for the failure with the system's own timers."""
@@ -65,21 +66,37 @@ class Finding:
 
     A finding runs nothing itself. `wanted` names the trials that it needs, and `record` takes their results
     in any order.
+
+    Its `number` counts the earlier findings of its kind. It never tries a plan for which `is_known` says that
+    one of those explains it, as it would only turn into that finding.
     """
 
-    def __init__(self, kind: str, first_s: float, space: Space, chained: int = 1):
+    def __init__(
+        self,
+        kind: str,
+        number: int,
+        first_s: float,
+        chained: int,
+        space: Space,
+        is_known: Callable[[FaultPlan], bool],
+    ):
         self.kind = kind
+        self.number = number
         self.first_s = first_s
         self.chained = chained
         """The episodes since the last reset when it was first seen."""
         self.seen = 0
-        """How often it has occurred outside its own trials."""
+        """The failures outside its own trials that it explains."""
         self.descriptions: dict[FaultPlan, Description] = {}
         """What went wrong in the first failing run of each of its `candidates`, whose records are kept."""
-        self.confirming = Confirming(space)
+        self.confirming = Confirming(space, self._may_try)
         self.shrinker: Shrinker | None = None
         """None until a plan is confirmed."""
         self._space = space
+        self._is_known = is_known
+        self._causes: list[Cause] = []
+        """Each cause that it has had. Shrinking may still remove a fault, or weaken it to another type."""
+        self._all_runs = Tally()
         self._is_certifying = False
         self._confirmed_plan: FaultPlan | None = None
         self._certified_plan: FaultPlan | None = None
@@ -103,6 +120,46 @@ class Finding:
         if self.shrinker is None:
             return self.confirming.best
         return self._certified_plan or self.shrinker.plan
+
+    @property
+    def newest_plan(self) -> FaultPlan:
+        """The best plan so far, even if an earlier one has the certificate."""
+        return self.shrinker.plan if self.shrinker else self.confirming.best
+
+    @property
+    def cause(self) -> Cause | None:
+        """The types and services of the faults that it needs; None until that is known."""
+        return self._causes[-1] if self._causes else None
+
+    def explains(self, cause: Cause) -> bool:
+        """Return whether the faults of a failing plan include all that this finding needs."""
+        return any(needed <= cause for needed in self._causes)
+
+    @property
+    def needs_chain(self) -> bool:
+        """Whether it was reproduced only together with earlier episodes."""
+        return self._confirmed_plan is not None and self.confirming.candidates[self._confirmed_plan].is_replay
+
+    @property
+    def is_first(self) -> bool:
+        """Whether it is the first finding of its kind."""
+        return self.number == 0
+
+    @property
+    def is_established(self) -> bool:
+        """Whether its cause is known, and it has failed too often for an accident."""
+        return self.cause is not None and self._all_runs.failed >= FAILURES_TO_CONFIRM
+
+    @property
+    def fresh_run_count(self) -> int:
+        """The runs that its certificates have had, and those at the default timers."""
+        return sum(tally.runs for tally in self._fresh_runs.values())
+
+    @property
+    def can_wait(self) -> bool:
+        """Whether it may be the bug of an earlier finding, and has had its chance to be confirmed quickly."""
+        has_had_chance = self.shrinker is not None or self._all_runs.runs >= CONFIRMING_RUNS
+        return not self.is_first and has_had_chance
 
     @property
     def origin(self) -> tuple[FaultPlan, int]:
@@ -184,10 +241,10 @@ class Finding:
         """Yield the trials that are of use now, each with a number of runs, the most useful first."""
         if self.shrinker is None:
             for plan, runs in self.confirming.wanted():
-                yield Trial("confirm", plan, self.kind), runs
+                yield self._trial("confirm", plan), runs
         elif not self._is_certifying:
             for plan, runs in self.shrinker.wanted.items():
-                yield Trial("shrink", plan, self.kind), runs
+                yield self._trial("shrink", plan), runs
         else:
             yield from self._missing_certificate_runs()
             if self._wants_default_timers:
@@ -195,15 +252,16 @@ class Finding:
 
     def witness(self, plan: FaultPlan, replays: Mapping[FaultPlan, int]) -> None:
         """Note that a plan has shown the failure outside a trial; `replays` are those of its chain."""
-        self.seen += 1
         if self.shrinker is None:
             self.confirming.witness(plan, replays)
-        elif not self.certified().runs:
+        elif not self.fresh_run_count:
             self.shrinker.suggest(plan)
+            self._note_cause()
             self._certify_if_shrunk()
 
     def record(self, trial: Trial, failed: bool | None) -> None:
         """Take the result of one of its trials; None if it was void."""
+        self._all_runs.add(failed)
         if trial.purpose == "certify":
             self._record_certifying(trial, failed)
         elif trial.purpose == "timers":
@@ -212,6 +270,7 @@ class Finding:
             self.shrinker.record(trial.plan, failed)
         else:
             self._record_confirming(trial.plan, failed)
+        self._note_cause()
         self._certify_if_shrunk()
 
     def shrink(self) -> None:
@@ -223,6 +282,20 @@ class Finding:
         """Certify the best plan so far."""
         if self.shrinker:
             self._start_certifying(self.shrinker.plan)
+
+    def _may_try(self, plan: FaultPlan) -> bool:
+        return self._space.fits(plan) and not self._is_known(plan)
+
+    def _note_cause(self) -> None:
+        """Take the faults of the best plan as the cause, once none of them is likely to be useless."""
+        if self.shrinker is None:
+            return
+        # Confirming has already tried a single fault against none at all, though only once.
+        has_one_sure_fault = len(self.shrinker.plan.faults) <= 1 and self.shrinker.rate >= RARE_RATE
+        if has_one_sure_fault or not self.shrinker.is_removing:
+            cause = cause_of(self.shrinker.plan, self._space)
+            if cause != self.cause:
+                self._causes.append(cause)
 
     def _certify_if_shrunk(self) -> None:
         if not self._is_certifying and self.shrinker and self.shrinker.is_done:
@@ -236,7 +309,8 @@ class Finding:
         self.confirming.record(plan, failed)
         if self.confirming.is_confirmed:
             self._confirmed_plan = self.confirming.best
-            self.shrinker = Shrinker(self._space, self._confirmed_plan, deepcopy(self.confirming.tallies))
+            tallies = deepcopy(self.confirming.tallies)
+            self.shrinker = Shrinker(self._space, self._confirmed_plan, tallies, self._may_try)
 
     def _record_certifying(self, trial: Trial, failed: bool | None) -> None:
         """Count a run of a certificate, and tell the shrinker if the runs show that it was wrong."""
@@ -288,8 +362,11 @@ class Finding:
         return tally.runs < DEFAULT_TIMER_RUNS
 
     def _certifying_trial(self, without: int) -> Trial:
-        return Trial("certify", self.plan, self.kind, without)
+        return self._trial("certify", self.plan, without)
 
     def _default_timers_trial(self) -> Trial:
         stretched = self.plan.at_default_timers(self._space.stretch(self.plan))
-        return Trial("timers", stretched, self.kind)
+        return self._trial("timers", stretched)
+
+    def _trial(self, purpose: Purpose, plan: FaultPlan, without: int = WHOLE_PLAN) -> Trial:
+        return Trial(purpose, plan, self.kind, without, self.number)

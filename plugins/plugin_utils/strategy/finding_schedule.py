@@ -19,8 +19,8 @@ from .trial import Trial
 
 SEARCHING_SHARE = 0.38
 """The share of the time that goes into searching while a finding is worked on."""
-SEARCHING_SHARE_BESIDE_LOG_ERROR = 0.75
-"""The same, if the finding is only a line in a log."""
+SEARCHING_SHARE_BESIDE_MINOR = 0.75
+"""The same, if the finding is only a line in a log, or a further cause of a known kind of failure."""
 RUNS_TO_REMOVE_A_FAULT = 4
 MIN_RUNS_FOR_A_RATE = 5
 RUNS_PER_DEPLOYMENT = 10
@@ -31,9 +31,10 @@ COMMON_RATE = 0.5
 """From this failure rate on, a finding is quick to shrink."""
 
 
-def searching_share(kind: str) -> float:
-    """Return the share of the time that searching keeps beside the work on a kind of failure."""
-    return SEARCHING_SHARE_BESIDE_LOG_ERROR if _is_log_error(kind) else SEARCHING_SHARE
+def searching_share(finding: Finding) -> float:
+    """Return the share of the time that searching keeps beside the work on a finding."""
+    is_minor = _is_log_error(finding.kind) or finding.can_wait
+    return SEARCHING_SHARE_BESIDE_MINOR if is_minor else SEARCHING_SHARE
 
 
 def most_useful_trial(
@@ -41,14 +42,17 @@ def most_useful_trial(
 ) -> Trial | None:
     """Return the trial that should run next, after stopping or resuming shrinking to suit the time left."""
     waiting = [finding for finding in findings if finding.wants_runs]
-    share = min((searching_share(finding.kind) for finding in waiting), default=SEARCHING_SHARE)
+    share = min((searching_share(finding) for finding in waiting), default=SEARCHING_SHARE)
     available_s = left_s * (1 - share)
 
     unrated = [finding for finding in waiting if _lacks_a_rate(finding)]
     one_run_each_s = sum(budget.cost_s(finding.plan) for finding in unrated)
     is_ending = available_s < MARGIN * MIN_RUNS_FOR_A_RATE * one_run_each_s
-    spare_s = available_s - MARGIN * sum(_time_to_finish_s(finding, budget) for finding in waiting)
+    needed_s = {finding: _time_to_finish_s(finding, budget) for finding in waiting}
     for finding in findings:
+        # A finding does not give up shrinking for the certificates of those that come after it.
+        rivals = [other for other in waiting if finding.can_wait or not other.can_wait]
+        spare_s = available_s - MARGIN * sum(needed_s[rival] for rival in rivals)
         _stop_or_resume_shrinking(finding, budget, spare_s, is_ending)
 
     in_order = sorted(findings, key=_urgency)
@@ -104,10 +108,13 @@ def _cost_s(finding: Finding, runs: int, budget: Budget) -> float:
     return runs * budget.cost_s(finding.plan)
 
 
-def _urgency(finding: Finding) -> tuple[bool, float, float]:
-    """Sort the gravest finding first, unless it is rare and so takes many runs. Lines in logs come last."""
+def _urgency(finding: Finding) -> tuple[bool, bool, float, float]:
+    """Sort the gravest finding first, unless it is rare and so takes many runs.
+
+    Further causes of a kind come after the first ones, and lines in logs come last.
+    """
     rate = min(finding.rate, COMMON_RATE) if finding.shrinker else 1.0
-    return _is_log_error(finding.kind), -rate, rank(finding.kind)
+    return _is_log_error(finding.kind), finding.can_wait, -rate, rank(finding.kind)
 
 
 def _is_log_error(kind: str) -> bool:

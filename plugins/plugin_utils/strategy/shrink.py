@@ -67,15 +67,23 @@ class Shrinker:
     becomes the new `plan`, and the pass starts over from there. A pass ends when it has rejected every step.
 
     The shrinker runs nothing: `wanted` names the plans that its tests need, and `record` takes their results
-    in any order. It starts with the `tallies` from confirming, so those runs are not repeated.
+    in any order. It starts with the `tallies` from confirming, so those runs are not repeated. It skips the
+    steps that `may_try` refuses.
     """
 
-    def __init__(self, space: Space, plan: FaultPlan, tallies: Mapping[FaultPlan, Tally]):
+    def __init__(
+        self,
+        space: Space,
+        plan: FaultPlan,
+        tallies: Mapping[FaultPlan, Tally],
+        may_try: Callable[[FaultPlan], bool],
+    ):
         self.plan = plan
         """The best plan so far."""
         self.wanted: dict[FaultPlan, int] = {}
         """How many runs of each plan are of use now, the most useful first."""
         self._space = space
+        self._may_try = may_try
         self._tallies = defaultdict(Tally, tallies)
         self._accepted = [tallies[plan]]
         """The runs of the plans that were accepted since the failure rate last changed."""
@@ -153,7 +161,7 @@ class Shrinker:
             return False
         undecided = {}
         for change, plan in self._steps(current):
-            if change in self._rejected or plan == self.plan or not self._space.fits(plan):
+            if change in self._rejected or plan == self.plan or not self._may_try(plan):
                 continue
             tally = self._tallies[plan]
             is_good = test.decide(tally)

@@ -26,14 +26,15 @@ WHOLE_PLAN = 0
 class Trial(NamedTuple):
     """A plan, and why it is run.
 
-    The trials of a finding name its `kind`. A certificate also runs its plan `without` each fault, which is
-    given by its number.
+    The trials of a finding name its `kind`, and its number among the findings of that kind. A certificate
+    also runs its plan `without` each fault, which is given by its number.
     """
 
     purpose: Purpose
     plan: FaultPlan
     kind: str = ""
     without: int = WHOLE_PLAN
+    finding: int = 0
 
     @property
     def searches(self) -> bool:

@@ -34,4 +34,4 @@ def test_redis_with_snapshots_only_loses_writes_in_a_kill_until_it_gets_a_log(tm
 
         tasks.write_text(with_log)
         assert "the system changed" in call(tmp_path, "search", "redis", "--resume", status=12)
-        assert "not seen in" in call(tmp_path, "regress")
+        assert "not seen in" in call(tmp_path, "regress", "redis-data-loss")

@@ -66,7 +66,7 @@ def test_a_hang_of_the_final_read_alone_is_asked_again_and_becomes_a_finding(pro
 
 def test_regress_fails_a_bug_that_a_longer_timeout_has_moved_and_passes_its_fix(project):
     search(project, "moved", {"defects": "complains"}, "--budget=3m", status=10)
-    (path,) = project.glob("findings/moved-*.yml")
+    path = min(project.glob("findings/moved-*.yml"), key=lambda path: len(path.name))  # the first cause
     (fault,) = yaml.safe_load(path.read_text())["conditions"]
     timeout = f"{int(fault['for'].removesuffix('ms')) + 550}ms"  # a replica needs 0.4 s more to reconnect
     assert "times as long: " in regress(project, path, {"defects": "complains", "timeout": timeout}, 10)

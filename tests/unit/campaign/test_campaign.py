@@ -148,13 +148,14 @@ def test_merged_shards_pass_only_if_each_is_there_once():
         merged({"a": one, "b": two.model_copy(update={"inputs": two.inputs | {"seed": "x"}})})
 
 
-def test_a_merge_writes_the_finding_for_regress_and_replaces_no_other_file(tmp_path):
+def test_a_merge_writes_each_finding_for_regress_and_replaces_no_other_file(tmp_path):
     records, findings = (
         write_run(tmp_path / "run", Shape(duration_s=6, cut_s=1, heal_s=4)),
         tmp_path / "findings",
     )
     judge(records, plant=False)
-    for k, system in enumerate([system_with(), system_with(lost=having("isolate"))], 1):
+    two_bugs = system_with(lost=lambda plan: having("isolate")(plan) or having("kill")(plan))
+    for k, system in enumerate([system_with(), two_bugs], 1):
         folder = tmp_path / f"shards/{k}"
         summary_of(stored(folder, campaign_after(50, system, (k, 2))[1], (k, 2), records), (k, 2)).write(
             folder
@@ -166,6 +167,7 @@ def test_a_merge_writes_the_finding_for_regress_and_replaces_no_other_file(tmp_p
     assert regression.kind == "lost" and len(regression.parsed.conditions) == 1
     assert regression.parsed.finding.format == CAMPAIGN_FORMAT
     assert (findings / "s-data-loss.yml").read_text() == "mine" and (findings / "s-data-loss-2.html").exists()
+    assert (findings / "s-data-loss-process.yml").exists()
 
 
 def test_text_of_users_and_nodes_stays_text_in_every_report(tmp_path):

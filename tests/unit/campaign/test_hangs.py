@@ -116,7 +116,7 @@ def test_a_pass_has_no_open_hang_and_a_replay_ends_in_the_same_state(outcomes, l
     for episode in simulate(campaign, system_that(*outcomes), 40, labs):
         replayed.record(episode)
     assert replayed.hangs.open == campaign.hangs.open
-    assert list(replayed.findings) == list(campaign.findings)
+    assert list(replayed.failures) == list(campaign.failures)
     assert summary_of(campaign).verdict != "pass" or not (QUIET in outcomes or FULL in outcomes)
 
 

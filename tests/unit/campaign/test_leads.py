@@ -43,7 +43,7 @@ def certified(folder, rate):
     system = system_with(lost=lambda plan: rate * any(fault.variant == "kill" for fault in plan.faults))
     (records / "logs/n1").mkdir(parents=True)
     (records / "run.json").write_text("{}")
-    while not any(each.phase == "certified" for each in campaign.findings.values()):
+    while not any(each.phase == "certified" for each in campaign.findings):
         episode = campaign.next_episode([], 1e6)
         episode = episode.model_copy(update={"outcome": system(episode), "took_s": 1.0})
         campaign.record(episode)

@@ -36,7 +36,7 @@ def chain_of(campaign, *episodes):
 
 
 def worked_out(campaign, system):
-    while wanted := next(campaign.findings["lost"].wanted(), None):
+    while wanted := next(campaign.findings[0].wanted(), None):
         episode = Episode(number=1, trial=wanted[0], seed=1)
         campaign.record(episode.model_copy(update={"outcome": system(episode)}))
     (finding,) = certificates(campaign)

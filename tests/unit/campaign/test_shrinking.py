@@ -51,16 +51,14 @@ def worked_out(system, plan=SEVEN, kind="lost", space=SPACE):
         Episode(number=1, trial=Trial("search", plan), seed=1, outcome=Outcome(failures={kind: ""}))
     )
     while trial := most_useful_trial(
-        [each for each in campaign.findings.values() if each.kind == kind], Budget(), Counter(), 10**6
+        [each for each in campaign.findings if each.kind == kind], Budget(), Counter(), 10**6
     ):
         assert all(each.records in kept for each in certificates(campaign) if each.kind == kind)
         episode = Episode(number=1, trial=trial, seed=1)
         episodes.append(episode.model_copy(update={"outcome": system(episode)}))
         campaign.record(episodes[-1])
         kept |= {records_name(each, episode.plan) for each in episodes[-1].outcome.failures}
-        kept &= {
-            records_name(one.kind, each) for one in campaign.findings.values() for each in one.candidates
-        }
+        kept &= {records_name(one.kind, each) for one in campaign.findings for each in one.candidates}
     return next(iter(certificates(campaign)), None), episodes
 
 

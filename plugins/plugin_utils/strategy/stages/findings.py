@@ -9,21 +9,22 @@ from collections.abc import Collection
 from ...records.judgement import Doubt
 from ..budget import Budget
 from ..chains import Chains, replays
+from ..failure_kind import FailureKind, Sighting
 from ..finding import Finding
-from ..finding_schedule import most_useful_trial, searching_share
+from ..finding_schedule import SEARCHING_SHARE, most_useful_trial, searching_share
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot
 
 
 class WorkOnFindings:
-    """Starts a finding for each new failure, and runs the trials that the findings want.
+    """Starts a finding for each new cause of a failure, and runs the trials that the findings want.
 
     One finding must not stop the search for others. So each of its runs adds to a debt of time, which the
     episodes that search pay off. While there is a debt, this stage leaves free labs to the later stages.
     The debt is dropped when no finding is waiting, so searching cannot save up time in advance.
 
-    It adds to `findings`, which other stages read. It ignores the kinds that another release has `certified`.
+    It adds to `failures`, which other stages read. It ignores the kinds that another release has `certified`.
     """
 
     def __init__(
@@ -31,19 +32,24 @@ class WorkOnFindings:
         space: Space,
         budget: Budget,
         chains: Chains,
-        findings: dict[str, Finding],
+        failures: dict[str, FailureKind],
         certified: Collection[str],
     ):
         self._space = space
         self._budget = budget
         self._chains = chains
-        self._findings = findings
+        self._failures = failures
         self._certified = certified
         self._search_debt_s = 0.0
 
+    @property
+    def findings(self) -> list[Finding]:
+        """The findings of all kinds that are worked on."""
+        return [finding for failure in self._failures.values() for finding in failure.findings]
+
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the most useful run of a finding, unless searching is owed time."""
-        trial = most_useful_trial(self._findings.values(), self._budget, slot.running, slot.left_s)
+        trial = most_useful_trial(self.findings, self._budget, slot.running, slot.left_s)
         if trial is None:
             return None
         # Between two runs at the default timers, an episode that searches would cost two deployments.
@@ -56,7 +62,7 @@ class WorkOnFindings:
         self._update_debt(episode)
         trial = episode.trial
         if trial.kind:
-            self._findings[trial.kind].record(trial, _has_failed(episode))
+            self._failures[trial.kind].record(trial, _has_failed(episode))
         for kind in episode.outcome.failures:
             if kind not in self._certified and kind != trial.kind:
                 self._note_failure(kind, episode)
@@ -65,27 +71,38 @@ class WorkOnFindings:
     def _owes_search(self, slot: Slot) -> bool:
         """Return whether a debt will be left when the running episodes have ended."""
         running = slot.running.elements()
-        expected_s = sum(_debt_s(trial, self._budget.cost_s(trial.plan)) for trial in running)
+        expected_s = sum(self._debt_s(trial, self._budget.cost_s(trial.plan)) for trial in running)
         return self._search_debt_s + expected_s > 0
 
     def _update_debt(self, episode: Episode) -> None:
-        if any(finding.wants_runs for finding in self._findings.values()):
-            self._search_debt_s += _debt_s(episode.trial, self._budget.took_s(episode))
+        if any(finding.wants_runs for finding in self.findings):
+            self._search_debt_s += self._debt_s(episode.trial, self._budget.took_s(episode))
         else:
             self._search_debt_s = 0.0
 
+    def _debt_s(self, trial: Trial, took_s: float) -> float:
+        """Return the time that searching is owed for an episode; it is negative for one that searched."""
+        if trial.searches:
+            return -took_s
+        share = (
+            searching_share(self._failures[trial.kind].finding_of(trial)) if trial.kind else SEARCHING_SHARE
+        )
+        return took_s * share / (1 - share)
+
     def _note_failure(self, kind: str, episode: Episode) -> None:
         chain = self._chains.ending_with(episode)
-        if kind not in self._findings:
-            self._findings[kind] = Finding(kind, episode.at_s, self._space, len(chain))
-        self._findings[kind].witness(episode.plan, replays(chain, self._space))
+        if kind not in self._failures:
+            self._failures[kind] = FailureKind(kind, self._space)
+        self._failures[kind].see(
+            Sighting(episode.plan, episode.at_s, len(chain), replays(chain, self._space))
+        )
 
     def _keep_descriptions(self, episode: Episode) -> None:
         """Keep the words for what went wrong, if the episode's plan may become that of a finding."""
-        for kind in episode.outcome.also | episode.outcome.failures:
-            finding = self._findings.get(kind)
-            if finding and episode.plan in finding.candidates:
-                finding.descriptions.setdefault(episode.plan, episode.outcome.describe(kind))
+        outcome = episode.outcome
+        for finding in self.findings:
+            if outcome.shows(finding.kind) and episode.plan in finding.candidates:
+                finding.descriptions.setdefault(episode.plan, outcome.describe(finding.kind))
 
 
 def _has_failed(episode: Episode) -> bool | None:
@@ -96,11 +113,3 @@ def _has_failed(episode: Episode) -> bool | None:
     if failed is None and episode.outcome.void == Doubt.UNREACHED and episode.trial.purpose != "timers":
         return False
     return failed
-
-
-def _debt_s(trial: Trial, took_s: float) -> float:
-    """Return the time that searching is owed for an episode; it is negative for one that searched."""
-    if trial.searches:
-        return -took_s
-    share = searching_share(trial.kind)
-    return took_s * share / (1 - share)

@@ -9,7 +9,6 @@ from collections.abc import Collection, Mapping
 
 from ..confirming import CONFIRMING_RUNS
 from ..fault_plan import FaultPlan
-from ..finding import Finding
 from ..trial import Episode, Trial
 from .stage import Slot
 
@@ -17,14 +16,15 @@ from .stage import Slot
 class InheritedFindings:
     """Takes over the findings of another release, whose episodes this release does not replay.
 
-    A certified finding needs no more work, so its failures are only counted. The plan of an unfinished
-    finding runs again until it fails, which starts a new finding. It gets `CONFIRMING_RUNS` at most.
+    A certified finding needs no more work, so the failures of its kind are only counted, whatever their
+    cause. The plan of an unfinished finding runs again until it fails, which starts a new finding and adds
+    to `seen_kinds`. It gets `CONFIRMING_RUNS` at most.
     """
 
-    def __init__(self, certified: Collection[str], findings: Mapping[str, Finding]):
+    def __init__(self, certified: Collection[str], seen_kinds: Collection[str]):
         self.seen_again = dict.fromkeys(certified, 0)
         """How often each certified kind of failure has occurred since."""
-        self._findings = findings
+        self._seen_kinds = seen_kinds
         self._unfinished: Mapping[str, FaultPlan] = {}
         self._runs = Counter[Trial]()
 
@@ -37,7 +37,8 @@ class InheritedFindings:
         """Return a run of an unfinished finding that has not shown up again."""
         for kind, plan in self._unfinished.items():
             trial = Trial("retry", plan)
-            if kind not in self._findings and self._runs[trial] + slot.running[trial] < CONFIRMING_RUNS:
+            is_open = kind not in self._seen_kinds and kind not in self.seen_again
+            if is_open and self._runs[trial] + slot.running[trial] < CONFIRMING_RUNS:
                 return slot.fill(trial)
         return None
 

@@ -5,11 +5,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Collection
 
 from ..coverage import FREE_EPISODES, MOST_ATTEMPTS
 from ..draw import draw_plan
-from ..finding import Finding
 from ..space import Space
 from ..totals import Totals
 from ..trial import Episode, Trial, derive_seed
@@ -22,14 +21,14 @@ class RandomSearch:
     Each plan follows from the number of its round. Shard `k` of `n` draws the rounds `k`, `k + n`, and so on,
     so no two shards draw the same one.
 
-    A pass needs every variant to be proved. So after `FREE_EPISODES`, and as long as nothing was found, the
-    variants that chance has left out are drawn on purpose, one in each plan.
+    A pass needs every variant to be proved. So after `FREE_EPISODES`, and as long as `seen_kinds` has no
+    failure, the variants that chance has left out are drawn on purpose, one in each plan.
     """
 
-    def __init__(self, space: Space, shard: tuple[int, int], totals: Totals, findings: Mapping[str, Finding]):
+    def __init__(self, space: Space, shard: tuple[int, int], totals: Totals, seen_kinds: Collection[str]):
         self._space = space
         self._totals = totals
-        self._findings = findings
+        self._seen_kinds = seen_kinds
         self._next_round = shard[0]
         self._shard_count = shard[1]
         self._attempts = Counter[str]()
@@ -56,7 +55,7 @@ class RandomSearch:
 
     def _missing_variant(self, slot: Slot) -> str:
         """Return the least attempted variant that a pass still needs; empty if there is none."""
-        if self._findings or self._totals.searched < FREE_EPISODES:
+        if self._seen_kinds or self._totals.searched < FREE_EPISODES:
             return ""
         running = {fault.variant for trial in slot.running for fault in trial.plan.faults}
         missing = [
