@@ -98,9 +98,10 @@ def _exact(given: Mapping[str, Any], number: int, variants: Sequence[Variant]) -
         return replace(alike[0], chance=OFTEN)
     alike = [each for each in alike or variants if each.fewest_members < 3 and not each.in_sweep]
     all_members = kind.names_nodes(params) or kind.divides_nodes(params)
+    title = f"{given['type']} ({described})" if params else given["type"]
     return Variant(
         f"{given['type'].replace('_', '-')}{number}",
-        f"{given['type']} ({described}){'' if all_members else ' on {nodes}'}",
+        f"{title}{'' if all_members else ' on {nodes}'}",
         [params],
         chance=OFTEN,
         shortest_s=max((each.shortest_s for each in alike), default=2.0),

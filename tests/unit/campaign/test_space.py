@@ -27,6 +27,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     Scenario,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.search import Search
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.choices import _asked
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
@@ -187,3 +189,8 @@ def test_a_system_without_reset_is_refused(project):
     (project / "roles/bare/system.yml").write_text("{title: t, units: [a.service], workloads: [set]}")
     with pytest.raises(InputError, match="reset: is required but missing"):
         beginning.require_reset("bare", ClusterView("t", {}, {}, {}, {}))
+
+
+def test_an_exact_fault_without_parameters_has_no_empty_brackets():
+    (choice,) = _asked(Search(faults=[{"type": "interface"}]), [])
+    assert choice.variant.words == "interface on {nodes}"
