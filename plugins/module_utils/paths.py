@@ -21,6 +21,8 @@ STATE = Path("/var/lib/foundation-testbed")
 RUNS = STATE / "runs"
 # In the folder of a run: the output of a forked agent, which has no connection to the journal.
 AGENT_LOG = "logs/agent.log"
+# In the folder of a run: the address from which the controller has staged it.
+CONTROLLER_FILE = "controller.json"
 UNDO = STATE / "undo"
 # The role variables that a scenario set for the deployed system.
 ROLE_VARIABLES = STATE / "role_variables.json"

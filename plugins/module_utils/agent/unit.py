@@ -9,7 +9,8 @@ import time
 from typing import Any
 
 from ..linux.files import write_json
-from ..paths import AGENT, run_dir, unit_name
+from ..management import controller_address, ssh_connection
+from ..paths import AGENT, CONTROLLER_FILE, run_dir, unit_name
 from .problems import TaskFailed
 from .staging import PROGRAM, STAGED
 
@@ -73,6 +74,7 @@ def start_unit(program: dict[str, Any], forked: bool = False) -> None:
     """Stage a host's part of a run and start its unit; raises TaskFailed."""
     folder, durable = run_dir(program["run"]), program.get("durable", True)
     folder.mkdir(parents=True, exist_ok=forked)
+    write_json(folder / CONTROLLER_FILE, controller_address(ssh_connection()))
     write_json(folder / (PROGRAM if "start_wall_ns" in program else STAGED), program, durable=durable)
     if durable:  # a power cut during the run must not lose data that was written before it
         subprocess.run(["sync", "-f", str(folder)], check=False)

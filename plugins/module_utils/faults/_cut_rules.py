@@ -65,10 +65,10 @@ def ruleset(
     parts = [
         "  counter dropped_in { }",
         "  counter dropped_out { }",
-        _set("peers", "ipv4_addr", peers, timeout_ms),
+        nft.timed_set("peers", "ipv4_addr", peers, timeout_ms),
     ]
     if links:
-        parts.append(_set("links", "ether_addr", links, timeout_ms))
+        parts.append(nft.timed_set("links", "ether_addr", links, timeout_ms))
     for hook, rules_here in drops(direction, links).items():
         rules = "".join(
             f"    {one}{what} counter name dropped_{way} drop\n" for way, what in rules_here for one in match
@@ -80,13 +80,6 @@ def ruleset(
 
 def _cut_chain(hook: str) -> str:
     return f"cut_{hook}"
-
-
-def _set(name: str, kind: str, members: Sequence[str], timeout_ms: int) -> str:
-    """Return a set whose members time out. That of a bridge is empty, and nft refuses an empty list."""
-    elements = ", ".join(f"{member} timeout {timeout_ms}ms" for member in sorted(members))
-    content = f"    elements = {{ {elements} }}\n" if members else ""
-    return f"  set {name} {{\n    type {kind}\n    flags timeout\n{content}  }}"
 
 
 def drops(direction: str, links: Optional[Sequence[str]]) -> dict[str, list[tuple[str, str]]]:

@@ -10,10 +10,12 @@ queue, the kernel itself starts and ends the fault at whole seconds.
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
 import subprocess
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from pathlib import Path
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
@@ -22,6 +24,7 @@ from ..packets import netem as _netem
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
+from ..packets.follower import Follower
 from ..packets.impairment import Impairment
 from ..packets.peers_back import PeersBack, firewall_drops
 from ..packets.probe import DISCARD, Probe
@@ -42,6 +45,7 @@ from ._cut_rules import matches
 from ._departures import device_to
 from ._measure import Measurement
 from ._peers import peer_address, with_peer_nodes
+from ._reach import MULTICAST_PASSED, find_reach, planned_addresses
 
 NETEM, NFQUEUE = "netem", "nfqueue"
 # Seconds before the start at which the queue program is started and the rules are loaded.
@@ -62,7 +66,8 @@ class Link(Fault):
     """Impaired links from this node to some peers.
 
     `program` holds `affected` (addresses by peer), `protocol`, `ports`, `seed`, `backend` if one is
-    requested, and the parameters of the impairment, with percentages as the user gave them.
+    requested, the keys of `_reach`, and the parameters of the impairment, with percentages as the user gave
+    them.
     """
 
     title: ClassVar[str] = "Delay, drop, duplicate, corrupt, reorder or slow down packets between nodes"
@@ -145,6 +150,17 @@ class Link(Fault):
         self.firewall_drops_probes = firewall_drops(*self.probed, self.peers[0])
         self.match = matches(self.program.get("protocol"), self.program.get("ports", []))
         self.end_s = context.end_wall_ns / 1e9
+        self._reach = find_reach(context.run, self.program["affected"], self.program)
+        self._rules = _queue_rules.Rules(
+            self.table, self._reach.addresses, self.match, devices=self._reach.devices,
+            multicast=self._reach.multicast, broadcasts=self._reach.broadcasts,
+            controller=self._reach.controller,
+        )  # fmt: skip
+        self._families = [_queue_rules.FAMILY]
+        self._follower = Follower(
+            self._reach.macs, self._reach.addresses, self._reach.floating, self._follow, self.end_s
+        )
+        self._refusals: list[str] = []
         self.queue: Optional[int] = None
         self.child: Optional[subprocess.Popen[bytes]] = None
         self.measurement: Optional[Measurement] = None
@@ -215,6 +231,7 @@ class Link(Fault):
             }
             if affected:
                 programs[name] = {**asked, "affected": affected, "seed": targets.draw.getrandbits(48)}
+                programs[name] |= planned_addresses(name, affected, cluster)
         if not programs:
             raise ValueError("peers: no link would be impaired; allowed: other peers, or more nodes")
         return programs
@@ -223,7 +240,7 @@ class Link(Fault):
     def capable(program: dict[str, Any]) -> list[str]:
         """Return why no backend, or not the requested one, works on this node; changes nothing."""
         backend, reasons = choose(program)
-        return several_devices(program["affected"]) if backend else reasons
+        return without_route(program["affected"]) if backend else reasons
 
     @functools.cached_property
     def backend(self) -> str:
@@ -274,7 +291,7 @@ class Link(Fault):
         began_s = time.monotonic()
         asked = Impairment.of(self.program)
         span_s = (self.context.end_wall_ns - self.context.start_wall_ns) / 1e9
-        self.measurement = Measurement(asked, self.program, span_s, self.context.observe_every_s)
+        self.measurement = Measurement(asked, self._measured_part(), span_s, self.context.observe_every_s)
         self.peers_back.ping_before()
         self.measurement.baseline()
         self.probe = Probe(*self.probed)
@@ -287,33 +304,72 @@ class Link(Fault):
         if self._ahead:
             window_s = (self.context.start_wall_ns // 10**9, self.context.end_wall_ns // 10**9)
         self.prepared_s = time.monotonic() - began_s
-        _queue_rules.load(self.table, self.peers, self.match, self._timeout_ms(), self.queue, window_s)
+        self._load(dataclasses.replace(self._rules, queue=self.queue, window_s=window_s))
+        self._start_following()
+
+    def _measured_part(self) -> dict[str, Any]:
+        """Return the program with the peers behind the first one's device, on which probes are captured."""
+        device_of = self._reach.device_of
+        affected = self.program["affected"].items()
+        measured = {peer: at for peer, at in affected if device_of.get(at) == device_of.get(self.peers[0])}
+        return {**self.program, "affected": measured}
+
+    def _load(self, rules: _queue_rules.Rules) -> None:
+        """Load the tables; raises if the kernel refuses that of IPv4."""
+        self._rules = rules
+        self._families = [_queue_rules.FAMILY]
+        self._refusals = []
+        _queue_rules.load(rules, self._timeout_ms())
+        if _has_ipv6(rules.devices):
+            try:
+                _queue_rules.load(rules, self._timeout_ms(), _queue_rules.FAMILY_6)
+            except (OSError, RuntimeError):
+                self._refusals.append("IPv6 (nftables refused its rules)")
+            else:
+                self._families.append(_queue_rules.FAMILY_6)
+
+    def _start_following(self) -> None:
+        if self._reach.macs:
+            self._follower.start()
+
+    def _follow(self, addresses: Collection[str]) -> None:
+        _queue_rules.follow(self.table, self._families, addresses, self._timeout_ms())
 
     def _applied_by_netem(self, began_s: float) -> bool:
-        """Install netem; returns False if the device has another root qdisc by now."""
-        device = self._device()
-        taken = _netem.occupied(device)
+        """Install netem; returns False if a device has another root qdisc by now."""
+        taken = self._occupied()
         if taken and self.program.get("backend") != NETEM:
             self.reason = taken
             return False
-        _queue_rules.load(self.table, self.peers, self.match, self._timeout_ms())
+        self._load(dataclasses.replace(self._rules, netem_class=_netem.class_of(self.handle)))
         self.prepared_s = time.monotonic() - began_s
+        installed = []
         try:
-            _netem.install(device, self.handle, self.program)
+            for device in self._devices():
+                _netem.install(device, self.handle, self.program)
+                installed.append(device)
         except RuntimeError as error:
+            if installed:
+                _netem.remove(self.handle)
             _nfqueue.release_all()
-            _nft.delete(_queue_rules.FAMILY, self.table)
-            if self.program.get("backend") == NETEM or not _netem.occupied(device):
+            _nft.delete_all(_families_of(self.table), self.table)
+            if self.program.get("backend") == NETEM or not self._occupied():
                 raise
             self.reason = str(error)  # another fault was quicker
             return False
         self.served_by = NETEM
+        self._start_following()
         if self.measurement is not None:
             self.measurement.departures.headers_too = True
         return True
 
-    def _device(self) -> str:
-        return self.measurement.device if self.measurement else ""
+    def _devices(self) -> list[str]:
+        """Return the devices through which the peers are reached, the measured one first."""
+        measured = self.measurement.device if self.measurement else ""
+        return [measured, *sorted(set(self._reach.device_of.values()) - {measured, ""})]
+
+    def _occupied(self) -> str:
+        return next(filter(None, map(_netem.occupied, self._devices())), "")
 
     def _timeout_ms(self) -> int:
         return max(1, int((self.end_s - time.time() + TIMEOUT_MARGIN_S) * 1000))
@@ -327,17 +383,22 @@ class Link(Fault):
         """Return whether the fault is in place, what was counted, and the measured impairments."""
         if self.measurement is None:
             return {"present": False, "effective": False, "backend": self.served_by}
-        elements = len(self.peers) if time.time() < self.end_s else 0
-        rules = _queue_rules.look(self.table, len(self.match), elements, self.queue)
+        rules = _queue_rules.look(self._rules, self._families, is_running=time.time() < self.end_s)
         if self.served_by == NETEM:
             ports = self.program.get("ports", [])
             filters = len(_netem.selectors(self.program.get("protocol"), ports)) * len(self.peers)
-            counted: dict[str, Any] = _netem.look(self._device(), self.handle, filters)
-            there = counted.pop("present")
+            trees = [_netem.look(device, self.handle, filters) for device in self._devices()]
+            there = all(tree["present"] for tree in trees)
+            counted: dict[str, Any] = {
+                key: sum(tree[key] for tree in trees) for key in trees[0] if key != "present"
+            }
         else:
             counted = _nfqueue.ask(self.table, "stats") or {}
             there = counted.get("queue", -1) == self.queue
         measured = self.measurement.result(alone=len(_nft.tables(_queue_rules.FAMILY)) == 1)
+        stays_open = [*self._refusals, *([MULTICAST_PASSED] if rules["multicast"] else [])]
+        if self._follower.failure:
+            stays_open.append(f"addresses that its peers have taken meanwhile ({self._follower.failure})")
         return {
             "present": rules["present"] and there,
             "effective": measured["effective"],
@@ -347,6 +408,7 @@ class Link(Fault):
             "packets": {"out": counted.get("dropped", 0)},
             "counted": {"matched": rules["packets"], **counted},
             "measured": measured,
+            **self._reach.evidence(stays_open),
             **({"note": PROBES_DROPPED} if self.firewall_drops_probes else self.peers_back.evidence()),
         }
 
@@ -354,23 +416,22 @@ class Link(Fault):
     def revert(undo: dict[str, Any]) -> None:
         """Remove the fault's rules, queue program and qdiscs."""
         table = undo["trace"]
-        ours = _nft.tables(_queue_rules.FAMILY)
-        queued = table in ours and _queue_rules.queues(table)
-        if table in ours:
-            _nft.nft("flush", "chain", _queue_rules.FAMILY, table, "impaired")
+        families = _families_of(table)
+        queued = _queue_rules.FAMILY in families and _queue_rules.queues(table)
+        for family in families:
+            _nft.nft("flush", "table", family, table)
         _nfqueue.ask(table, "end")
-        if table in ours:
+        if families:
             _nfqueue.release_all(but=table)
-            _nft.delete(_queue_rules.FAMILY, table)
+            _nft.delete_all(families, table)
         if not queued:  # otherwise a qdisc with this handle is another fault's
             _netem.remove(undo["handle"])
 
     @staticmethod
     def leftovers() -> list[dict[str, Any]]:
         """Return every table with the testbed's prefix, and every netem qdisc without a table."""
-        active = [
-            {"trace": table, "handle": _netem.handle_of(table)} for table in _nft.tables(_queue_rules.FAMILY)
-        ]
+        tables = dict.fromkeys(table for family in _queue_rules.FAMILIES for table in _nft.tables(family))
+        active = [{"trace": table, "handle": _netem.handle_of(table)} for table in tables]
         handles = {undo["handle"] for undo in active}
         return active + [
             {"trace": f"qdisc {handle} of {device}", "handle": handle}
@@ -380,6 +441,7 @@ class Link(Fault):
 
     async def recovered(self) -> bool:
         """Whether every peer answers again within five seconds."""
+        self._follower.stop()
         if self.measurement is not None:
             self.measurement.departures.close()
         if self.probe is not None:
@@ -390,15 +452,26 @@ class Link(Fault):
         return await self.peers_back.answer(RECOVERY_S)
 
 
-def several_devices(affected: Mapping[str, str]) -> list[str]:
-    """Return an error if the peers are behind several devices, as only one is impaired and measured."""
-    devices = {peer: device_to(address) or "no device" for peer, address in affected.items()}
-    if len(set(devices.values())) <= 1:
+def without_route(affected: Mapping[str, str]) -> list[str]:
+    """Return an error if some peers have a route and others have none."""
+    lost = [peer for peer, address in affected.items() if not device_to(address)]
+    if not lost or len(lost) == len(affected):
         return []
-    devices_by_peer = ", ".join(f"{peer} behind {device}" for peer, device in devices.items())
     return [
-        f"peers: given {devices_by_peer}; allowed: peers behind one device; use one fault for each device"
+        f"peers: given {', '.join(lost)}, without a route from this node; allowed: peers that it can reach"
     ]
+
+
+def _families_of(table: str) -> list[str]:
+    return [family for family in _queue_rules.FAMILIES if table in _nft.tables(family)]
+
+
+def _has_ipv6(devices: Collection[str]) -> bool:
+    try:
+        addresses = Path("/proc/net/if_inet6").read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        return False
+    return any(line.split()[-1] in devices for line in addresses.splitlines())
 
 
 def choose(program: Mapping[str, Any]) -> tuple[str, list[str]]:

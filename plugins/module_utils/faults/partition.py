@@ -24,9 +24,10 @@ from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..topology import part
 from ..values import Parameter, choice, many, names, not_allowed, whole
-from . import _cut_rules
+from . import _cut_frames, _cut_rules
 from ._grudges import SHAPES, SIDED, grudges_of, parse_groups, sides_with_nodes
 from ._peers import peer_address, with_peer_nodes
+from ._reach import find_reach, planned_addresses
 
 # Seconds before the start at which the rules are loaded.
 LEAD_S = 2.0
@@ -34,13 +35,14 @@ LEAD_S = 2.0
 TIMEOUT_MARGIN_S = 0.5
 # Seconds after the end within which every peer must answer again.
 RECOVERY_S = 5.0
+_FAMILIES = (_cut_rules.FAMILY, _cut_frames.FAMILY)
 
 
 class Partition(Fault):
     """This node's part of a partition.
 
-    `program` holds `blocked` and `open` (addresses by peer), `direction` (in, out, both), `protocol` and
-    `ports`.
+    `program` holds `blocked` and `open` (addresses by peer), `direction` (in, out, both), `protocol`,
+    `ports`, and the keys of `_reach`.
     """
 
     title: ClassVar[str] = "Cut nodes off from each other"
@@ -131,6 +133,11 @@ class Partition(Fault):
         protocol, ports = self.program.get("protocol"), self.program.get("ports", [])
         self.match = _cut_rules.matches(protocol, ports)
         self.links = _cut_rules.links_to(part.read(), self.blocked)
+        self._reach = find_reach(context.run, self.program["blocked"], self.program)
+        is_one_sided = "multicast" in self.program
+        self._frames = _cut_frames.CutFrames(
+            self.table, self._reach, self.direction, self.match, is_one_sided
+        )
         probed = (protocol or "udp", (ports or [DISCARD])[0])
         self.probe = Probe(*probed)
         self.probes = {"sent": 0, "blocked": 0, "passed": 0, "open_sent": 0, "open_passed": 0}
@@ -194,17 +201,19 @@ class Partition(Fault):
         if "ports" in match:
             match.setdefault("protocol", "tcp")
         senders = next(iter(params["groups"].values())) if params.get("shape") == "one_way" else None
-        return {
-            name: {
-                "blocked": {
-                    peer: peer_address(peer, addresses, cluster.management, addresses[name]) for peer in peers
-                },
+        programs = {}
+        for name, peers in grudges.items():
+            blocked = {
+                peer: peer_address(peer, addresses, cluster.management, addresses[name]) for peer in peers
+            }
+            programs[name] = {
+                "blocked": blocked,
                 "open": {peer: addresses[peer] for peer in grudges if peer != name and peer not in peers},
                 "direction": "both" if senders is None else "out" if name in senders else "in",
                 **match,
+                **planned_addresses(name, blocked, cluster),
             }
-            for name, peers in grudges.items()
-        }
+        return programs
 
     @staticmethod
     def capable(program: dict[str, Any]) -> list[str]:
@@ -257,7 +266,9 @@ class Partition(Fault):
         left_s = context.end_wall_ns / 1e9 - time.time() + (TIMEOUT_MARGIN_S if window else 0.0)
         timeout_ms = max(int(left_s * 1000), 1)
         self.peers_back.ping_before()
-        _cut_rules.load(self.table, self.blocked, window, timeout_ms, self.direction, self.match, self.links)
+        addresses = self._reach.addresses
+        _cut_rules.load(self.table, addresses, window, timeout_ms, self.direction, self.match, self.links)
+        self._frames.load(window, timeout_ms)
 
     def observe(self) -> None:
         """Probe every blocked and every open peer once."""
@@ -276,21 +287,26 @@ class Partition(Fault):
         """Return whether the rules are in place, the packets dropped per direction, and the probe results."""
         wanted = _cut_rules.chains_of_rules(self.direction, self.match, self.links)
         evidence = _cut_rules.evidence_of(_nft.listing(_cut_rules.FAMILY, self.table), wanted)
+        frames = self._frames.evidence()
+        evidence["present"] = evidence["present"] and frames["present"]
+        for way, count in frames["packets"].items():
+            evidence["packets"][way] += count
         dropped = sum(evidence["packets"].values()) + self.probes["blocked"]
-        evidence |= self.peers_back.evidence()
+        evidence |= self.peers_back.evidence() | self._reach.evidence(frames["stays_open"])
         return {**evidence, "effective": dropped > 0 or not self.blocked, "probes": dict(self.probes)}
 
     @staticmethod
     def revert(undo: dict[str, Any]) -> None:
-        """Remove the fault's table if it exists; raises RuntimeError if the kernel refuses."""
-        if undo["trace"] in _nft.tables(_cut_rules.FAMILY):
+        """Remove the fault's tables if they exist; raises RuntimeError if the kernel refuses."""
+        if families := [family for family in _FAMILIES if undo["trace"] in _nft.tables(family)]:
             _nfqueue.release_all()  # otherwise packets held by link faults would be dropped with the table
-            _nft.delete(_cut_rules.FAMILY, undo["trace"])
+            _nft.delete_all(families, undo["trace"])
 
     @staticmethod
     def leftovers() -> list[dict[str, Any]]:
         """Return every table with the testbed's prefix."""
-        return [{"trace": table} for table in _nft.tables(_cut_rules.FAMILY)]
+        tables = dict.fromkeys(table for family in _FAMILIES for table in _nft.tables(family))
+        return [{"trace": table} for table in tables]
 
     async def recovered(self) -> bool:
         """Whether every peer that was blocked answers again within five seconds."""

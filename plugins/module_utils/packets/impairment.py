@@ -13,6 +13,7 @@ from typing import Any, NamedTuple, Optional
 TAIL = 4.0
 # The Ethernet header counts towards the rate, as in netem.
 LINK_HEADER_BYTES = 14
+IPV6_HEADER_BYTES = 40
 # Packets that a link can queue. With a rate it is the length of a device's queue, to keep the delay short.
 LIMIT, LIMIT_WITH_RATE = 10_000, 1_000
 
@@ -135,9 +136,23 @@ class Line:
         return self.busy_until_s + self.delay_s()
 
 
+def is_ipv6(packet: bytes) -> bool:
+    """Whether an IP packet is one of IPv6."""
+    return bool(packet) and packet[0] >> 4 == 6
+
+
+def length_of(packet: bytes) -> int:
+    """Return the length of an IP packet, of which only the start need be given; 0 if that is too short."""
+    if len(packet) < 6:
+        return 0
+    if is_ipv6(packet):
+        return IPV6_HEADER_BYTES + int.from_bytes(packet[4:6], "big")
+    return int.from_bytes(packet[2:4], "big")
+
+
 def flipped(packet: bytes, where: float) -> bytes:
-    """Return an IPv4 packet with one payload bit flipped, at the relative position `where` (0 to 1)."""
-    header = (packet[0] & 0x0F) * 4
+    """Return an IP packet with one payload bit flipped, at the relative position `where` (0 to 1)."""
+    header = IPV6_HEADER_BYTES if is_ipv6(packet) else (packet[0] & 0x0F) * 4
     bits = (len(packet) - header) * 8
     if bits <= 0:
         return packet

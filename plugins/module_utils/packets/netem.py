@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Impair links with tc netem: one tree of qdiscs at the root of the device, if the root is free."""
+"""Impair links with tc netem: one tree of qdiscs at the root of each device, if the root is free."""
 
 from __future__ import annotations
 
@@ -23,6 +23,11 @@ _NETEM_CLASS, _OTHERS_CLASS = 2, 1
 def handle_of(table: str) -> str:
     """Return the handle of a fault's root qdisc."""
     return f"{_FIRST_HANDLE + zlib.crc32(table.encode()) % _HANDLES:x}:"
+
+
+def class_of(handle: str) -> str:
+    """Return the class of a tree's netem. A packet with that priority goes there without a filter."""
+    return f"{handle}{_NETEM_CLASS}"
 
 
 def is_ours(handle: str) -> bool:
@@ -68,9 +73,10 @@ def selectors(protocol: Optional[str], ports: Sequence[int]) -> list[list[str]]:
 
 
 def commands(device: str, handle: str, program: dict[str, Any]) -> list[list[str]]:
-    """Return the tc commands of a fault; only the last ones, the filters, make it take effect.
+    """Return the tc commands of a fault.
 
-    Packets that match no filter go through the first class, a plain queue.
+    Packets that match no filter, and have not got `class_of` from nftables, go through the first class, a
+    plain queue.
     """
     on = ["dev", device]
     netem = ["parent", f"{handle}{_NETEM_CLASS}", "netem", *netem_arguments(Impairment.of(program))]

@@ -23,7 +23,7 @@ _AF_INET = socket.AF_INET
 # Verdicts.
 DROP, ACCEPT = 0, 1
 # Attributes of a queued packet.
-PACKET_HEADER, PAYLOAD = 1, 10
+PACKET_HEADER, OUT_DEVICE, PAYLOAD = 1, 6, 10
 _BYPASS = 1
 
 
@@ -132,8 +132,8 @@ def rules(family: int, table: str, expressions: Mapping[str, Iterable[bytes]]) -
     return batch + message(_BATCH_END, _REQUEST, b"", resource=_NFTABLES >> 8)
 
 
-def queue_rule(table: str, chain: str, queue: int) -> bytes:
-    """Return the batch that adds `-j NFQUEUE --queue-num QUEUE --queue-bypass` to a chain of an ip table.
+def queue_rule(table: str, chain: str, queue: int, family: int = _AF_INET) -> bytes:
+    """Return the batch that adds `-j NFQUEUE --queue-num QUEUE --queue-bypass` to a chain.
 
     For kernels whose nftables has no `queue` statement but accepts the xtables target.
     """
@@ -142,13 +142,13 @@ def queue_rule(table: str, chain: str, queue: int) -> bytes:
         attribute(2, struct.pack("!I", 3)),
         attribute(3, struct.pack("=HHHH", queue, 1, _BYPASS, 0)),
     ]
-    return rules(_AF_INET, table, {chain: [expression("target", target)]})
+    return rules(family, table, {chain: [expression("target", target)]})
 
 
-def add_queue_rule(table: str, chain: str, queue: int) -> None:
+def add_queue_rule(table: str, chain: str, queue: int, family: int = _AF_INET) -> None:
     """Add a rule that sends a chain's packets to a queue; raises OSError."""
     with open_socket() as connection:
-        ask(connection, queue_rule(table, chain, queue))
+        ask(connection, queue_rule(table, chain, queue, family))
 
 
 def knows_queue_target() -> bool:

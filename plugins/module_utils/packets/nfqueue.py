@@ -28,7 +28,7 @@ from pathlib import Path
 from typing import Any, Optional, Protocol
 
 from . import netlink as _netlink
-from .impairment import Impairment, Line, flipped
+from .impairment import Impairment, Line, flipped, is_ipv6, length_of
 
 _CONTROL = b"\0foundation-testbed-link-"
 # The queue numbers of link faults; each chain's priority depends on its queue number.
@@ -40,7 +40,7 @@ _HEADER_BYTES, _ALL_BYTES = 20, 0xFFFF
 # Packets to take before checking again which ones are due.
 _AT_ONCE = 64
 _BUFFER = 16 * 2**20
-_SO_MARK, _SO_RCVBUFFORCE, _SO_SNDBUFFORCE = 36, 33, 32
+_SO_MARK, _SO_RCVBUFFORCE, _SO_SNDBUFFORCE, _IP_PKTINFO = 36, 33, 32, 8
 _READY_S, _ANSWER_S = 5.0, 0.5
 # Seconds after the planned end at which the process exits in any case.
 _LEASE_MARGIN_S = 5.0
@@ -75,6 +75,38 @@ def taken_queues() -> set[int]:
     return {int(row.split()[0]) for row in rows if row.split()}
 
 
+class Copies:
+    """Sends duplicates with a mark, through the device of the original; this node gets none of them."""
+
+    def __init__(self, mark: int):
+        self._ipv4 = self._open(socket.AF_INET, mark)
+        self._ipv4.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
+        self._ipv4.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_LOOP, 0)
+        self._ipv6: Optional[socket.socket] = None
+        with contextlib.suppress(OSError):  # the kernel has no IPv6
+            self._ipv6 = self._open(socket.AF_INET6, mark)
+            self._ipv6.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_LOOP, 0)
+
+    @staticmethod
+    def _open(family: int, mark: int) -> socket.socket:
+        opened = socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_RAW)
+        opened.setblocking(False)
+        opened.setsockopt(socket.SOL_SOCKET, _SO_MARK, mark)
+        return opened
+
+    def send(self, packet: bytes, device: int) -> None:
+        """Send a packet through the device with this index; it is lost if that fails."""
+        with contextlib.suppress(OSError):
+            if not is_ipv6(packet):
+                through = (socket.IPPROTO_IP, _IP_PKTINFO, struct.pack("=I8x", device))
+                self._ipv4.sendmsg([packet], [through], 0, (socket.inet_ntoa(packet[16:20]), 0))
+            elif self._ipv6 is not None:
+                through = (socket.IPPROTO_IPV6, socket.IPV6_PKTINFO, struct.pack("=16xI", device))
+                self._ipv6.sendmsg(
+                    [packet], [through], 0, (socket.inet_ntop(socket.AF_INET6, packet[24:40]), 0)
+                )
+
+
 class Holder:
     """Impairs the packets of one queue."""
 
@@ -84,13 +116,9 @@ class Holder:
         self.netlink = _netlink.open_socket()
         self.queue = self._bind(queues)
         self.netlink.setblocking(False)
-        self.copies: Optional[socket.socket] = None
-        if self.asked.duplicate:
-            self.copies = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)
-            self.copies.setblocking(False)
-            self.copies.setsockopt(socket.SOL_SOCKET, _SO_MARK, COPY_MARK | self.queue)
-        # Due time, sequence number, packet id (0 for a duplicate), and changed content or None.
-        self.held: list[tuple[float, int, int, Optional[bytes]]] = []
+        self.copies = Copies(COPY_MARK | self.queue) if self.asked.duplicate else None
+        # Due time, sequence number, packet id (0 for a duplicate), changed content or None, and device.
+        self.held: list[tuple[float, int, int, Optional[bytes], int]] = []
         self.count = 0
         self.figures: dict[str, float] = dict.fromkeys(
             ("seen", "bytes", "dropped", "corrupted", "duplicated", "reordered", "released", "overflowed"), 0
@@ -134,7 +162,7 @@ class Holder:
         attributes = _netlink.attributes(message[20:])
         (packet_id,) = struct.unpack_from("!I", attributes[_netlink.PACKET_HEADER])
         packet = attributes.get(_netlink.PAYLOAD, b"")
-        length = struct.unpack_from("!H", packet, 2)[0] if len(packet) >= 4 else 0
+        length = length_of(packet)
         figures, now_s = self.figures, time.monotonic()
         figures["seen"] += 1
         figures["bytes"] += length
@@ -151,19 +179,20 @@ class Holder:
         self._hold(fate.due_s, packet_id, content)
         if fate.copy_due_s is not None:
             figures["duplicated"] += 1
-            self._hold(fate.copy_due_s, 0, packet)
+            device = int.from_bytes(attributes.get(_netlink.OUT_DEVICE, b""), "big")
+            self._hold(fate.copy_due_s, 0, packet, device)
         return b""
 
-    def _hold(self, due_s: float, packet_id: int, content: Optional[bytes]) -> None:
+    def _hold(self, due_s: float, packet_id: int, content: Optional[bytes], device: int = 0) -> None:
         self.count += 1
-        heapq.heappush(self.held, (due_s, self.count, packet_id, content))
+        heapq.heappush(self.held, (due_s, self.count, packet_id, content, device))
 
     def release(self, everything: bool = False) -> None:
         """Release the packets that are due, or all."""
         now_s = time.monotonic()
         answers = []
         while self.held and (everything or self.held[0][0] <= now_s):
-            due_s, _, packet_id, content = heapq.heappop(self.held)
+            due_s, _, packet_id, content, device = heapq.heappop(self.held)
             if not everything:
                 late_s = now_s - due_s
                 self.late_s += late_s
@@ -172,9 +201,7 @@ class Holder:
             if packet_id:
                 answers.append(_netlink.verdict(self.queue, packet_id, _netlink.ACCEPT, content or b""))
             elif self.copies is not None and content:
-                target = socket.inet_ntoa(content[16:20])
-                with contextlib.suppress(OSError):
-                    self.copies.sendto(content, (target, 0))
+                self.copies.send(content, device)
         self._say(answers)
 
     def _say(self, answers: list[bytes]) -> None:

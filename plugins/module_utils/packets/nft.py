@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import shutil
 import subprocess
+from collections.abc import Sequence
 from typing import Any
 
 from . import netlink
@@ -14,8 +15,10 @@ from .table_name import TABLE_PREFIX
 
 SAMPLE = f"{TABLE_PREFIX}sample"
 """The table name in scripts that are only checked, never loaded."""
-FAMILIES = {"inet": 1, "ip": 2}
+FAMILIES = {"inet": 1, "ip": 2, "netdev": 5, "ip6": 10}
 """The kernel's numbers for the families of faults' tables."""
+LINK_CONTROL = {"ip": "ip protocol igmp", "ip6": "icmpv6 type { 130-137, 143 }"}
+"""The packets by which a host finds its neighbours and joins multicast groups."""
 _ACCEPTED: set[str] = set()
 
 
@@ -44,6 +47,18 @@ def load(script: str) -> None:
 def delete(family: str, table: str) -> None:
     """Remove a table; raises RuntimeError if that fails."""
     _checked("delete", "table", family, table)
+
+
+def delete_all(families: Sequence[str], table: str) -> None:
+    """Remove the tables of one name at the same instant; raises RuntimeError if that fails."""
+    load("".join(f"delete table {family} {table}\n" for family in families))
+
+
+def timed_set(name: str, kind: str, members: Sequence[str], timeout_ms: int) -> str:
+    """Return the script of a set whose members time out; it may be empty."""
+    elements = ", ".join(f"{member} timeout {timeout_ms}ms" for member in sorted(members))
+    content = f"    elements = {{ {elements} }}\n" if members else ""
+    return f"  set {name} {{\n    type {kind}\n    flags timeout\n{content}  }}"
 
 
 def listing(family: str, table: str) -> list[dict[str, Any]]:

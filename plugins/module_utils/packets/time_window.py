@@ -11,29 +11,30 @@ import struct
 from collections.abc import Mapping
 from typing import Optional
 
-from . import netlink
+from . import netlink, nft
 from .netlink import attribute, expression, nested
 
 Window = tuple[int, int]
 """Start and end, in nanoseconds since the epoch."""
 
 # From linux/netfilter.h and linux/netfilter/nf_tables.h.
-_INET, _META_TIME_NS, _HOST_TO_NETWORK, _JUMP = 1, 30, 1, -3
+_META_TIME_NS, _HOST_TO_NETWORK, _JUMP = 30, 1, -3
 _VERDICT_REGISTER, _REGISTER = 0, 1
 _LESS, _AT_LEAST = 2, 5
 _TIME_BYTES = 8
 
 
-def add_jumps(table: str, jumps: Mapping[str, str], window: Optional[Window]) -> None:
+def add_jumps(table: str, jumps: Mapping[str, str], window: Optional[Window], family: str = "inet") -> None:
     """Add the rules of `jump_rules` in one transaction; raises OSError if the kernel refuses them."""
     with netlink.open_socket() as connection:
-        netlink.ask(connection, jump_rules(table, jumps, window))
+        netlink.ask(connection, jump_rules(table, jumps, window, family))
 
 
-def jump_rules(table: str, jumps: Mapping[str, str], window: Optional[Window]) -> bytes:
-    """Return the batch that makes chains of an inet table jump to others, within the window or always."""
+def jump_rules(table: str, jumps: Mapping[str, str], window: Optional[Window], family: str = "inet") -> bytes:
+    """Return the batch that makes chains of a table jump to others, within the window or always."""
     within = _within(*window) if window else []
-    return netlink.rules(_INET, table, {chain: [*within, _jump(target)] for chain, target in jumps.items()})
+    rules = {chain: [*within, _jump(target)] for chain, target in jumps.items()}
+    return netlink.rules(nft.FAMILIES[family], table, rules)
 
 
 def _within(start_ns: int, end_ns: int) -> list[bytes]:

@@ -13,7 +13,8 @@ from pydantic import BaseModel
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.load.recovery import overtime_s
-from ..records.plan import Plan, PlannedCheck, PlannedLoad, Program
+from ..records.plan import Plan, PlannedCheck, PlannedFault, PlannedLoad, Program
+from .cut_scope import CutScope
 
 
 def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, systems: Sequence[str]) -> Program:
@@ -27,7 +28,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
         "node": host,
         "systems": sorted(systems, key=lambda name: name != plan.scenario.system),  # the first is sampled
         "faults": [
-            {**as_written(fault, "nodes", "power", "targets", "params"), "node": fault.nodes[host]}
+            {**as_written(fault, "nodes", "power", "targets", "params"), "node": _own_part(plan, fault, host)}
             for fault in plan.faults
             if host in fault.nodes
         ],
@@ -46,6 +47,13 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
     if host in (*plan.checks.nodes, *plan.asking_hosts) or (plan.runs_commands and program["load"]):
         program["checks"] = checks_part(plan, host, run, plan.checks.named)
     return program
+
+
+def _own_part(plan: Plan, fault: PlannedFault, host: str) -> Program:
+    units = {node.name: plan.logs.units_on(node.name) for node in plan.nodes}
+    scope = CutScope(units, [observer.name for observer in plan.observers])
+    acts_alone = "peers" in fault.params or any((fault.when, fault.where, fault.until))
+    return scope.complete(fault.nodes[host], host, acts_alone)
 
 
 def checks_part(plan: Plan, host: str, run: str, checks: Sequence[PlannedCheck]) -> Program:

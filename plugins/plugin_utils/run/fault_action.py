@@ -21,6 +21,7 @@ from ..cluster.view import loose_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import InputError, joined, parse_model, reasons_of
+from ..plan.cut_scope import CutScope
 from ..plan.faults import at_most
 from ..scenario.conditions import Condition
 from .node_task import ask_agent
@@ -99,7 +100,11 @@ def own_program(
             at_most(cluster.max_down if common.max_down is None else common.max_down, programs, "hosts")
     except ValueError as error:
         raise InputError([f"{source}: {joined('', problem)}" for problem in reasons_of(error)]) from None
-    return condition, programs.get(host)
+    if host not in programs:
+        return condition, None
+    scope = CutScope({node: cluster.units_on(node) for node in cluster.nodes}, cluster.observers)
+    acts_alone = "peers" in condition.params or not set(programs[host].get("blocked", ())) <= set(chosen)
+    return condition, scope.complete(programs[host], host, acts_alone)
 
 
 def _testbed_id(kind: str, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:

@@ -203,14 +203,16 @@ def test_handles_lie_in_our_range_and_foreign_ones_do_not():
 
 
 def test_the_rules_name_peers_window_and_queue():
-    rules = _queue_rules.ruleset("t", ["10.0.0.3", "10.0.0.2"], ["udp dport { 53 } "], 5000, 0x8001, (10, 20))
+    rules = _queue_rules.Rules("t", ["10.0.0.3", "10.0.0.2"], ["udp dport { 53 } "], 0x8001, (10, 20)).script(
+        5000
+    )
     assert "elements = { 10.0.0.2 timeout 5000ms, 10.0.0.3 timeout 5000ms }" in rules
     assert (
         "meta time >= 10 meta time < 20 udp dport { 53 } ip daddr @peers counter name seen jump hold" in rules
     )
     assert "hook postrouting priority 301;" in rules
     assert "meta mark 0x7e578001-0x7e57ffff return" in rules
-    assert "hold" not in _queue_rules.ruleset("t", ["10.0.0.2"], [""], 5000)
+    assert "hold" not in _queue_rules.Rules("t", ["10.0.0.2"]).script(5000)
 
 
 @given(st.dictionaries(st.integers(1, 60), st.binary(max_size=40), max_size=8))
@@ -289,12 +291,11 @@ def test_trains_are_short_and_probes_a_small_share_of_a_rate(rate_bps):
     ("devices", "problem"),
     [
         (["eth0", "eth0"], []),
-        (["eth0", "eth1"], ["peers: given n2 behind eth0, n3 behind eth1; allowed: peers behind one device"]),
-        (["eth0", None], ["peers: given n2 behind eth0, n3 behind no device; allowed"]),
+        (["eth0", "eth1"], []),
+        (["eth0", None], ["peers: given n3, without a route from this node; allowed"]),
     ],
 )
-def test_peers_behind_several_devices_are_refused_by_name(monkeypatch, devices, problem):
-    """A fault works and is measured on one device only, so peers behind other devices would be unaffected."""
+def test_peers_may_be_behind_several_devices_but_need_a_route(monkeypatch, devices, problem):
     program = planned(loss=1)["n1"]
     of = dict(zip(program["affected"].values(), devices, strict=True))
     monkeypatch.setattr(link, "choose", lambda program: ("netem", []))
@@ -348,7 +349,7 @@ def test_packets_of_others_are_let_go_also_where_netem_fails(monkeypatch):
     monkeypatch.setattr(_netem, "occupied", lambda device: "a qdisc" if done else "")
     monkeypatch.setattr(_netem, "install", Mock(side_effect=RuntimeError("exists")))
     monkeypatch.setattr(_queue_rules, "load", lambda *_: done.append("load"))
-    monkeypatch.setattr(_nft, "delete", lambda family, table: done.append("delete"))
+    monkeypatch.setattr(_nft, "delete_all", lambda families, table: done.append("delete"))
     monkeypatch.setattr(_nfqueue, "release_all", lambda **_: done.append("release"))
     assert fault._applied_by_netem(0.0) is False
     assert done == ["load", "release", "delete"]

@@ -190,7 +190,7 @@ def test_packets_that_link_faults_hold_are_let_go_before_the_table_goes(monkeypa
     done = []
     monkeypatch.setattr(partition._nft, "tables", lambda family: ["foundation_testbed_r_f"])
     monkeypatch.setattr(partition._nfqueue, "release_all", lambda: done.append("release"))
-    monkeypatch.setattr(partition._nft, "delete", lambda family, table: done.append("delete"))
+    monkeypatch.setattr(partition._nft, "delete_all", lambda families, table: done.append("delete"))
     Partition.revert({"trace": "foundation_testbed_r_other"})
     assert done == []
     Partition.revert({"trace": "foundation_testbed_r_f"})

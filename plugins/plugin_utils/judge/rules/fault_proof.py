@@ -12,6 +12,7 @@ from ...records.judgement import (
     Judgement,
     note,
 )
+from ...records.ledger_entry import joined
 from ...records.results import JudgedFault
 from ..evidence import RunEvidence
 
@@ -28,6 +29,8 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         for name, node in fault.evidence.nodes.items():
             if remark := node.figures.get("note"):
                 yield note(f"Fault {fault.id} on {name}: {printable(remark)}.")
+            if stays_open := node.figures.get("stays_open"):
+                yield note(f"Fault {fault.id} on {name} left open: {printable(joined(stays_open))}.")
             if node.proved and (missed := node.figures.get("missed")):
                 yield note(
                     f"Fault {fault.id} on {name}: {printable(missed)}. Another fault can explain that."
