@@ -108,7 +108,7 @@ class Run:
     arrivals: list[Arrival]
 
     def between(self, sender, receiver, from_s=START_S + 0.2, to_s=END_S - 0.2):
-        """Return what arrived in a span. A datagram that waits for its neighbour may arrive after the heal."""
+        """Return what arrived in a span; what waits for its neighbour may arrive after the heal."""
         own = (one for one in self.arrivals if (one.sender, one.receiver) == (sender, receiver))
         return [one for one in own if from_s <= one.sent_s + one.delay_s <= to_s]
 
