@@ -10,10 +10,11 @@ in `linux/`, as they must work at boot, before the node has an agent.
 from __future__ import annotations
 
 import contextlib
-import inspect
 import json
+import pkgutil
 from collections.abc import Sequence
 from pathlib import Path
+from typing import cast
 
 from ..linux import kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in
 from ..linux.kernel_settings import MACHINE_KEYS, STAND_INS
@@ -44,7 +45,9 @@ def stand_in_files(network_keys: dict[str, str]) -> dict[str, tuple[str, int]]:
     """Return the text and mode of a container's stand-ins, by path below its root."""
     texts = {MACHINE_KEYS: json.dumps(network_keys, sort_keys=True), **_units()}
     for module in (kernel_settings, own_limits, own_proc, stand_ins, sysctl_stand_in):
-        texts[f"{STAND_INS}/linux/{module.__name__.rpartition('.')[2]}.py"] = inspect.getsource(module)
+        package, _dot, name = module.__name__.rpartition(".")
+        # The cache behind `inspect.getsource` fails when threads read from Ansible's zip file at once.
+        texts[f"{STAND_INS}/linux/{name}.py"] = cast(bytes, pkgutil.get_data(package, f"{name}.py")).decode()
     programs = {
         PROGRAM[1:]: _launcher("stand_ins"),
         f"{STAND_INS}/sysctl": _launcher("sysctl_stand_in"),
