@@ -12,6 +12,8 @@ import stat
 from itertools import groupby
 from pathlib import Path
 
+from ..inputs.environment import USERS_ENVIRONMENT, WITHOUT_USERS_FILES, is_setting, users_environment
+
 PLUGIN = "foundation.testbed.cluster"
 ANSIBLES_PLUGINS = "host_list, script, auto, yaml, ini, toml"
 ENABLED = "ANSIBLE_INVENTORY_ENABLED"
@@ -36,15 +38,8 @@ SETTINGS = (
 USERS_KEYS = ("forks", "pipelining")
 # Set in the environment by commands that need the hosts, but not their systems.
 HOSTS_ONLY = "TESTBED_HOSTS_ONLY"
-# Set in the environment by commands for a twin: the user's own values of what they replace, as JSON.
-USERS_ENVIRONMENT = "TESTBED_USERS_ENVIRONMENT"
 # Where Ansible finds the testbed, and how its output looks.
 KEPT_FOR_A_TWIN = ("ANSIBLE_COLLECTIONS_PATH", "ANSIBLE_NOCOLOR", "ANSIBLE_FORCE_COLOR")
-# Without a folder of playbooks, Ansible reads the `host_vars` of the current one: the original addresses.
-WITHOUT_USERS_FILES = {
-    "ANSIBLE_CONFIG": str(Path(__file__).with_name("no_settings.cfg")),
-    "ANSIBLE_PLAYBOOK_DIR": str(Path(__file__).parent),
-}
 
 
 def default_environment() -> dict[str, str]:
@@ -59,26 +54,13 @@ def twin_environment() -> dict[str, str]:
     The user's are made for their site: they may name a jump host, a vault's script, or a log file.
     """
     users = users_environment()
-    kept = {name: value for name, value in users.items() if name in KEPT_FOR_A_TWIN or not _is_setting(name)}
+    kept = {name: value for name, value in users.items() if name in KEPT_FOR_A_TWIN or not is_setting(name)}
     return {
         **kept,
         **{variable: value for _section, _key, variable, value in SETTINGS},
         **WITHOUT_USERS_FILES,
-        USERS_ENVIRONMENT: json.dumps({name: value for name, value in users.items() if _is_setting(name)}),
+        USERS_ENVIRONMENT: json.dumps({name: value for name, value in users.items() if is_setting(name)}),
     }
-
-
-def users_environment() -> dict[str, str]:
-    """Return the environment in which the user has started the command for a twin."""
-    if USERS_ENVIRONMENT not in os.environ:
-        return dict(os.environ)
-    others = {name: value for name, value in os.environ.items() if not _is_setting(name)}
-    settings: dict[str, str] = json.loads(others.pop(USERS_ENVIRONMENT))
-    return others | settings
-
-
-def _is_setting(variable: str) -> bool:
-    return variable.startswith(("ANSIBLE_", "_ANSIBLE_"))
 
 
 def ansible_cfg() -> str:

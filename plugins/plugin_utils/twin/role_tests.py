@@ -11,7 +11,7 @@ from typing import Any
 
 from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TWIN_LABS
-from ..project.settings import WITHOUT_USERS_FILES
+from ..inputs.environment import WITHOUT_USERS_FILES
 from . import entering, logins
 from .seal import open_seal
 from .serving import serving

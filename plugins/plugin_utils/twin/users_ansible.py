@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.values import quoted
+from ..inputs.environment import users_environment
 from ..inputs.validation import InputError
-from ..project.settings import users_environment
 
 PROGRAM = "ansible-playbook"
 PROJECT_ENVIRONMENTS = (".venv/bin", "venv/bin")

@@ -18,12 +18,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.reposit
     repository_checksum,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.twin_hosts import twin_lab
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.environment import users_environment
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.node_access import (
     environment,
     is_twin,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import users_environment
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import entering
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory import (
     SiteInventory,
