@@ -18,6 +18,7 @@ import yaml
 
 from ...module_utils.words import counted, printable
 from ..cluster.description import parse_cluster
+from ..inputs.secrets import text_without_secrets
 from ..inputs.validation import InputError
 from ..twin.inventory import SiteInventory, read_inventory
 from ..twin.logins import ASKING_OPTIONS
@@ -99,6 +100,8 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
         warnings.append(
             f"{Path(cluster).parent} is hidden, so that your Ansible does not read it as an inventory."
         )
+    if any(text_without_secrets(argument) != argument for argument in request.arguments):
+        warnings.append(f"An argument seems to be a secret, and is now in {cluster}. Use -e @FILE instead.")
     how_to_run = {
         "folder": os.path.relpath(folder.resolve(), (here / cluster).resolve().parent),
         "inventories": inventories,
