@@ -61,7 +61,7 @@ PLAYBOOK = """
         mkdir /etc/skel
         cd /etc/systemd/system
         unit() { printf '%s\\n' '[Service]' "$2" "$3" '[Install]' WantedBy=multi-user.target > $1.service; }
-        unit app 'ExecStart=python3 -m http.server -d /srv/www 8080' Restart={{ restart }}
+        unit app 'ExecStart=python3 -m http.server -d /srv/www 8080' Restart=always
         unit worker@ 'ExecStart=sleep infinity' Restart=always
         unit spare 'ExecStart=sleep infinity'
         unit rules 'ExecStart=touch /run/rules' "$(printf 'Type=oneshot\\nRemainAfterExit=yes')"
@@ -82,8 +82,8 @@ DAMAGE = (
 )
 
 
-def set_variables(folder, page="/srv/page", restart="always"):
-    (folder / "group_vars/all.yml").write_text(yaml.safe_dump({"page": page, "restart": restart}))
+def set_variables(folder, page="/srv/page"):
+    (folder / "group_vars/all.yml").write_text(yaml.safe_dump({"page": page}))
 
 
 @pytest.fixture(scope="module")
@@ -98,6 +98,7 @@ def deployed(tmp_path_factory):
         "roles/site/system.yml": SYSTEM,
         "scenarios/calm.yml": "{name: calm, system: site, duration: 2s}",
         "scenarios/kills.yml": "{name: kills, system: site, duration: 5s, search: {faults: [kill]}}",
+        "scenarios/boots.yml": "{name: boots, system: site, recovery_wait: 3s, search: {faults: [reboot]}}",
     }
     for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -123,7 +124,7 @@ def damage(site):
 
 
 def summary(site):
-    return json.loads(max(site.glob("runs/*search*/summary.json"), key=os.path.getmtime).read_text())
+    return json.loads(max(site.glob("runs/*search*/campaign.json"), key=os.path.getmtime).read_text())
 
 
 def test_the_first_up_fills_in_the_tiers_and_the_next_run_needs_no_deployment(deployed):
@@ -180,9 +181,8 @@ def test_a_search_in_two_labs_passes_a_correct_site_and_leaves_it_as_deployed(si
     assert state(site) == before
 
 
-def test_a_search_finds_a_server_that_stays_down_and_regress_shows_it_again(site):
-    set_variables(site, restart="no")
-    output = call(site, "search", "kills", "--labs", "1", "--budget", "150s", status=10)
+def test_a_search_finds_a_server_that_is_not_enabled_and_regress_shows_it_again(site):
+    output = call(site, "search", "boots", "--labs", "1", "--budget", "300s", status=10)
     assert "app.service" in output
     assert "playbooks ran again" not in output
     call(site, "regress", status=10)

@@ -64,7 +64,7 @@ FIRST = """
 """
 FILES = {
     "inventories/athome/cluster.yml": yaml.safe_dump(CLUSTER, sort_keys=False),
-    "roles/athome/system.yml": "title: site\nunits: [ssh.service]\nload: ping -c1 -W1 web2",
+    "roles/athome/system.yml": "title: site\nunits: [ssh.service]\nload: bash -c 'echo >/dev/udp/web2/7000'",
     "scenarios/calm.yml": "{name: calm, system: athome, duration: 2s}",
     "deploy/ansible.cfg": "[defaults]\nremote_user = admin\nprivate_key_file = missing\nask_pass = true",
     "deploy/pass.txt": "key",

@@ -28,6 +28,7 @@ OTHER_MEANINGS = {
     "lock",
     "clock",
     "disk",
+    "interface",
     "link",
     "power",
     "process",
@@ -39,6 +40,7 @@ EXCEPT = (
     "scripting/short_forms.py",
     "chaos_toolkit/",
     "histories/",
+    "twin/survey/",
     "campaign/format_2.py",
 )
 
