@@ -4,6 +4,12 @@
     name: [keepalived, curl]
     install_recommends: false
 
+- name: Install the script for a change of roles
+  ansible.builtin.template:
+    src: balancer-role.j2
+    dest: /usr/local/sbin/balancer-role
+    mode: "0755"
+
 - name: Configure keepalived
   ansible.builtin.template:
     src: keepalived.conf.j2

@@ -18,8 +18,8 @@
     mode: "0755"
 
 - name: Start nginx again whenever it ends
-  ansible.builtin.copy:
-    src: restart.conf
+  ansible.builtin.template:
+    src: restart.conf.j2
     dest: /etc/systemd/system/nginx.service.d/restart.conf
     mode: "0644"
   notify: Restart nginx

@@ -38,4 +38,4 @@
   ansible.builtin.systemd:
     name: redis-server
     state: started
-    enabled: true
+    enabled: "{{ redis_starts_at_boot }}"

@@ -1,0 +1,3 @@
+---
+keepalived_tracks_haproxy: true
+keepalived_releases_lock: true

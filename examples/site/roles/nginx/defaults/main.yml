@@ -1,0 +1,2 @@
+---
+nginx_restart: always

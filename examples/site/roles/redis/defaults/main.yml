@@ -1,0 +1,2 @@
+---
+redis_starts_at_boot: true
