@@ -28,7 +28,9 @@ from ansible_collections.foundation.testbed.tests.support.stored_campaigns impor
 FAILING, PASSING = "minikv_early_commit", "minikv"
 HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant in ("cut", "isolate") for fault in plan.faults))
 with_certificate = pytest.mark.parametrize("_stored", ARCHIVES[:1], indirect=True, ids=["format-2.tar.xz"])
-with_finding = pytest.mark.parametrize("_stored", [ARCHIVES[0], ARCHIVES[4]], indirect=True, ids=["2", "6"])
+with_finding = pytest.mark.parametrize(
+    "_stored", [ARCHIVES[0], *ARCHIVES[4:6]], indirect=True, ids=list("267")
+)
 
 
 @pytest.fixture(autouse=True, params=ARCHIVES, ids=lambda path: path.name)
