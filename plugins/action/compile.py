@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 from ansible.plugins.action import ActionBase
@@ -12,6 +13,7 @@ from ansible.utils.display import Display
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.run.compiling import create_run, importing
+from ..plugin_utils.run.connections import connected
 
 
 class ActionModule(ActionBase):
@@ -30,8 +32,10 @@ class ActionModule(ActionBase):
             }
         )
         runs_dir = None if self._task.check_mode else Path(options["runs_dir"])
+        connect = partial(connected, self, task_vars)
         try:
-            folder = create_run(options["scenario"], importing(options), runs_dir, task_vars, Display())
+            how = importing(options)
+            folder = create_run(options["scenario"], how, runs_dir, task_vars, Display(), connect)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         return {**result, "changed": True, **({"folder": str(folder)} if folder else {})}

@@ -14,13 +14,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from .fault_variant import Variant
+from .fault_variant import Cell, Variant
 from .management import addresses_in
 from .oci.planned import PlannedContainer
 from .paths import CONTAINER
 from .services import Layout, Service
 from .values import Parameter, text
 
+HOLDER = "holder"
 FAULTS = str(Path(__file__).with_name("faults"))
 
 # The id becomes part of the names of a systemd unit, a folder and an nftables table.
@@ -62,6 +63,7 @@ class ClusterView:
     - `node_groups`: the groups of `cluster.yml`, with their nodes. Those of a twin are not among `groups`.
     - `further_addresses`: by node, those of its other interfaces; `floating_addresses` belong to no node.
     - `site_interfaces`: by node of a twin, the names of its interfaces.
+    - `holders`: by floating address, the node that has it now, as far as that is known.
     """
 
     testbed_id: str
@@ -111,6 +113,7 @@ class ClusterView:
     further_addresses: Mapping[str, Sequence[str]] = field(default_factory=dict)
     floating_addresses: Sequence[str] = ()
     site_interfaces: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    holders: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:
@@ -143,9 +146,21 @@ class ClusterView:
                 nodes.setdefault(tier.name, []).extend(tier.nodes)
         return nodes
 
+    def holder_names(self) -> dict[str, str]:
+        """Return the floating address whose holder each name stands for; `holder` is that of the first."""
+        names = {HOLDER: self.floating_addresses[0]} if self.floating_addresses else {}
+        names.update({f"{HOLDER}-{address}": address for address in self.floating_addresses})
+        taken = {*self.nodes, *self.observers, *self.service_nodes(), *self.node_groups}
+        return {name: address for name, address in names.items() if name not in taken}
+
     def nodes_by_name(self) -> dict[str, Sequence[str]]:
-        """Return the nodes that each node, group and service stands for; of equal names, the first counts."""
-        shared = {**self.service_nodes(), **self.node_groups}
+        """Return the nodes that each node, group, service or holder stands for; of two, the first counts."""
+        holders = {
+            name: [self.holders[address]]
+            for name, address in self.holder_names().items()
+            if address in self.holders
+        }
+        shared = {**holders, **self.service_nodes(), **self.node_groups}
         by_name = {name: nodes for name, nodes in shared.items() if name not in self.observers}
         return by_name | {node: [node] for node in self.nodes}
 
@@ -251,6 +266,8 @@ class Fault:
     catalogue: ClassVar[Sequence[Row]] = ()
     # The ways in which a search draws and weakens it.
     variants: ClassVar[Sequence[Variant]] = ()
+    # Its columns in the grid of an application.
+    cells: ClassVar[Sequence[Cell]] = ()
     # Whether its effect survives a reboot of the node.
     survives_reboot: ClassVar[bool] = False
     # Whether a node that boots applies it again before any server starts; needs `lead_s` and `lapses`.
@@ -349,6 +366,16 @@ class Fault:
     def disturbs(params: Mapping[str, Any]) -> bool:
         """Whether the fault can explain that a system refuses an operator's action."""
         return True
+
+    @staticmethod
+    def acts_throughout(params: Mapping[str, Any]) -> bool:
+        """Whether it keeps acting until its end, unlike a single kill, after which the node is on its own."""
+        return True
+
+    @staticmethod
+    def crashes(params: Mapping[str, Any]) -> bool:
+        """Whether it kills processes once, and leaves their restart to the node."""
+        return False
 
     @staticmethod
     def corrupts_data(params: Mapping[str, Any]) -> bool:

@@ -12,6 +12,7 @@ Keys = Mapping[str, Any]
 OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
 FAILOVER, RESTART = "failover", "restart"
 LISTS, ACTS, BEFORE_POWER_CUT = "lists", "acts", "before a power cut"
+ROUND, BOOTS, ISOLATES, COLD = "round", "boots", "isolates", "cold"
 
 
 @dataclass(frozen=True)
@@ -35,6 +36,7 @@ class Variant:
     - `among`: the nodes that it can be drawn on; by default all members.
     - `is_pair`: it hits the connection between two nodes; in an application, only one that is used.
     - `is_action`: it is an operator's action, during which the sweep looks for crash points.
+    - `is_promised`: a system's `longest_outage` must hold under it.
     - `in_sweep`: only the sweep uses it. It `LISTS` the crash points, or `ACTS` at the `point` and the
       `occurrence` that the sweep adds, possibly `BEFORE_POWER_CUT`. The sweep tries them in their order.
     """
@@ -57,18 +59,37 @@ class Variant:
     is_action: bool = False
     in_sweep: str = ""
     is_pair: bool = False
+    is_promised: bool = False
 
     def with_outages(self) -> tuple[Variant, Variant, Variant]:
         """Return this variant of one node, and the same for a majority and for all members."""
         majority = replace(
             self, name=f"{self.name}-majority", weaker=self.name, chance=RARELY, fewest_members=3,
-            count=lambda members: members // 2 + 1, measures="", is_outage=True,
+            count=lambda members: members // 2 + 1, measures="", is_outage=True, is_promised=False,
         )  # fmt: skip
         every = replace(
             majority, name=f"{self.name}-all", weaker=majority.name, chance=SOMETIMES, fewest_members=2,
             count=lambda members: members,
         )  # fmt: skip
         return self, majority, every
+
+
+@dataclass(frozen=True)
+class Cell(Variant):
+    """A column of the grid, which tries it once on each unit, kind of host or connection. It is never drawn.
+
+    - `title`: the head of the column, and `place` its number from the left.
+    - `hits_unit`: it hits one unit, which the grid adds as the key `unit`.
+    - `is_needed`: it is tried early, and a search cannot pass without it.
+    - `part`: what it also does in the cells with several faults: it hits each host in a `ROUND`, or it
+      `BOOTS` a host while another one `ISOLATES` that; with `COLD`, all hosts start at once.
+    """
+
+    title: str = ""
+    place: int = 0
+    hits_unit: bool = False
+    is_needed: bool = False
+    part: Collection[str] = ()
 
 
 def levels(key: str, *values: Any, **same: Any) -> list[Keys]:

@@ -93,6 +93,24 @@ class Layout:
                 raise ValueError(f"{key}: {not_allowed(name, known)}")
         return spelled_out(names, known)
 
+    def units_named(self, key: str, names: Sequence[str]) -> dict[str, list[str]]:
+        """Return, by node, the units that names such as `lb` or `lb/haproxy` stand for; raises ValueError."""
+        by_node: dict[str, list[str]] = {}
+        for name in names:
+            place, has_unit, given = name.partition("/")
+            for node in self.nodes_named(key, [place]):
+                units = {short_name(unit): unit for unit in self.units_on(node)}
+                if has_unit and short_name(given) not in units:
+                    raise ValueError(f"{key}: {not_allowed(name, [f'{place}/{unit}' for unit in units])}")
+                chosen = [units[short_name(given)]] if has_unit else units.values()
+                by_node[node] = sorted({*by_node.get(node, ()), *chosen})
+        return by_node
+
+
+def short_name(unit: str) -> str:
+    """Return the name of a unit without `.service`."""
+    return unit.removesuffix(".service")
+
 
 def spelled_out(names: Iterable[str], nodes_by_name: Mapping[str, Sequence[str]]) -> list[str]:
     """Return the nodes that some names stand for, each once; an unknown name stays as it is."""

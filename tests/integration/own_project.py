@@ -13,12 +13,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project import 
 from support import PLAYBOOK_TIMEOUT_S, ROOT, left_on_machine, traces_on_machine
 
 
-def call(folder, *arguments, status=0):
+def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S):
     done = subprocess.run(
         [sys.executable, "-m", command.__name__, *arguments],
         cwd=folder, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, text=True, check=False,
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-        timeout=PLAYBOOK_TIMEOUT_S,
+        timeout=timeout_s,
     )  # fmt: skip
     assert done.returncode == status, done.stdout
     return done.stdout

@@ -104,5 +104,6 @@ def summary_of(campaign, shard=(1, 1), **parts):
         "spent_s": 600.0,
         "variants": campaign.space.variants,
         "sweep": campaign.sweep.results,
+        "grid": campaign.grid.results,
     }
     return new_summary(campaign.space, shard, None, "").model_copy(update=results | about | parts)

@@ -13,7 +13,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..checks.command_load import CommandLoad, SavedCommands
+from ..checks.command_load import SavedCommands
+from ..checks.url_load import generator_class
 from ..load.main import resume_run
 from ..load.saved_state import read_state
 from .checking import Notes
@@ -83,7 +84,9 @@ def _resume_commands(
 ) -> int:
     ledger = ledger_of(folder, program)
     written = saved.summary["history"]
-    load = CommandLoad(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add, written)
+    load = generator_class(wanted)(
+        wanted, program["checks"], ledger.clock, folder, Notes(ledger).add, written
+    )
     return asyncio.run(load.run_again(saved))
 
 

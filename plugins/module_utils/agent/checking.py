@@ -14,11 +14,13 @@ from typing import Any
 from ..checks import templates
 from ..checks.asking import Check, ask
 from ..checks.assertions import SHARED, Output
+from ..checks.floating import HOLDS, floating_among
 from ..checks.lost_assertions import lost_assertions
 from ..checks.sighting import EVENT, EVENTUALLY, FOUND, UNABLE, Sighting
 from ..checks.traffic import Traffic
 from ..linux.files import sync
 from ..oci.installed import ASSERTIONS, WITHOUT_SDK
+from ..packets.addresses import announced_addresses
 from .ledger import Ledger
 from .lock import require_unlocked
 
@@ -52,12 +54,14 @@ class Notes:
 
 
 async def watch(part: Part, ledger: Ledger, duration_s: float) -> None:
-    """Ask the checks, read the assertions and note the connections, until the load ends."""
+    """Ask the checks, and note assertions, connections and floating addresses, until the load ends."""
     notes, over = Notes(ledger), threading.Event()
     loop, checks = asyncio.get_running_loop(), [each for each in part["asked"] if each["rule"] != EVENTUALLY]
     await ledger.clock.until(0)
     work = [loop.run_in_executor(None, _keep_asking, each, part, notes, over) for each in checks]
     work.append(loop.run_in_executor(None, _keep_looking, part, ledger, notes, over))
+    if ledger.node in part["nodes"].values():
+        work.append(loop.run_in_executor(None, _note_floating_addresses, part, ledger, over))
     try:
         await ledger.clock.until(duration_s)
     finally:
@@ -104,6 +108,17 @@ def _keep_looking(part: Part, ledger: Ledger, notes: Notes, over: threading.Even
             for peer in sorted(traffic.receivers() - known):
                 known.add(peer)
                 ledger.write("connection", to=peer)
+
+
+def _note_floating_addresses(part: Part, ledger: Ledger, over: threading.Event) -> None:
+    noted: list[str] = []
+    while not over.is_set():
+        with contextlib.suppress(OSError):  # pressure may leave no descriptor or memory for a look
+            held = floating_among(announced_addresses(), part["nodes"], part.get("floating", ()))
+            if held != noted:
+                ledger.write(HOLDS, addresses=held)
+                noted = held
+        over.wait(LOOK_S)
 
 
 def ask_checks(check: bool, part: Part, test_commands: Sequence[str] = ()) -> dict[str, Any]:

@@ -9,7 +9,7 @@ import os
 from pathlib import Path
 from typing import Any
 
-from ..checks.command_load import CommandLoad
+from ..checks.url_load import generator_class
 from ..load import locust
 from ..load.main import run_load
 from .checking import Notes
@@ -36,5 +36,5 @@ def generate(folder: str, generator: str) -> int:
 def _run_commands(folder: Path, wanted: dict[str, Any]) -> int:
     program = await_program(folder, "load", wanted["generator"])
     ledger = ledger_of(folder, program)
-    load = CommandLoad(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add)
+    load = generator_class(wanted)(wanted, program["checks"], ledger.clock, folder, Notes(ledger).add)
     return asyncio.run(load.run(resumable="episode" in program))

@@ -13,10 +13,11 @@ import functools
 from typing import Any, Callable, Optional, TypeVar
 
 from ..fault import Context, Fault, fault_class
+from ..linux import service_units
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
 from . import states, system
-from .ledger import Ledger
+from .ledger import BEFORE_HEAL, Ledger
 from .undo import UndoJournal
 
 # Seconds to probe before and after an edge, which is the start or end of an effect.
@@ -291,6 +292,8 @@ class FaultRun:
         """End the effect, or detect when it ends by itself; then check for traces and for recovery."""
         masked = by_itself and not await self._edge(fault, "revert", self.end_s, wanted=False)
         last = await in_thread(fault.evidence) if fault.asks_ahead else {}
+        if "own_units" in self.program:
+            await in_thread(self._look_before_heal, self.program["own_units"])
         if not by_itself:
             await self.clock.until(self.end_s)
         if not (last.get("present") and last.get("effective")):
@@ -305,3 +308,14 @@ class FaultRun:
         self.journal.remove(self.run_id, self.fault_id)
         self.write("gone", traces=await in_thread(fault.traces), probe_passed=await fault.recovered())
         self.write("record", **last)
+
+    def _look_before_heal(self, units: list[str]) -> None:
+        """Record which units have not come back by themselves, as the heal is about to start them."""
+        down = []
+        starting = []
+        for name, state in zip(units, service_units.show(units)):
+            if state.active in ("failed", "inactive") and not state.job:
+                down.append(name)
+            elif not state.up:
+                starting.append(name)
+        self.write(BEFORE_HEAL, down=down, starting=starting)

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..checks.executing import execute
+from ..checks.http_request import Request, request_error
 from ..linux.service_units import systemctl
 from ..paths import CHECKSUM
 from . import system
@@ -59,6 +61,11 @@ def load_error(name: str, command: Sequence[str], variables: Mapping[str, str], 
         return ""
     ended = execute(name, command, variables, LOAD_S)
     return ended.words if ended.status else ""
+
+
+def url_error(request: Request) -> str:
+    """Send the request of a URL load once, and return how it has failed."""
+    return asyncio.run(request_error(request, LOAD_S))
 
 
 def _is_current(agent: str) -> bool:

@@ -19,6 +19,7 @@ from ..linux.tools import add_system_tools
 from ..load import client_variables, locust
 from ..monitor import prometheus as metrics
 from ..oci import life
+from ..packets.addresses import announced_addresses
 from ..paths import packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
@@ -170,6 +171,11 @@ def survey(check: bool, named: list[str]) -> Answer:
     return site_survey.survey(named)
 
 
+def addresses(check: bool) -> Answer:
+    """Report the addresses that this host answers for, including floating ones."""
+    return {"addresses": [str(address.ip) for address in announced_addresses()]}
+
+
 def start_site(
     check: bool,
     wanted: list[str],
@@ -186,8 +192,17 @@ def start_site(
     return site_start.readiness(site_start.start_units(wanted, unwanted), systems, agent)
 
 
-def try_load(check: bool, name: str, command: list[str], variables: dict[str, str], agent: str) -> Answer:
+def try_load(
+    check: bool,
+    name: str,
+    command: list[str],
+    variables: dict[str, str],
+    agent: str,
+    request: Optional[dict[str, Any]] = None,
+) -> Answer:
     """Run the load of a twin's system once."""
+    if request:
+        return {"error": site_start.url_error(request)}
     return {"error": site_start.load_error(name, command, variables, agent)}
 
 
@@ -387,7 +402,7 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, mark_second_wait, resume_load)
-OF_A_TWIN = (survey, start_site, try_load)
+OF_A_TWIN = (addresses, survey, start_site, try_load)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks,
     recovery_steps, collect, fetch, collected,

@@ -34,6 +34,7 @@ ENDING_S = 3.0
 PERIOD_S, LOOK_S = 0.1, 0.2
 # The seconds between two `anytime_` commands, and for which parallel drivers run between serial ones.
 TURN_S = 1.0
+MAX_OTHER_ADDRESSES = 16
 
 
 class _Success(NamedTuple):
@@ -73,6 +74,8 @@ class CommandLoad:
         self._wait_s, self._is_endless = checks["recovery_wait_s"], load.get("endless", False)
         self._stop_s, self._phase = self._end_s + (ENDING_S if self._is_endless else self._wait_s), "main"
         self._sent_s: list[float] = []
+        self._sent_elsewhere_s: dict[str, list[float]] = {}
+        """By address that the plan does not know; it may float between the nodes."""
         self._successes: list[_Success] = []
         self._was_stopped = False
         self._has_failed_last = False
@@ -81,16 +84,13 @@ class CommandLoad:
     async def run(self, resumable: bool = False) -> int:
         """Send the load and write its summary; returns the exit status. A `resumable` one saves its state."""
         loop = asyncio.get_running_loop()
-        loop.set_default_executor(ThreadPoolExecutor(self._users + 1))
+        loop.set_default_executor(ThreadPoolExecutor(self._threads))
         loop.add_signal_handler(signal.SIGTERM, self._abandon)
         await self._clock.until(0)
         watching = asyncio.ensure_future(self._watch())
         own: dict[str, Any] = {}
-        if self._load["command"]:
-            await self._side_by_side([RUN], self._end_s)
+        if await self._send_load():
             own["rerun"] = await self._rerun()
-        else:
-            await self._run_test_commands(self._checks["test_commands"])
         watching.cancel()
         finished = self._phase != "stopped"
         self._phase = "done" if finished else self._phase
@@ -98,9 +98,22 @@ class CommandLoad:
         name, tally, written = self._load["generator"], self._tally, self._recorder.written
         report = summary(name, tally.sent, tally, time.process_time(), NOTHING, finished, written)
         own["was_stopped"] = self._was_stopped
+        own["sent_elsewhere_s"] = self._sent_elsewhere_s
         self._write_summary({**report, **own, "sent_s": self._sent_s}, resumable)
         self._progress()
         return int(not finished)
+
+    @property
+    def _threads(self) -> int:
+        return int(self._users) + 1
+
+    async def _send_load(self) -> bool:
+        """Send the load until its end; returns whether it must be tried again after that."""
+        if self._load["command"]:
+            await self._side_by_side([RUN], self._end_s)
+            return True
+        await self._run_test_commands(self._checks["test_commands"])
+        return False
 
     async def run_again(self, saved: SavedCommands) -> int:
         """Repeat a final try that failed, for the full `recovery_wait`; returns the exit status."""
@@ -211,12 +224,16 @@ class CommandLoad:
             next_s = max(began_s + period_s, self._clock.now_s() + self._load["think_time_s"])
             await self._clock.until(min(next_s, until_s, self._end_s))
 
-    async def _run(self, name: str, user: int, phase: str = "main", timeout_s: float = 0.0) -> Ended:
+    async def _run(
+        self, name: str, user: int, phase: str = "main", timeout_s: float = 0.0, due_s: Optional[float] = None
+    ) -> Ended:
         number, began_s = next(self._numbers), self._clock.now_s()
-        due_s = min(began_s, self._load["duration_s"] - 0.001)  # the measures leave out what is due later
+        if due_s is None:
+            due_s = min(began_s, self._load["duration_s"] - 0.001)  # the measures leave out what is due later
+        head = (number, round(due_s * NS), "command", name)
 
         def record(kind: str, error: Optional[str] = None) -> None:
-            head, now_ns = (number, round(due_s * NS), "command", name), round(self._clock.now_s() * NS)
+            now_ns = round(self._clock.now_s() * NS)
             process = number * self._load["generators"] + self._load["index"]
             self._recorder.line(kind, head, process, name, None, now_ns, None, error, phase)
             self._recorder.flush()
@@ -225,7 +242,7 @@ class CommandLoad:
         self._tally.sent += phase == "main"
         variables = {"TESTBED_USER": str(user), "TESTBED_ID": f"{self._checks['unique']}-{number}"}
         timeout_s = min(timeout_s or float("inf"), self._load["operation_timeout_s"])
-        ended = await asyncio.to_thread(self._execute, name, variables, timeout_s)
+        ended = await self._attempt(name, variables, timeout_s)
         took_s = self._clock.now_s() - began_s
         if ended.status == 0:
             self._successes.append(_Success(began_s, took_s))
@@ -238,6 +255,9 @@ class CommandLoad:
         if phase == "main":
             self._tally.complete("ok" if is_ok else "info", is_ok, None, took_s)
         return ended
+
+    async def _attempt(self, name: str, variables: Mapping[str, str], timeout_s: float) -> Ended:
+        return await asyncio.to_thread(self._execute, name, variables, timeout_s)
 
     def _execute(self, name: str, own: Mapping[str, str], timeout_s: float) -> Ended:
         def stop() -> bool:
@@ -255,13 +275,20 @@ class CommandLoad:
 
     async def _watch(self) -> None:
         """Note when this host sends anything to the system, and report the progress once a second."""
-        floating = {address: address for address in self._checks.get("floating", ())}
-        with contextlib.closing(Traffic({**floating, **self._checks["nodes"]})) as traffic:
+        with contextlib.closing(Traffic(self._checks["nodes"])) as traffic:
             for look in itertools.count(1):
                 await self._clock.until(look * LOOK_S)
-                self._sent_s += [round(self._clock.now_s(), 1)] * bool(traffic.receivers())
+                self._note_traffic(traffic.destinations(), round(self._clock.now_s(), 1))
                 if look % round(1 / LOOK_S) == 0:
                     self._progress()
+
+    def _note_traffic(self, destinations: set[str], now_s: float) -> None:
+        known = {*self._checks["nodes"], *self._checks.get("floating", ())}
+        if destinations & known:
+            self._sent_s.append(now_s)
+        for address in sorted(destinations - known):
+            if address in self._sent_elsewhere_s or len(self._sent_elsewhere_s) < MAX_OTHER_ADDRESSES:
+                self._sent_elsewhere_s.setdefault(address, []).append(now_s)
 
     def _progress(self) -> None:
         progress = self._tally.progress(self._clock.now_s(), self._phase)

@@ -39,13 +39,17 @@ class Traffic:
 
     def receivers(self) -> set[str]:
         """Return the nodes that this host has sent to since the last call."""
+        return {self._nodes[address] for address in self.destinations() & self._nodes.keys()}
+
+    def destinations(self) -> set[str]:
+        """Return all addresses that this host has sent to since the last call."""
         addresses = set()
         with contextlib.suppress(OSError):
             for _packet in range(MOST_PACKETS):
                 packet, (_device, protocol, direction, *_link) = self._socket.recvfrom(HEAD_BYTES)
                 if (protocol, direction) == (IPV4, socket.PACKET_OUTGOING):
                     addresses.add(receiver(packet))
-        return {self._nodes[address] for address in addresses & self._nodes.keys()}
+        return addresses - {""}
 
     def close(self) -> None:
         """Stop watching."""

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import ERRORS_BESIDE_IO, UNIT, Context, Fault, Row, Targets
-from ..fault_variant import Variant
+from ..fault_variant import Cell, Variant
 from ..linux import own_limits
 from ..paths import CONTAINER
 from ..values import Parameter, choice, percentage, text
@@ -148,6 +148,12 @@ class DiskFill(Fault):
         Variant(
             "full-disk", "the disk of {nodes} full", [{"target": 100}], shortest_s=2, hidden_by=[UNIT],
             needs=missing_disk,
+        ),
+    )  # fmt: skip
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "no-disk", "the disk of {nodes} full", [{"target": 100}], shortest_s=2, hidden_by=[UNIT],
+            needs=missing_disk, title="disk full", place=15,
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

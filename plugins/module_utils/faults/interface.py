@@ -18,6 +18,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
+from ..fault_variant import Cell
 from ..linux.files import read_json
 from ..management import controller_address, ssh_connection
 from ..packets.routes import read_routes
@@ -57,6 +58,12 @@ class Interface(Fault):
     }
     disables: ClassVar[Collection[str]] = (NETWORK,)
     lasts_until_reverted: ClassVar[bool] = True
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "interface-down", "the interfaces of {nodes} down", [{}], shortest_s=2, is_promised=True,
+            title="interface down", place=11,
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "interface: the host's interfaces go down",

@@ -16,7 +16,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, POWER, ClusterView, Context, Fault, Row, Targets
-from ..fault_variant import FAILOVER, OFTEN, SOMETIMES, Variant
+from ..fault_variant import FAILOVER, ISOLATES, OFTEN, ROUND, SOMETIMES, Cell, Variant
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets.peers_back import PeersBack, firewall_drops
@@ -76,7 +76,7 @@ class Partition(Fault):
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
             "isolate", "{nodes} cut off", [{"shape": "alone"}], chance=OFTEN, hidden_by=[POWER],
-            fewest_members=2, measures=FAILOVER,
+            fewest_members=2, measures=FAILOVER, is_promised=True,
         ),
         Variant(
             "split", "{nodes} cut off together", [{}], "isolate", OFTEN, hidden_by=[POWER], fewest_members=4,
@@ -84,7 +84,7 @@ class Partition(Fault):
         ),
         Variant(
             "cut", "{nodes} cut off from each other", [{}], chance=SOMETIMES, hidden_by=[POWER],
-            fewest_members=3, count=lambda _members: 2, is_pair=True,
+            fewest_members=3, count=lambda _members: 2, is_pair=True, is_promised=True,
             aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
         ),
         Variant(
@@ -94,6 +94,18 @@ class Partition(Fault):
         Variant(
             "deafen", "{nodes} unable to receive", [{"shape": "one_way"}], chance=SOMETIMES,
             hidden_by=[POWER], fewest_members=2, aim=lambda one, rest: {"groups": {"from": rest, "to": one}},
+        ),
+    )  # fmt: skip
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "cut-off", "{nodes} cut off, also from clients", [{"shape": "alone", "clients": "cut"}],
+            fewest_members=2, is_promised=True, title="cut off", place=10, is_needed=True,
+            part=[ROUND, ISOLATES],
+        ),
+        Cell(
+            "cut-apart", "{nodes} cut off from each other", [{}], fewest_members=2, count=lambda _members: 2,
+            is_pair=True, aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
+            is_promised=True, title="cut", place=20, is_needed=True,
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ..fault import NETWORK, NODE, POWER, UNIT, Fault, Row, Targets
-from ..fault_variant import OFTEN, Variant
+from ..fault_variant import BOOTS, COLD, OFTEN, Cell, Variant
 from ..values import Parameter, choice, described, flag
 from ._provider import missing_disk, named, own_disk_problems
 from ._switches import OWN_KERNEL, refusal
@@ -54,10 +54,22 @@ class Power(Fault):
         *Variant(
             "crash", "the power of {nodes} cut", [{"action": "off", "lose_unsynced": True}], "kill",
             OFTEN, providers=["container"], shortest_s=2, hidden_by=[UNIT], needs=missing_disk,
+            is_promised=True,
         ).with_outages(),
         Variant(
             "reboot", "{nodes} rebooted", [{"action": "reboot"}], "kill", shortest_s=8,
-            hidden_by=[UNIT],
+            hidden_by=[UNIT], is_promised=True,
+        ),
+    )  # fmt: skip
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "rebooted", "{nodes} rebooted", [{"action": "reboot"}], shortest_s=8, hidden_by=[UNIT],
+            is_promised=True, title="rebooted", place=12, is_needed=True, part=[BOOTS],
+        ),
+        Cell(
+            "cold-start", "{nodes} switched off", [{"action": "off"}], shortest_s=2, hidden_by=[UNIT],
+            fewest_members=2, count=lambda members: members, is_outage=True, title="cold start", place=30,
+            part=[COLD],
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
@@ -126,6 +138,11 @@ class Power(Fault):
     def boots(params: Mapping[str, Any]) -> bool:
         """Return True: the node boots after every action."""
         return True
+
+    @staticmethod
+    def acts_throughout(params: Mapping[str, Any]) -> bool:
+        """Return whether the node stays off; after any other action, it boots at once."""
+        return bool(params.get("action") == "off")
 
     @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:

@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
-from ..fault_variant import Variant, levels
+from ..fault_variant import Cell, Variant, levels
 from ..linux import service_units
 from ..values import Parameter, choice, parse_bandwidth, percentage, text, whole
 from . import _load, _press, _press_descriptors, _press_oom
@@ -107,6 +107,20 @@ class Pressure(Fault):
             shortest_s=4, hidden_by=[UNIT],
         ),
     )  # fmt: skip
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "oom-killed", "{nodes} killed for lack of memory", [{"resource": "oom"}], shortest_s=4,
+            hidden_by=[UNIT], is_promised=True, title="OOM kill", place=5, hits_unit=True,
+        ),
+        Cell(
+            "no-memory", "95 % of the memory of {nodes} used", [{"resource": "memory", "target": 95}],
+            shortest_s=4, hidden_by=[UNIT], title="no memory", place=13,
+        ),
+        Cell(
+            "no-cpu", "all CPU time of {nodes} used", [{"resource": "cpu"}], shortest_s=4, hidden_by=[UNIT],
+            title="no CPU", place=14,
+        ),
+    )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
         Row(
             "pressure: memory to a percentage",
@@ -184,6 +198,16 @@ class Pressure(Fault):
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
         """Return whether a service is killed; other kinds of pressure do not end it for certain."""
+        return bool(params["resource"] == "oom")
+
+    @staticmethod
+    def acts_throughout(params: Mapping[str, Any]) -> bool:
+        """Return whether the resource stays short; after an OOM kill, the memory is free again."""
+        return not Pressure.crashes(params)
+
+    @staticmethod
+    def crashes(params: Mapping[str, Any]) -> bool:
+        """Return whether a service is killed."""
         return bool(params["resource"] == "oom")
 
     @staticmethod

@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Callable, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
-from ..fault_variant import FAILOVER, OFTEN, RESTART, Variant
+from ..fault_variant import FAILOVER, OFTEN, RESTART, Cell, Variant
 from ..linux import processes, service_units, unit_exits
 from ..linux.processes import Process
 from ..oci import inside
@@ -85,15 +85,33 @@ class ProcessFault(Fault):
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
             "pause", "{nodes} paused", [{"action": "pause"}], chance=OFTEN, hidden_by=[UNIT],
-            measures=FAILOVER,
+            measures=FAILOVER, is_promised=True,
         ),
         *Variant(
             "kill", "{nodes} killed", [{"action": "kill", "hold": True}], "pause", OFTEN, hidden_by=[UNIT],
-            measures=RESTART,
+            measures=RESTART, is_promised=True,
         ).with_outages(),
         Variant(
             "terminate", "{nodes} terminated", [{"action": "terminate", "hold": True}], "pause", shortest_s=2,
-            hidden_by=[UNIT],
+            hidden_by=[UNIT], is_promised=True,
+        ),
+    )  # fmt: skip
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "crashed", "{nodes} crashed", [{"action": "kill"}], hidden_by=[UNIT], is_promised=True,
+            title="crashed", place=1, hits_unit=True, is_needed=True,
+        ),
+        Cell(
+            "stopped", "{nodes} stopped", [{"action": "terminate", "hold": True}], shortest_s=2,
+            hidden_by=[UNIT], is_promised=True, title="stopped", place=2, hits_unit=True,
+        ),
+        Cell(
+            "paused", "{nodes} paused", [{"action": "pause"}], hidden_by=[UNIT], is_promised=True,
+            title="paused", place=3, hits_unit=True, is_needed=True,
+        ),
+        Cell(
+            "restarted", "{nodes} restarted", [{"action": "restart"}], shortest_s=2, hidden_by=[UNIT],
+            is_promised=True, title="restarted", place=4, hits_unit=True,
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (
@@ -169,6 +187,16 @@ class ProcessFault(Fault):
     def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
         """Return whether it is aimed at the unit; a pattern may match processes of any."""
         return "pattern" in program or unit in program["units"]
+
+    @staticmethod
+    def acts_throughout(params: Mapping[str, Any]) -> bool:
+        """Return whether the processes are kept from working until the end."""
+        return bool(params.get("hold")) or params["action"] in ("pause", "crash_loop")
+
+    @staticmethod
+    def crashes(params: Mapping[str, Any]) -> bool:
+        """Return whether it is a kill without `hold`."""
+        return params["action"] == "kill" and not params.get("hold")
 
     @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:

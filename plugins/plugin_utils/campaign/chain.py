@@ -45,7 +45,9 @@ class Chain:
 def can_be_chained(plan: Plan, cluster: ClusterView) -> bool:
     """Whether the system and all workloads of a plan say that they need no empty start."""
     return plan.scenario.system in cluster.chaining and all(
-        workload_class(part.workload, part.system).can_be_chained if part.has_workload else part.command
+        workload_class(part.workload, part.system).can_be_chained
+        if part.has_workload
+        else part.command or part.request
         for part in plan.load
     )
 
@@ -93,8 +95,15 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         or any(check.anomalies or check.detail.undecided for check in results.checks)
         or any(check.verdict != "pass" for check in results.named_checks)
         or results.down
+        or _has_failed_over(results)
         or any(one.verdict == "unknown" for one in results.exits)
         or any(entry.get("event") == "error" for entry in records.ledger)
         or any(map(may_not_have_ended, results.faults))
         or any(fault.kind.needs_reset(fault.params) for fault in plan.faults)
     )
+
+
+def _has_failed_over(results: Results) -> bool:
+    """Whether a floating address has moved. That may have broken a standby, which no health check shows."""
+    holders = {(holding.address, holding.node) for holding in results.holdings}
+    return len(holders) > len({address for address, _node in holders})

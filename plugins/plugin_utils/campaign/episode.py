@@ -47,6 +47,7 @@ from ..records.run_state import RunState
 from ..scenario.scenario import Scenario
 from ..strategy.hangs import after_second_wait, still_hung
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
+from ..twin.holders import with_present_holders
 from .chain import Chain, can_be_chained, extended
 from .earlier_keys import sample
 from .twin_reset import TwinReset
@@ -151,7 +152,10 @@ class Lab:
         problems = self._reset(run, erase=not chain)
         if problems and self._is_outdated and not chain:  # the reset may need the new role
             problems = self._deploy_and_reset(run)
-        while not problems and not carry_out(run, self.hosts, self.user):
+        while not problems:
+            run = self._aim_at_holders(run, name, scenario)
+            if carry_out(run, self.hosts, self.user):
+                break
             _follow(run, chain := None)
             problems = self._deploy_and_reset(run)
         outcome = Outcome(void=UNHEALTHY, reason=printable(problems[0])) if problems else unstarted(run.state)
@@ -166,6 +170,18 @@ class Lab:
         if not outcome.hung:
             run_folder.remove_parts(run.folder)
         return outcome, run.folder
+
+    def _aim_at_holders(self, run: Run, name: str, scenario: ScenarioData) -> Run:
+        """Return the run with a plan for the nodes that hold the floating addresses now, after any reset."""
+        if not run.plan.holders:
+            return run
+        cluster = with_present_holders(self.cluster, self.hosts, run.plan.holders)
+        # If a node without the fault's unit has the address, the plan stays, and the judge reports that.
+        with contextlib.suppress(InputError):
+            plan = compile_plan(name, parse_model(Scenario, scenario, name), cluster)
+            write_text(run.folder / "plan.json", plan_text(plan))
+        self._last = Run(run.folder)
+        return self._last
 
     def ask_again(self) -> tuple[Outcome, Path]:
         """Give the hung system of the last episode the full wait once more; raises LabUnusable."""

@@ -13,6 +13,7 @@ from ...module_utils.linux.files import Lines
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ..inputs.validation import InputError
 from ..strategy.campaign import Campaign
+from ..strategy.stages.grid import cell_records_name
 from ..strategy.trial import Episode
 from . import format_2
 from .stored_episode import StoredEpisode
@@ -56,7 +57,7 @@ def store(
     outcome, wanted = episode.outcome, {*_wanted_records(campaign), *kept}
     names = {records_name(kind, episode.plan) for kind in (*outcome.failures, *outcome.also)}
     names |= {hang_records_name(episode.plan)} if outcome.hung else set()
-    for name in wanted & {*names, void_records_name(outcome.void)}:
+    for name in wanted & {*names, cell_records_name(episode), void_records_name(outcome.void)}:
         if records and not (folder / RECORDS / name).exists():
             part = shutil.copytree(records, folder / RECORDS / f".{records.name}")
             part.rename(part.with_name(name))
@@ -73,9 +74,10 @@ def void_records_name(cause: str) -> str:
 
 
 def _wanted_records(campaign: Campaign) -> Iterator[str]:
-    """Yield the names for one run of each cause, open hang, and plan that may become that of a finding."""
+    """Yield the names for one run of each void cause, open hang, cell, and candidate of a finding."""
     yield from map(void_records_name, campaign.totals.void)
     yield from map(hang_records_name, campaign.hangs.open)
+    yield from map(cell_records_name, campaign.grid.shown)
     for finding in campaign.findings:
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

@@ -14,6 +14,7 @@ from ..checkers.bounded import BoundsError, run_bounded
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
+from ..strategy.grid_results import GridResults
 from ..strategy.limits import MOST
 from ..strategy.sweep_results import SweepResults
 from ..strategy.totals import Totals
@@ -51,11 +52,11 @@ def merge(
 
 
 def _copy_records(shards: Sequence[Shard], summary: Summary, folder: Path) -> None:
-    """Copy the run of each finding from the shard that certified it, and one of each void cause and hang."""
+    """Copy each finding's run from the shard that certified it, and that of each cause, hang and cell."""
     owners: dict[str, Shard] = {}
     for shard in sorted(shards, key=lambda shard: shard.summary.shards, reverse=True):  # the first one stays
         names = (name for name, files in shard.files.items() if files)
-        owners |= {name: shard for name in names if name.startswith(("void-", "hang-"))}
+        owners |= {name: shard for name in names if name.startswith(("void-", "hang-", "cell-"))}
     for finding in summary.findings:
         own = finding.model_dump(exclude={"seen", "unexplained", "first_s", "is_further", "file", "secrets"})
         owners[finding.records] = next(
@@ -116,6 +117,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "spent_s": max(shard.spent_s for shard in shards),
         "totals": sum((shard.totals for shard in shards), Totals()),
         "sweep": SweepResults.merged([shard.sweep for shard in shards]),
+        "grid": GridResults.merged([shard.grid for shard in shards]),
         "findings": simplest_of_each_cause(findings),
         "hangs": [hang for shard in shards for hang in shard.hangs][:MOST_ITEMS],
         "explained_hangs": min(sum(shard.explained_hangs for shard in shards), MOST),

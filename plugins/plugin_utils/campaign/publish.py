@@ -13,11 +13,11 @@ from typing import Any
 from ..records.run_records import write_text
 from ..records.run_state import editing
 from ..report import junit
-from ..report.markdown import MARKS, bullets, plain, write_summary
+from ..report.markdown import MARKS, bullets, plain, table, write_summary
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
 from ..strategy.outcome import title_of
-from . import words
+from . import grid_words, words
 from .finding_file import write_finding
 from .summary import Summary, slug
 from .words import RECORDS
@@ -76,7 +76,7 @@ def page(summary: Summary, folder: Path) -> str:
     template = environment().get_template("campaign.html.j2")
     return template.render(
         summary=summary, folder=os.path.relpath(folder), reports=reports, words=words, slug=slug, took=took,
-        verdict=VERDICT_WORDS[summary.verdict],
+        verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words,
     )  # fmt: skip
 
 
@@ -102,6 +102,11 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     mark = MARKS[summary.verdict].split()[0]
     yield f"## {mark} {VERDICT_WORDS[summary.verdict]}: search of {plain(summary.title)}"
     yield f"**{plain(words.sentence(summary))}**"
+    if summary.grid.cells:
+        yield f"### {plain(grid_words.title(summary))}"
+        for head, *rows in map(grid_words.text_rows, grid_words.tables(summary.grid)):
+            yield table([plain(column) for column in head], rows)
+        yield bullets(list(grid_words.legend(summary.grid)))
     yield bullets([*words.progress(summary), *words.remarks(summary), *words.notes(summary)])
     if summary.hangs:
         yield "### Hangs"

@@ -14,6 +14,7 @@ from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
+from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
 from ..strategy.traced_states import TracedStates
@@ -68,6 +69,7 @@ class Search:
         self._summary.explained_hangs = self._campaign.hangs.explained
         self._summary.timing = self._campaign.space.timing
         self._summary.sweep = self._campaign.sweep.results
+        self._summary.grid = self._campaign.grid.results
         self._summary.write(self._folder)
 
     def _begin(self) -> None:
@@ -82,6 +84,8 @@ class Search:
         summary.variants, summary.notes = space.variants, [*notes_of(space), *words.inherited(summary)]
         summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
         summary.workloads, summary.measured = list(space.subject.workloads), self._campaign.measuring.words
+        summary.longest_outage_s = space.subject.longest_outage_s
+        summary.promised = promised_variants(space)
         summary.runs_commands = space.subject.parsed.workload.runs_commands
         self._save()
         start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. This erases the data."
@@ -150,6 +154,9 @@ class Search:
 
 def minimum_words(space: Space, summary: Summary) -> str:
     """Return what a pass needs."""
+    if space.columns:
+        cells = "the grid's crashes, pauses, cuts, reboots and rounds"
+        return f"A pass needs {counted(summary.min_episodes, 'judged episode')}, with {cells}."
     count = len(space.variants)
     variants = f"{variants_needed(summary.min_episodes, count)} of {counted(count, 'variant')}"
     return f"A pass needs {counted(summary.min_episodes, 'judged episode')}, with {variants}."

@@ -66,6 +66,7 @@ def read_shard(folder: Path) -> Shard:
         raise InputError([f"{folder / NAME}: shards: given {quoted(summary.shards)}; allowed: one"])
     names = [*(each.records for each in summary.findings), *map(void_records_name, summary.totals.void)]
     names += [each.records for each in summary.hangs]
+    names += [cell.records for cell in summary.grid.cells if cell.records]
     shard = Shard(folder, summary, {name: [] for name in names}, [])
     for path in _walk_within_limits(folder / RECORDS):
         name, _slash, inside = path.relative_to(folder / RECORDS).as_posix().partition("/")

@@ -27,6 +27,7 @@ from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
 from ..strategy.failure_kind import FailureKind
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.finding import Finding
+from ..strategy.grid_results import CellResult, CellState, GridResults
 from ..strategy.hangs import Hang
 from ..strategy.leads import Leads
 from ..strategy.limits import MOST, Amount, Count
@@ -213,6 +214,10 @@ class Summary(BaseModel):
     notes: list[str] = []
     totals: Totals = Totals()
     sweep: SweepResults = SweepResults()
+    grid: GridResults = GridResults()
+    longest_outage_s: Amount | None = None
+    promised: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
+    """The variants under which a pass must have judged that promise."""
     findings: Annotated[list[Certificate], Field(max_length=MOST_ITEMS)] = []
     hangs: Annotated[list[OpenHang], Field(max_length=MOST_ITEMS)] = []
     explained_hangs: Count = 0
@@ -237,14 +242,30 @@ class Summary(BaseModel):
 
     @property
     def missing_variants(self) -> int:
-        """How many more variants a pass needs."""
+        """How many more variants a pass needs; with a grid, it needs cells instead."""
+        if self.grid.cells:
+            return 0
         count = len(self.variants)
         return max(0, variants_needed(self.min_episodes, count) - (count - len(self.untried)))
 
     @property
+    def missing_cells(self) -> list[CellResult]:
+        """The cells that a pass still needs. A lowered minimum of episodes needs only as many cells."""
+        needed = self.grid.needed
+        untried = [cell for cell in needed if cell.state == CellState.NOT_TRIED]
+        spare = len(needed) - variants_needed(self.min_episodes, len(needed))
+        return untried[: max(len(untried) - spare, 0)]
+
+    @property
+    def unjudged(self) -> list[str]:
+        """The variants under which `longest_outage` still has to be judged."""
+        return [name for name in self.promised if not self.totals.outages[name]]
+
+    @property
     def is_short(self) -> bool:
         """Whether it has tried too little for a pass."""
-        return self.totals.passed < max(self.min_episodes, 1) or bool(self.missing_variants)
+        is_missing = bool(self.missing_variants or self.missing_cells or self.unjudged)
+        return self.totals.passed < max(self.min_episodes, 1) or is_missing
 
     @property
     def unseen(self) -> list[str]:

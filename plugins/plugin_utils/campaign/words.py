@@ -14,11 +14,14 @@ from ..judge.rules.named_checks import ONLY_CRASHES
 from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
+from ..strategy.stages.grid import COMPOSE_SHARE
 from ..strategy.statistics import Tally, rate_ruled_out
+from . import grid_words
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
 RECORDS = "records"
 SHOWN_HANGS = 5
+SHOWN_CELLS = 5
 UNKNOWN_NEEDS = "Which faults this needs is not known"
 Row = tuple[str, str]
 
@@ -38,9 +41,8 @@ def headline(summary: Summary) -> str:
 def progress(summary: Summary) -> list[str]:
     """Return the lines on the episodes, the void ones and the crash points."""
     void = f"void: {void_words(summary)}" * bool(summary.totals.void)
-    return [
-        line for line in (headline(summary), _targets_line(summary), void, summary.sweep.headline) if line
-    ]
+    targets = grid_words.progress(summary.grid) or _targets_line(summary)
+    return [line for line in (headline(summary), targets, void, summary.sweep.headline) if line]
 
 
 def _targets_line(summary: Summary) -> str:
@@ -106,6 +108,15 @@ def void_sentence(summary: Summary) -> str:
 
 
 def _short_sentence(summary: Summary) -> str:
+    if cells := summary.missing_cells:
+        names = [f"{cell.row} {cell.column}" for cell in cells[:SHOWN_CELLS]]
+        more = f" and {len(cells) - SHOWN_CELLS} more" if len(cells) > SHOWN_CELLS else ""
+        return f"Too little was tried: a pass needs the cells {', '.join(names)}{more}."
+    if summary.unjudged:
+        return f"Too little was tried: longest_outage was not judged under {listed(summary.unjudged)}."
+    if summary.grid.cells:
+        judged = counted(summary.totals.passed, "judged episode")
+        return f"Too little was tried: {judged}; a pass needs {summary.min_episodes:,}."
     count = len(summary.variants)
     has = f"{counted(summary.totals.passed, 'judged episode')} with {count - len(summary.untried)} of"
     needs = f"{summary.min_episodes:,} with {variants_needed(summary.min_episodes, count)}"
@@ -116,6 +127,8 @@ def _budget_advice(summary: Summary) -> str:
     """Return the budget with which a search that is short would reach its minimum, at its pace so far."""
     totals, shards = summary.totals, len(summary.shards)
     episodes = (summary.min_episodes - totals.passed) / shards
+    for_cells = len(summary.missing_cells) / COMPOSE_SHARE
+    episodes = max(episodes, (for_cells + len(summary.unjudged)) / shards)
     if summary.missing_variants:
         episodes = max(episodes, max(FREE_EPISODES - totals.searched / shards, 0) + summary.missing_variants)
     episode_s = shards * (summary.spent_s - summary.inherited.spent_s) / max(totals.passed, 1)
@@ -169,6 +182,8 @@ def remarks(summary: Summary) -> Iterator[str]:
             yield f"No fault of their own hit: {'; '.join(unhit)}."
         yield from filter(None, [summary.not_drawn])
         yield from summary.sweep.gaps()
+        if summary.promised:
+            yield f"longest_outage was judged under: {', '.join(totals.outages) or 'no fault'}."
         if totals.unchecked and summary.runs_commands:
             yield f"In {counted(totals.unchecked, 'episode')}, the load was too long to be tried again."
         elif totals.unchecked:
@@ -186,7 +201,7 @@ def remarks(summary: Summary) -> Iterator[str]:
             yield f"An episode would have caught: {', '.join(shares)}."
         elif not summary.runs_commands:
             yield "No violation could be planted."
-        elif all(name.startswith(SOMETIMES) for name in totals.seen):
+        elif summary.longest_outage_s is None and all(name.startswith(SOMETIMES) for name in totals.seen):
             yield ONLY_CRASHES
 
 
@@ -284,6 +299,7 @@ def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
 def terminal_text(summary: Summary, folder: str) -> str:
     """Return the results for a terminal."""
     parts = [
+        grid_words.terminal_text(summary),
         "\n".join(progress(summary)),
         *(finding_text(each, summary, folder) for each in summary.findings),
         *(hang_text(each, folder) for each in summary.hangs[:SHOWN_HANGS]),

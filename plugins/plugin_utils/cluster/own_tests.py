@@ -19,8 +19,15 @@ from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Mistakes, Source, as_duration
 from .commands import Command, ScriptLine, long_form
+from .outage import OutageTerms
+from .url_request import URL_ALONE, Headers, Method, Url, planned_request
 
 MOST_CHECKS, LONGEST_S = 20, 300.0
+MAX_PROMISED_OUTAGE_S = 120.0
+MAX_URL_RATE = 500
+MAX_URL_TIMEOUT_S = 120.0
+OF_COMMANDS = ("users", "endless")
+OF_URLS = ("rate", "timeout", "method", "headers", "body", "status")
 URL = re.compile(
     r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
 )
@@ -98,13 +105,43 @@ class Check(Command):
 
 
 class OwnLoad(Command):
-    """A command that each of some users runs again and again."""
+    """A command that each of some users runs again and again, or a URL that is requested at a rate."""
 
     text_has_shell: ClassVar[bool] = True
+    alternatives: ClassVar[tuple[str, ...]] = ("url",)
 
     command: ScriptLine | None = None
     users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
     endless: bool = False
+    url: Url | None = None
+    rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
+    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S)] | None = None
+    method: Method = "GET"
+    headers: Headers = Field(default={})
+    body: Annotated[str, Field(max_length=2**16)] = ""
+    status: list[Annotated[int, Field(ge=200, le=599)]] = Field(default=[])
+
+    @model_validator(mode="after")
+    def _has_keys_of_its_kind(self) -> OwnLoad:
+        own, other = ("a url", "a command") if self.url else ("a command", "a url")
+        misplaced = OF_COMMANDS if self.url else OF_URLS
+        for key in misplaced:
+            if key in self.model_fields_set:
+                raise ValueError(f"{key}: given with {own}; allowed: with {other}")
+        return self
+
+    @property
+    def request(self) -> dict[str, Any] | None:
+        """The `request` of a plan; None for a command."""
+        if self.url is None:
+            return None
+        return planned_request(self.url, self.method, self.headers, self.body, self.status)
+
+
+def _load_in_long_form(given: Any) -> Any:
+    if isinstance(given, str) and URL_ALONE.fullmatch(given):
+        return {"url": given}
+    return long_form(given)
 
 
 Checks = Annotated[
@@ -115,12 +152,16 @@ Checks = Annotated[
 class OwnTests(HandWritten):
     """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
 
-    load: Annotated[OwnLoad, BeforeValidator(long_form)] | None = None
+    load: Annotated[OwnLoad, BeforeValidator(_load_in_long_form)] | None = None
     always: Checks = Field(default={})
     eventually: Checks = Field(default={})
     sometimes: Checks = Field(default={})
     antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
     no_faults_on: list[str] = Field(default=[])
+    longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None
+    outage: OutageTerms = OutageTerms()
+    restarts: Annotated[list[str] | None, BeforeValidator(_services)] = None
+    """What must come back by itself after a crash; empty for everything, and None for nothing."""
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
     _is_untested: bool = PrivateAttr(default=False)
@@ -129,8 +170,8 @@ class OwnTests(HandWritten):
         """Raise InputError if the system has neither a load nor a client, as that of a twin may."""
         if self._is_untested:
             problem = (
-                "load: is required but missing; add a command that uses the system, such as "
-                "`load: curl -fsS -m 2 http://ADDRESS/`, or a `client` with `workloads`"
+                "load: is required but missing; add a URL or a command that uses the system, such as "
+                "`load: http://ADDRESS/`, or a `client` with `workloads`"
             )
             raise self.source.refused([problem])
 

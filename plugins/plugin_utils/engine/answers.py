@@ -42,6 +42,7 @@ RETURNED = {
     "healthy": ("health",),
     "ledger": ("entries",),
     "clock": ("wall_ns",),
+    "addresses": ("addresses",),
 }  # fmt: skip
 """What the agent's tasks may return; everything else in an answer is dropped."""
 

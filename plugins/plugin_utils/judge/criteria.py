@@ -45,8 +45,15 @@ GENERAL: dict[str, Criterion] = {
         Criterion(
             "system_availability",
             "Share of requests answered within the timeout, counted from when each was due. Where some "
-            "clients may use any node, only their requests count.",
+            "clients may use any node, only their requests count. Unknown if users wait for their answers, "
+            "and only that hides the time without any.",
             "ratio", ">=", measures.system_availability,
+        ),
+        Criterion(
+            "longest_outage",
+            "Longest time in which over 10 % of the due requests failed or took over 1 s, unless `outage` "
+            "sets other limits. Unknown if a shorter one lasted until the heal.",
+            "s", "<=", measures.longest_outage,
         ),
         Criterion(
             "error_rate",
@@ -166,6 +173,11 @@ def _shortened(measured: Measurement, name: str, evidence: Evidence) -> Measurem
     )
 
 
+def _holds_at_worst(wanted: PlannedCriterion, measured: Measurement) -> bool:
+    worst_case = measured.worst_case
+    return worst_case is not None and COMPARISONS[wanted.comparison](worst_case, wanted.threshold)
+
+
 def _judged(wanted: PlannedCriterion, unit: str, measured: Measurement) -> JudgedCriterion:
     name, value, reason = wanted.name, measured.value, measured.reason
     verdict: Verdict = "pass"
@@ -177,7 +189,7 @@ def _judged(wanted: PlannedCriterion, unit: str, measured: Measurement) -> Judge
         bound = f"{BOUNDS[wanted.comparison]}{wanted.threshold:g}{suffix}"
         reason = f"{name} {rounded(value)}{suffix}, allowed {bound}."
         reason += f" {measured.example}" if measured.example else ""
-    elif measured.doubt:
+    elif measured.doubt and not _holds_at_worst(wanted, measured):
         verdict, value, reason = "unknown", None, measured.doubt
     return JudgedCriterion(
         name=name, threshold=wanted.threshold, comparison=wanted.comparison, actual=value, unit=unit,

@@ -14,16 +14,19 @@ from ..records.columns import Columns, to_columns
 from ..records.judgement import Judgement
 from ..records.ledger_entry import Entry
 from ..records.plan import Plan
-from ..records.results import JudgedCheck, JudgedFault, MachineLoad, SteadyStates
+from ..records.results import Holding, JudgedCheck, JudgedFault, MachineLoad, SteadyStates
 from ..records.run_records import RunRecords
 from ..records.run_state import AskedAgain
 from . import measures
 from .abort import ended_early
+from .before_heal import looks_of
 from .cut_members import applied_by, without_majority
 from .faults import fault_results
+from .holdings import holdings_of
 from .load_proof import shortened
 from .machine import machine_load
 from .measured import switched_off
+from .outages import Outages, find_outages
 from .parts import final_part
 
 Part = TypeVar("Part")
@@ -75,12 +78,26 @@ class RunEvidence:
         """The faults of the plan, as the nodes recorded them."""
         if self.refusals:
             return []
-        return fault_results(self.plan, self.records.ledger, self.records.start_wall_ns)
+        faults = fault_results(self.plan, self.records.ledger, self.records.start_wall_ns)
+        for fault in faults:
+            looks = looks_of(fault, self.plan, faults, self.records.ledger)
+            fault.stayed_down = {look.node: look.down for look in looks if look.down}
+        return faults
 
     @cached_property
     def columns(self) -> Columns:
         """The operations of the load."""
         return to_columns(self.records.operations, self.plan)
+
+    @cached_property
+    def outages(self) -> Outages:
+        """The outages that the load has met."""
+        return find_outages(self.plan, self.columns, self.faults)
+
+    @cached_property
+    def holdings(self) -> list[Holding]:
+        """Who held each floating address, and when."""
+        return holdings_of(self.plan, self.records.ledger, self.faults)
 
     @property
     def was_never_answered(self) -> bool:

@@ -12,7 +12,8 @@ from . import measures
 from .client_errors import answered_meanwhile
 from .evidence import RunEvidence
 from .limit import load_steps
-from .load_proof import load_results
+from .load_proof import load_results, may_have_measured_itself
+from .outages import cost_of
 
 Fields = dict[str, Any]
 
@@ -45,9 +46,30 @@ def _of_load(evidence: RunEvidence) -> Fields:
     return {"load": load, "recovery_s": measures.recovery_time(evidence.measurable).value}
 
 
+def _of_outages(evidence: RunEvidence) -> Fields:
+    """Return the outages, and add its cost to each fault."""
+    if evidence.refusals:
+        return {}
+    outages = evidence.outages
+    if evidence.measurable.incomplete:
+        return {"outages_unknown": evidence.measurable.incomplete.rstrip(".")}
+    if may_have_measured_itself(evidence.plan, evidence.records):
+        return {"outages_unknown": "the generator was overloaded"}
+    if outages.unmeasured:
+        return {"outages_unknown": outages.unmeasured}
+    for fault in evidence.faults:
+        if fault.applied_s is not None:
+            fault.cost = cost_of(fault, evidence.plan, evidence.columns, evidence.faults, outages.found)
+    return {"outages": outages.found}
+
+
+def _of_holdings(evidence: RunEvidence) -> Fields:
+    return {"holdings": evidence.holdings}
+
+
 def _was_active(fault: JudgedFault, plan: Plan, at_s: float) -> bool:
     from_s, to_s = fault.window(plan.fault(fault.id))
     return fault.applied_s is not None and from_s <= at_s <= to_s
 
 
-FIGURES = (_of_run, _of_faults, _of_load)
+FIGURES = (_of_run, _of_faults, _of_load, _of_outages, _of_holdings)

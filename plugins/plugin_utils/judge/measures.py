@@ -7,18 +7,20 @@ from __future__ import annotations
 import math
 import operator
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import numpy as np
 
-from ...module_utils.words import rounded
+from ...module_utils.words import listed, rounded
 from ..records.columns import Bools, Columns, Floats, quantile_ms
 from ..records.plan import Plan
-from ..records.results import JudgedCheck, JudgedFault
+from ..records.results import JudgedCheck, JudgedFault, Outage
 from ..records.run_records import RunRecords
 from .cut_members import noticed_s
 from .measured import Windows, first_gap, series_named, worst_value
+from .outage_periods import held_up
+from .outages import find_outages, requests_of
 
 COMPARISONS: dict[str, Callable[[float, float], bool]] = {
     ">=": operator.ge,
@@ -50,14 +52,15 @@ class Evidence:
 class Measurement:
     """A number in the criterion's unit, or None and the reason why there is none.
 
-    With a `doubt`, some data is missing: the number can fail the criterion, but not pass it. `example` shows
-    what made it fail.
+    With a `doubt`, some data is missing: the number can fail the criterion, but not pass it, unless the
+    `worst_case` passes too. `example` shows what made it fail.
     """
 
     value: float | None
     reason: str = ""
     doubt: str = ""
     example: str = ""
+    worst_case: float | None = None
 
 
 def system_availability(evidence: Evidence) -> Measurement:
@@ -67,7 +70,45 @@ def system_availability(evidence: Evidence) -> Measurement:
         failover = evidence.plan.clients(pinned=False)
         return _no_operations("of a failover client was due" if failover else "was due")
     in_time = columns.answered & (columns.latency_s <= columns.timeout_s)
-    return Measurement(float(in_time[chosen].mean()))
+    share = float(in_time[chosen].mean())
+    if not evidence.plan.closed:
+        return Measurement(share)
+    requests = replace(requests_of(evidence.plan, columns, chosen), answered=in_time[chosen])
+    waiting = held_up(requests, math.inf, evidence.plan.duration_s)[1]
+    by_time = share if np.isnan(waiting).all() else 1 - float(np.nanmean(waiting))
+    doubt = (
+        f"system_availability is {rounded(share)} by requests, but {rounded(by_time)} by time: users who "
+        "wait for answers send little during an outage. Use a URL or a rate as the load."
+    )
+    return Measurement(share, doubt=doubt, worst_case=by_time)
+
+
+def longest_outage(evidence: Evidence) -> Measurement:
+    """Seconds of the longest outage, during a fault or not."""
+    outages = find_outages(evidence.plan, evidence.columns, evidence.faults)
+    if outages.unmeasured:
+        return Measurement(None, f"Outages cannot be measured: {outages.unmeasured}.")
+    if not outages.found:
+        return Measurement(0.0)
+    longest = max(outages.found, key=lambda outage: outage.proved_s)
+    measured = Measurement(longest.proved_s, example=_outage_words(longest))
+    if cut_short := next((outage for outage in outages.found if outage.is_cut_short), None):
+        what = "load" if cut_short.until_end else "fault"
+        return replace(measured, doubt=f"{_outage_words(cut_short)} Let the {what} outlast longest_outage.")
+    vaguest = max(outages.found, key=lambda outage: outage.length_s)
+    doubt = f"{_outage_words(vaguest)} Users who wait for answers cannot tell more; use a URL or a rate."
+    return replace(measured, doubt=doubt, worst_case=vaguest.length_s)
+
+
+def _outage_words(outage: Outage) -> str:
+    words = f"An outage of {outage.words} began at {outage.from_s:.1f} s"
+    if outage.during:
+        words += f", during fault {listed(outage.during)}"
+    elif outage.after:
+        words += f", after the heal of fault {outage.after}"
+    if outage.is_cut_short:
+        words += f", and lasted until {'the end of the load' if outage.until_end else 'the heal'}"
+    return f"{words}."
 
 
 def error_rate(evidence: Evidence) -> Measurement:

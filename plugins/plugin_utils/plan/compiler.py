@@ -16,14 +16,22 @@ from ..cluster.monitoring import at_interval, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
 from ..judge.criteria import GENERAL, all_criteria
-from ..records.plan import RECOVERY_WINDOW_S
+from ..records.plan import RECOVERY_WINDOW_S, PlannedOutage
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup
 from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
+from .holders import named_holders, with_all_holders
 from .load import compile_load, default_criteria, load_problems
-from .own_tests import naming_problems, planned_checks, tests_of
+from .own_tests import (
+    naming_problems,
+    outage_of,
+    own_load_problems,
+    planned_checks,
+    promised_restarts,
+    tests_of,
+)
 from .tolerance import damaged_systems, expected_steps, replica_groups
 from .value_size import value_size_problems
 
@@ -35,6 +43,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     if misnamed := list(naming_problems(scenario.system, cluster)):
         raise tests_of(scenario.system, cluster).source.refused(misnamed)
     scenario = _with_default_clients(scenario, cluster)
+    cluster = with_all_holders(scenario.conditions, cluster)
+    holders = {address: cluster.holders[address] for address in named_holders(scenario.conditions, cluster)}
     faults, wrong = compile_faults(scenario, cluster)
     problems = [*_misfits(scenario, cluster), *wrong]
     if problems:
@@ -61,6 +71,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     if logs["errors"] and logs["nodes"]:
         criteria.setdefault("log_errors", 0)
     window_s = scenario.recovery_window
+    outage = outage_of(scenario, cluster)
     plan = {
         "format": FORMAT,
         "scenario": {
@@ -99,6 +110,9 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         **({"damaged_systems": owners} if (owners := damaged_systems(faults, cluster)) else {}),
         **({"replica_groups": groups} if (groups := replica_groups(scenario.system, cluster)) else {}),
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
+        **({} if outage.model_dump() == PlannedOutage().model_dump() else {"outage": outage.model_dump()}),
+        **({"holders": holders} if holders else {}),
+        **({"restarts": restarts} if (restarts := promised_restarts(scenario.system, cluster)) else {}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),
         "abort_conditions": [condition.planned() for condition in scenario.abort_conditions],
@@ -195,6 +209,7 @@ def _command_misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         )
         yield f"workload{given}; the system.yml of {scenario.system} has no `load`"
         return
+    yield from own_load_problems(scenario, cluster)
     of_histories = {
         "data_consistency",
         "detection_power",

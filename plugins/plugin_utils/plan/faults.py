@@ -20,6 +20,7 @@ from ..scenario.conditions import Condition, FaultClass, StateCondition
 from ..scenario.scenario import Scenario
 from ..scenario.schedule import Span, own_id, spans
 from ..scenario.selection import choose
+from .holders import with_all_holders
 
 Entry = dict[str, Any]
 # Seconds after a fault in which its nodes may still boot: they count as down, and are not drawn at random.
@@ -49,6 +50,7 @@ def _compile_conditions(
     scenario: Scenario, cluster: ClusterView
 ) -> tuple[list[Entry], dict[int, ValueError]]:
     """Return the faults of the valid conditions, and the errors of the others by their places."""
+    cluster = with_all_holders(scenario.conditions, cluster)
     faults: list[Entry] = []
     errors: dict[int, ValueError] = {}
     first: dict[str, int] = {}

@@ -16,7 +16,7 @@ from ...module_utils.workload import all_workloads
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup, WeightedWorkload, Workload
-from .own_tests import command_load
+from .own_tests import own_load
 
 CONNECTIONS = 100
 """The most connections of a generator without `users`.
@@ -35,7 +35,7 @@ def compile_load(
     """Return the load generators; `endpoints` are the nodes that run the system."""
     workload = scenario.workload
     if workload.runs_commands:
-        return command_load(scenario, cluster)
+        return own_load(scenario, cluster)
     hosts = generator_hosts(workload, cluster)
     timeout_s = max(workload.operation_timeout, cluster.min_operation_timeout_s)
     groups = [client for group in workload.clients for client in _clients(group, endpoints)]

@@ -10,9 +10,12 @@ from typing import Any
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks.templates import LONGEST_S
 from ...module_utils.fault import ClusterView
-from ..cluster.own_tests import URL, Check, OwnTests
+from ..cluster.outage import planned_outage
+from ..cluster.own_tests import MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests
 from ..cluster.system_model import System
 from ..inputs.seeds import sub_seed
+from ..inputs.validation import as_duration
+from ..records.plan import PlannedOutage
 from ..scenario.scenario import Scenario
 
 PARALLEL_DRIVERS = 3
@@ -51,15 +54,32 @@ def naming_problems(system: str, cluster: ClusterView) -> Iterator[str]:
     try:
         cluster.layout(system).nodes_named("no_faults_on", tests_of(system, cluster).no_faults_on)
         load_hosts(system, cluster)
+        promised_restarts(system, cluster)
+        exempt_units(system, cluster)
         planned_checks(system, cluster)
     except ValueError as error:
         yield str(error)
 
 
+def promised_restarts(system: str, cluster: ClusterView) -> dict[str, list[str]]:
+    """Return, by node, the units that must come back by themselves after a crash; raises ValueError."""
+    restarts = tests_of(system, cluster).restarts
+    if restarts is None:
+        return {}
+    layout = cluster.layout(system)
+    return layout.units_named("restarts", restarts or layout.running)
+
+
+def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:
+    """Return, by node, the units whose loss may exceed `longest_outage`; raises ValueError."""
+    return cluster.layout(system).units_named("outage.exempt", tests_of(system, cluster).outage.exempt)
+
+
 def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
     """Return the `checks` of a plan; None if its hosts have nothing to ask or to watch. Raises ValueError."""
     tests = tests_of(system, cluster)
-    if not (tests.checks or tests.load or tests.antithesis is not None or is_application(system, cluster)):
+    has_own = tests.checks or tests.load or tests.antithesis is not None
+    if not (has_own or cluster.floating_addresses or is_application(system, cluster)):
         return None
     nodes = list(cluster.layout(system).service_names())
     checks = {
@@ -96,8 +116,58 @@ def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterVi
     }  # fmt: skip
 
 
-def command_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
+def outage_of(scenario: Scenario, cluster: ClusterView) -> PlannedOutage:
+    """Return what counts as an outage in a scenario."""
+    return planned_outage(scenario.outage, tests_of(scenario.system, cluster).outage)
+
+
+def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+    """Yield the keys of a scenario's `workload` that do not fit the load of `system.yml`."""
+    own = tests_of(scenario.system, cluster).load
+    workload = scenario.workload
+    if not (own and own.url):
+        if workload.rate is not None:
+            yield "workload.rate: given, but the load of system.yml is a command; allowed: with a URL"
+        return
+    for key in sorted({"users", "think_time"} & workload.model_fields_set):
+        yield f"workload.{key}: given, but the load of system.yml is a URL; allowed: rate"
+    if workload.rate is not None and not 1 <= workload.rate <= MAX_URL_RATE:
+        yield f"workload.rate: given {workload.rate:g}; allowed: from 1 to {MAX_URL_RATE} for a URL"
+    if workload.operation_timeout > MAX_URL_TIMEOUT_S:
+        yield (
+            f"workload.operation_timeout: given {as_duration(workload.operation_timeout)}; "
+            f"allowed: at most {as_duration(MAX_URL_TIMEOUT_S)} for a URL"
+        )
+
+
+def own_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
     """Return the generators of a system's own load."""
+    generators = _command_load(scenario, cluster)
+    own = tests_of(scenario.system, cluster).load
+    if own and own.url:
+        return [generator | _as_url_load(own, scenario, cluster) for generator in generators]
+    return generators
+
+
+def _as_url_load(own: OwnLoad, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
+    """Return the keys in which the generator of a URL differs from that of a command."""
+    workload = scenario.workload
+    requested = workload.rate or own.rate
+    rate = min(requested, cluster.max_rate)
+    timeout_s = own.timeout or 2 * max(outage_of(scenario, cluster).slow_s, 1.0)
+    if "operation_timeout" in workload.model_fields_set:
+        timeout_s = workload.operation_timeout
+    return {
+        "request": own.request,
+        "closed": False,
+        "levels": [[0.0, rate], [scenario.duration, rate]],
+        "requested_peak": requested,
+        "operation_timeout_s": max(timeout_s, cluster.min_operation_timeout_s),
+        "requested_timeout_s": timeout_s,
+    }
+
+
+def _command_load(scenario: Scenario, cluster: ClusterView) -> list[dict[str, Any]]:
     own, workload = tests_of(scenario.system, cluster).load, scenario.workload
     hosts, each = (
         load_hosts(scenario.system, cluster),

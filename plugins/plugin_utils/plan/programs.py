@@ -27,11 +27,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
         "sample_every_s": plan.sample_every_s,
         "node": host,
         "systems": sorted(systems, key=lambda name: name != plan.scenario.system),  # the first is sampled
-        "faults": [
-            {**as_written(fault, "nodes", "power", "targets", "params"), "node": _own_part(plan, fault, host)}
-            for fault in plan.faults
-            if host in fault.nodes
-        ],
+        "faults": [_fault_part(fault, plan, host) for fault in plan.faults if host in fault.nodes],
         "load": [
             {**as_written(part), "namespace": namespace_of(run, part), **_recovery(plan, part)}
             for part in plan.load
@@ -47,6 +43,13 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
     if host in (*plan.checks.nodes, *plan.asking_hosts) or (plan.runs_commands and program["load"]):
         program["checks"] = checks_part(plan, host, run, plan.checks.named)
     return program
+
+
+def _fault_part(fault: PlannedFault, plan: Plan, host: str) -> Program:
+    part = {**as_written(fault, "nodes", "power", "targets", "params"), "node": _own_part(plan, fault, host)}
+    if host in plan.logs.nodes and not fault.kind.acts_throughout(fault.params):
+        part["own_units"] = plan.logs.units_on(host)
+    return part
 
 
 def _own_part(plan: Plan, fault: PlannedFault, host: str) -> Program:

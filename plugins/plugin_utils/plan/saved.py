@@ -161,6 +161,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             if (
                 not own.has_load
                 or (part.system, part.command) != (system, own.load.arguments if own.load else [])
+                or (part.request and part.request.model_dump()) != (own.load and own.load.request)
                 or part.host not in load_hosts(system, cluster)
             ):
                 yield f"load[{i}].command: given {quoted(part.command)}; allowed: the load of system.yml"

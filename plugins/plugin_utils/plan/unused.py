@@ -16,7 +16,7 @@ from ..cluster.system_warnings import template_warnings
 from ..inputs.validation import no_effect
 from ..judge.criteria import GENERAL, all_criteria
 from ..scenario.locustfile import load_shapes
-from ..scenario.promises import threshold
+from ..scenario.promises import is_built_in, threshold
 from ..scenario.scenario import Scenario
 
 
@@ -96,7 +96,8 @@ def _of_abort_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[s
 def _of_criteria(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
     timeout_ms = max(scenario.workload.operation_timeout, cluster.min_operation_timeout_s) * 1000
     for name, given in scenario.success_criteria.items():
-        if criterion := all_criteria().get(name):
+        if is_built_in(name, given):
+            criterion = all_criteria()[name]
             key, bound = f"success_criteria.{name}", threshold(name, given)
             at_least = criterion.comparison == ">="
             if (name == "data_consistency" and bound < 1) or (name not in GENERAL and bound > 0):

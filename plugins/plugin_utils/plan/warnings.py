@@ -13,6 +13,7 @@ from ..inputs.validation import word
 from ..records.anomaly_kinds import KINDS
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
+from .holders import with_all_holders
 from .load import generator_hosts
 from .own_tests import shell_warnings_of
 from .unused import unused_parts
@@ -25,7 +26,7 @@ def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]
         yield f"workload.max_in_flight: is deprecated; write `users: {users}`, the limit of all generators"
     if scenario.expect and scenario.expect not in KINDS:
         yield f"expect: {word(scenario.expect)} is no standard kind; only a checker of your own can find it"
-    yield from unused_parts(scenario, cluster)
+    yield from unused_parts(scenario, with_all_holders(scenario.conditions, cluster))
 
 
 def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:

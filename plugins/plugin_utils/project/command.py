@@ -197,7 +197,7 @@ def testbed() -> None:
 @click.option("--compose", multiple=True, type=click.Path(), help="Run the services of this Compose file.")
 @click.option("--profile", "profiles", multiple=True, metavar="NAME", help="Also those of this profile.")
 @click.option("--copy-from", multiple=True, type=click.Path(), help="Allow bind mounts from here too.")
-@click.option("--load", metavar="COMMAND", help="Use this command as the load, instead of a client.")
+@click.option("--load", metavar="URL|COMMAND", help="Use this as the load, instead of a client.")
 @with_build
 @as_playbook
 def new(load: str | None, **given: Any) -> None:

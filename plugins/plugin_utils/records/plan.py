@@ -31,6 +31,7 @@ planned_id = text(
 )
 RECOVERY_WINDOW_S = 5.0
 """Seconds for which requests must keep succeeding after a fault, unless the scenario sets another time."""
+LONGEST_OUTAGE = "longest_outage"
 FaultClass = type[Fault]
 Program = dict[str, Any]
 """A host's part of a fault; its keys are those of the fault type."""
@@ -160,6 +161,27 @@ class PlannedLocustfile(Strict):
     port: int
 
 
+class PlannedRequest(Strict):
+    """The request of a URL load; without a `status`, any of 2xx is a success."""
+
+    tls: bool
+    host: str
+    port: int
+    authority: str
+    path: str
+    method: str
+    headers: dict[str, str]
+    body: str
+    status: list[int]
+
+
+class PlannedOutage(Strict):
+    """An outage lasts while more than `failing` of the due requests fail, or take longer than `slow_s`."""
+
+    failing: Annotated[float, Field(ge=0, lt=1)] = 0.1
+    slow_s: Seconds = 1.0
+
+
 class PlannedLoad(Strict):
     """What one generator does."""
 
@@ -186,7 +208,8 @@ class PlannedLoad(Strict):
     clients: Annotated[list[PlannedClient], Field(min_length=1)]
     locustfile: PlannedLocustfile | None = None
     command: list[str] | None = None
-    """What the users run instead of operations; empty for the test commands of the host's image."""
+    """What the users run instead of operations; empty for a `request`, and for an image's test commands."""
+    request: PlannedRequest | None = None
     endless: bool = False
     promise: str | None = None
     replicas: dict[str, str] | None = None
@@ -333,6 +356,11 @@ class Plan(Strict):
     replica_groups: list[list[Name]] = Field(default=[])
     """The system works only while a majority of each group does; by default, the members are one group."""
     recovery_window_s: Annotated[Seconds, Field(gt=0)] = RECOVERY_WINDOW_S
+    outage: PlannedOutage = PlannedOutage()
+    holders: dict[str, Name] = Field(default={})
+    """By floating address, the node that the scenario's name for its holder was taken to mean."""
+    restarts: dict[Name, list[Name]] = Field(default={})
+    """By node, the units that must come back by themselves after a crash."""
     excuse_starvation: bool = True
     expect: str = ""
     backends: list[str] = Field(default=[])

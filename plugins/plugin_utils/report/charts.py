@@ -17,7 +17,7 @@ from .figure import Chart
 from .lanes import Span, recovery_spans
 from .load_charts import limit_chart, load_charts
 from .metric_charts import metric_charts
-from .node_charts import lane_chart, probe_chart
+from .node_charts import lane_chart, outage_chart, probe_chart
 from .probes import probe_spans
 
 
@@ -63,6 +63,8 @@ def charts(timeline: Timeline) -> Charts:
     nodes = timeline.nodes
     if timeline.health or timeline.faults:
         drawn["lanes"] = lane_chart(nodes, timeline.health, timeline.leaders, timeline.faults)
+    if results.outages or results.holdings:
+        drawn["outages"] = outage_chart(results)
     spans = probe_spans(records.probes, plan.duration_s)
     probed = [node for node in nodes if any(span.node == node for own in spans.values() for span in own)]
     if probed:

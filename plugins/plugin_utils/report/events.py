@@ -82,7 +82,8 @@ class Course:
 
     def events(self) -> list[Event]:
         """Return all events but the operations and the log lines, in order."""
-        return sorted([*self._fault_events(), *self._role_events(), *self._verdict_events()])
+        outages = self._outage_events()
+        return sorted([*self._fault_events(), *self._role_events(), *self._verdict_events(), *outages])
 
     def event_of(self, operation: Operation) -> Event:
         """Return an operation as an event, at the time of its request."""
@@ -140,7 +141,8 @@ class Course:
         """Say how many of some writes were acknowledged in time, and by which nodes."""
         succeeded = [one for one in writes if one.outcome == "ok"]
         done = Counter(one.node for one in succeeded if (one.complete_ns or 0) <= until_s * 1e9)
-        what = counted(len(writes), "load command" if self.plan.runs_commands else "write")
+        own = "request" if any(part.request for part in self.plan.load) else "load command"
+        what = counted(len(writes), own if self.plan.runs_commands else "write")
         nodes = listed([f"{count} on {printable(node)}" for node, count in done.most_common(7) if node])
         text = f". Meanwhile {done.total()} of {what} succeeded{f': {nodes}' * bool(nodes)}" * bool(writes)
         later = len(succeeded) - done.total()
@@ -151,6 +153,14 @@ class Course:
             for place, (role, same) in enumerate(groupby(samples, key=lambda sample: sample[1])):
                 if place or role not in (UP, "follower"):
                     yield Event(next(same)[0], (node,), ROLE, INFO, f"{'now ' * bool(place)}reports: {role}")
+
+    def _outage_events(self) -> Iterator[Event]:
+        for outage in self.results.outages:
+            yield Event(outage.from_s, (), CHECK, WARNING, f"an outage of {outage.words} begins")
+        for holding in self.results.holdings:
+            yield Event(holding.from_s, (holding.node,), ROLE, INFO, f"holds {holding.address}")
+            if holding.to_s < self.plan.duration_s:
+                yield Event(holding.to_s, (holding.node,), ROLE, INFO, f"no longer holds {holding.address}")
 
     def _verdict_events(self) -> Iterator[Event]:
         for one in self.results.exits:

@@ -90,6 +90,9 @@ def _troubles(course: Course) -> Iterator[tuple[str, Event]]:
         yield judgement.SERVER_DOWN, Event(end_s + down.waited_s, (down.node,), EXIT, ERROR, reason)
     for recovery in (each for each in results.recovery if each.verdict == "fail"):
         yield recovery.kind, Event(end_s, (), CHECK, ERROR, recovery.reason)
+    for failure in results.judgements:
+        if failure.verdict == "fail" and failure.rule in ("restarts", "outages", "floating_addresses"):
+            yield failure.kinds[0], Event(failure.at_s or 0.0, (), CHECK, ERROR, failure.reason)
     for pattern in course.plan.logs.errors:
         errors = (each for each in course.records.log_errors if re.search(pattern, each["text"]))
         lines = (journal_line(course.records.run, each["node"], each["text"]) for each in errors)

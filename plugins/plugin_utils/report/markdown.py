@@ -14,6 +14,7 @@ from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
 from ..records.run_records import write_text
 from .fault_words import as_applied, detail, lateness
+from .outage_words import holder_lines
 from .sentence import further_reasons, sentence
 from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
 
@@ -35,7 +36,8 @@ def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
         bullets(results.notes),
         f"**Aborted.** {plain(results.aborted)}" if results.aborted else "",
         table(("criterion", "required", "measured", "verdict"), _criteria(results)),
-        table(("fault", "from, s", "to, s", "recovery", "proof"), _faults(results, plan)),
+        table(("fault", "from, s", "to, s", "outage", "recovery", "proof"), _faults(results, plan)),
+        bullets([f"Holders of {line}" for line in holder_lines(results)]),
         table(
             ("steady state", "before", "after"),
             ((words, _held(old), _held(new)) for words, old, new in steady_rows(results.steady_state)),
@@ -65,7 +67,8 @@ def _faults(results: Results, plan: Plan | None) -> Iterator[Sequence[str]]:
     for fault in results.faults:
         yield (
             f"{fault.id}{planned.get(fault.id, '')}", seconds(fault.applied_s, 1),
-            seconds(fault.reverted_s, 1), amount(fault.recovery_s, "s"),
+            seconds(fault.reverted_s, 1), fault.cost.words if fault.cost else NOTHING,
+            amount(fault.recovery_s, "s"),
             ", ".join(filter(None, ["✅ proved" if fault.proved else "⚠️ not proved", lateness(fault)])),
         )  # fmt: skip
 

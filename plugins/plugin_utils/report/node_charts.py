@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from ..records.results import Results
 from .figure import (
     BLUE,
     BROWN,
@@ -35,6 +36,8 @@ HATCHES = {
     "impaired": "left_diagonal_line", "damaged": "diagonal_cross",
 }  # fmt: skip
 ANSWERS = {"answered": GREEN, "in part": ORANGE, "refused": BLUE, "no answer": RED}
+OUTAGES = {"outage": RED, "holds a floating address": BLUE}
+CLIENTS = "the load"
 Row = tuple[float, float]
 """The middle of a bar and its height within a lane of height one."""
 
@@ -62,6 +65,22 @@ def probe_chart(nodes: Sequence[str], spans: Mapping[str, Sequence[Span]]) -> Ch
     return _lanes(
         "Availability", note, 30, list(lanes.values()), _series(placed, ANSWERS, lanes), shaded=True
     )
+
+
+def outage_chart(results: Results) -> Chart:
+    """Return a lane with the outages, and one for each holder of a floating address."""
+    spans = [
+        Span(CLIENTS, "outage", one.from_s, one.to_s, f"outage of {one.words}") for one in results.outages
+    ]
+    spans += [
+        Span(one.node, "holds a floating address", one.from_s, one.to_s, f"holds {one.address}")
+        for one in results.holdings
+    ]
+    rows = [(0.3 - 0.6 * (row + 0.5) / count, 0.55 / count) for row, count in tracks(spans)]
+    lanes = {CLIENTS: CLIENTS, **short_names(sorted({one.node for one in results.holdings}))}
+    series = _series(list(zip(spans, rows, strict=True)), OUTAGES, lanes)
+    note = "when too many requests failed or were slow"
+    return _lanes("Outages", note, 30, list(lanes.values()), series, shaded=True)
 
 
 def _lanes(

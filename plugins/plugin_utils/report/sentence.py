@@ -7,9 +7,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
+from ...module_utils.services import short_name
 from ...module_utils.words import counted, listed
 from ..checkers.totals import total_of
-from ..records.judgement import NO_ANSWER
+from ..records.judgement import NO_ANSWER, NOT_RESTARTED, TWO_HOLDERS
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
 from .fault_words import as_applied, happened, type_words
@@ -23,7 +24,9 @@ MEASURED = {
     "p95_response_time": "5 % of the answers took longer than {actual}",
     "throughput": "it answered {actual}",
     "highest_rate": "it can take {actual}",
+    "longest_outage": "the longest outage took {actual}",
 }
+MAIN_FIGURES = ("highest_rate", "system_availability", "longest_outage", "data_consistency", "recovery_time")
 NAMED_FAULTS, LISTED_FAULTS = 2, 5
 
 
@@ -46,6 +49,11 @@ def sentence(results: Results, plan: Plan | None) -> str:
         NO_ANSWER in one.kinds for one in results.judgements if one.verdict == "fail"
     ):
         return f"{system} stopped answering{_in_run(faults)}."
+    for failure in results.judgements:
+        if failure.verdict == "fail" and failure.kinds == [NOT_RESTARTED] and not results.anomalies:
+            return f"{short_name(failure.subject)} on {failure.nodes[0]} was not restarted{_in_run(faults)}."
+        if failure.verdict == "fail" and failure.kinds == [TWO_HOLDERS] and not results.anomalies:
+            return f"{listed(failure.nodes)} both held {failure.subject}{_in_run(faults)}."
     if results.verdict == "unknown":
         return _inconclusive(results.reasons)
     if results.verdict == "fail":
@@ -106,7 +114,7 @@ def _facts(results: Results) -> list[str]:
     measured = {item.name: item for item in results.criteria if item.actual is not None}
     weaker = [promised(check) for check in results.checks if check.promise]
     facts = []
-    for name in ("highest_rate", "system_availability", "data_consistency", "recovery_time"):
+    for name in MAIN_FIGURES:
         if name not in measured:
             continue
         if name != "data_consistency":

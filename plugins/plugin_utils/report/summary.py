@@ -13,6 +13,7 @@ from ...module_utils.words import rounded
 from ..inputs.printable import printable
 from ..records.results import Results
 from .fault_words import lateness
+from .outage_words import cost_lines, holder_lines
 from .words import amount, caught, promised
 
 MAX_LINES = 30
@@ -23,13 +24,15 @@ ERRORS = 4
 TRACEBACK_LINES = 6
 DETECTIONS = 3
 NOTES = 4
+COSTS = 3
+ADDRESSES = 2
 
 
 def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_reasons(results.reasons), *_errors(results), *_notes(results)]
+    reasons = [*_costs(results), *_reasons(results.reasons), *_errors(results), *_notes(results)]
     reasons += _points(results)
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
@@ -81,6 +84,11 @@ def _rows(results: Results) -> Iterator[tuple[str, str, str, str, str]]:
         verdict = "-" if fault.proved and not results.load.answered else verdict  # it tested nothing
         timing = lateness(fault) or f"skew {amount(fault.skew_ms, 'ms')}"
         yield f"fault {fault.id}", "proved", proved, timing, verdict
+
+
+def _costs(results: Results) -> list[str]:
+    lines = [f"outage  {line}" for line in cost_lines(results, COSTS)]
+    return lines + [f"holders {printable(line)}" for line in holder_lines(results)[:ADDRESSES]]
 
 
 def _reasons(reasons: Sequence[str]) -> list[str]:

@@ -92,7 +92,11 @@ def load_words(part: PlannedLoad) -> str:
 
 
 def command_words(part: PlannedLoad, hosts: Sequence[str]) -> str:
-    """Describe a load of commands. Their text is left out, as it may have a password."""
+    """Describe a system's own load. Commands and queries are left out, as they may have a password."""
+    if request := part.request:
+        scheme = "https" if request.tls else "http"
+        url = printable(f"{scheme}://{request.authority}{request.path.partition('?')[0]}", 200)
+        return f"{request.method} {url}: {load_words(part)} from {listed(hosts)}, {timeout_words(part)}"
     what = "the command of system.yml" if part.command else "the test commands of Antithesis"
     return f"{what} on {listed(hosts)}, {part.peak:g} at a time"
 

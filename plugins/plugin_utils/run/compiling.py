@@ -7,7 +7,8 @@ from __future__ import annotations
 import os
 import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
@@ -18,6 +19,7 @@ from ...module_utils.fault import ClusterView
 from ..cluster.client_values import require_client_values
 from ..cluster.power_switches import unreadable_settings
 from ..cluster.view import cluster_view
+from ..engine.hosts import Hosts
 from ..engine.user import Output
 from ..inputs.validation import InputError
 from ..plan.client_options import used_settings
@@ -29,6 +31,7 @@ from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
 from ..report.timeline import overview, timeline
 from ..scenario.scenario import find_scenario
+from ..twin.holders import with_present_holders
 from ..version import VERSION
 from .agent_archive import agent_archive, core_checksum, role_checksums
 
@@ -42,12 +45,26 @@ def importing(options: Mapping[str, Any]) -> Importing:
 
 
 def create_run(
-    scenario: str, how: Importing, runs_dir: Path | None, task_vars: Mapping[str, Any], output: Output
+    scenario: str,
+    how: Importing,
+    runs_dir: Path | None,
+    task_vars: Mapping[str, Any],
+    output: Output,
+    connect: Callable[[Iterable[str]], AbstractContextManager[Hosts]],
 ) -> Path | None:
-    """Return the folder of a new run; without `runs_dir`, only show its timeline. Raises InputError."""
+    """Return the folder of a new run; without `runs_dir`, only show its timeline. Raises InputError.
+
+    It needs to `connect` to the nodes only if the scenario names the holder of a floating address.
+    """
     began_wall_ns = time.time_ns()
     cluster, path = cluster_view(task_vars), find_scenario(scenario)
     read = compiled(path, cluster, how)
+    if read.plan.holders and runs_dir:
+        with connect(cluster.nodes) as hosts:
+            cluster = with_present_holders(cluster, hosts, read.plan.holders)
+        read = compiled(path, cluster, how)
+    elif read.plan.holders:
+        output.warning("This plan assumes who holds each floating address; a run asks the hosts.")
     plan, hostvars = read.plan, task_vars["hostvars"]
     switched = dict.fromkeys(node for fault in plan.faults for node in fault.power)
     if problems := unreadable_settings(switched, hostvars):

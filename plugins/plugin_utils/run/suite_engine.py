@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -43,7 +44,7 @@ def engine_runner(
         scenario, overrides = job
         try:
             own = replace(how, overrides={**how.overrides, **overrides})
-            folder = create_run(scenario, own, runs_dir, task_vars, output)
+            folder = create_run(scenario, own, runs_dir, task_vars, output, lambda _names: nullcontext(hosts))
         except InputError as error:
             output.display(str(error))
             return ExitStatus.BAD_INPUT

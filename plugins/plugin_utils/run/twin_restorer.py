@@ -56,4 +56,4 @@ def _loads(cluster: ClusterView) -> Iterator[LoadTry]:
             "TESTBED_DURATION": "1",
             "TESTBED_USER": "0",
         }
-        yield LoadTry(host, system, load.arguments, variables)
+        yield LoadTry(host, system, load.arguments, variables, load.request)

@@ -20,6 +20,7 @@ from .conditions import Answer
 BOUNDS: Mapping[str, str] = {"at_most": "<=", "at_least": ">=", "below": "<", "above": ">"}
 # Every system reports this state in addition to its own.
 HEALTHY = "healthy"
+NEWER_NAMES = ("longest_outage",)
 
 
 class QueryCriterion(HandWritten):
@@ -103,7 +104,7 @@ Criteria = Annotated[
 def _criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> Iterator[str]:
     """Yield unknown criteria, and thresholds that do not fit their criterion."""
     for name, given in criteria.items():
-        if name in all_criteria():
+        if is_built_in(name, given):
             try:
                 threshold(name, given)
             except ValueError as error:
@@ -113,6 +114,11 @@ def _criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> 
             yield f"{name}: {allowed}; or any name, with a mapping of promql and a bound"
         elif not name.isprintable() or not 0 < len(name) <= 60:
             yield f"given {quoted(name)}; allowed: names of 1 to 60 printable characters"
+
+
+def is_built_in(name: str, given: float | str | QueryCriterion) -> bool:
+    """Return whether the testbed measures a criterion. A newer name may still be that of an expression."""
+    return name in all_criteria() and not (name in NEWER_NAMES and isinstance(given, QueryCriterion))
 
 
 def threshold(name: str, given: float | str | QueryCriterion) -> float:

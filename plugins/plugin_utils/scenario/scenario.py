@@ -13,6 +13,7 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, ValidationInfo, model_validator
 
 from ...module_utils.values import not_allowed
+from ..cluster.outage import OutageDefinition
 from ..inputs.fields import Duration, Instant, Scalar, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
@@ -81,6 +82,7 @@ class Scenario(HandWritten):
     recovery_window: Annotated[
         Duration, Field(description="How long requests must keep succeeding to count as a recovery.")
     ] = RECOVERY_WINDOW_S
+    outage: OutageDefinition = Field(default_factory=OutageDefinition)
     abort_conditions: Annotated[
         list[AbortCondition], Field(description="Limits that end the run early; all faults are reverted.")
     ] = Field(default=[])

@@ -126,7 +126,7 @@ class LimitSearch(HandWritten):
 
 
 WITH_LOCUST = ("locustfile", "users", "stages", "generators", "operation_timeout", "minimum_operations")
-WITH_COMMAND = ("users", "think_time", "operation_timeout", "minimum_operations")
+WITH_COMMAND = ("rate", "users", "think_time", "operation_timeout", "minimum_operations")
 STEPS, GROWTH = 20, 1.2
 """Number of steps of a search for the limit, and the factor from one rate to the next."""
 

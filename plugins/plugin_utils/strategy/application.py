@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from ...module_utils.fault import ClusterView
 from ..plan.own_tests import is_application, load_hosts, tests_of
@@ -22,6 +22,8 @@ class Services:
     spared: frozenset[str]
     connections: tuple[Pair, ...] = ()
     """The pairs of nodes that have talked to each other."""
+    holders: Mapping[str, str] = field(default_factory=dict)
+    """The node first seen with each floating address, by the name that aims a fault at its holder."""
 
     @classmethod
     def of(cls, subject: Subject, cluster: ClusterView) -> Services:
@@ -45,9 +47,36 @@ class Services:
         own = {pair for pair in connections if set(pair) <= self.names.keys() and set(pair) - self.spared}
         return replace(self, connections=tuple(sorted(own.union(self.connections))))
 
+    def having_holders(self, by_address: Mapping[str, str], cluster: ClusterView) -> Services:
+        """Return the services with the holders of further addresses. An undeclared one has no name."""
+        names = {address: name for name, address in reversed(cluster.holder_names().items())}
+        seen = {names.get(address, node): node for address, node in by_address.items() if node in self.names}
+        further = {name: node for name, node in seen.items() if name not in self.holders}
+        return replace(self, holders={**self.holders, **further})
+
+    def nodes_of(self, names: Iterable[str]) -> list[str]:
+        """Return some nodes, with a node of the same service in the place of each holder."""
+        return [self.holders.get(name, name) for name in names]
+
+    def hosts(self, service: str) -> list[str]:
+        """Return the nodes of a service that faults may hit."""
+        return [node for node, name in self.names.items() if name == service and node not in self.spared]
+
+    def aimed(self, nodes: Sequence[str]) -> list[str]:
+        """Return a node or a pair, with the holder of a floating address in the place of its replica."""
+        services = [self.names[node] for node in nodes]
+        if len(set(services)) < len(services):  # the holder might be the other end
+            return list(nodes)
+        by_service = {
+            self.names[node]: name
+            for name, node in reversed(list(self.holders.items()))
+            if self.spared.isdisjoint(one for one in self.names if self.names[one] == self.names[node])
+        }
+        return [by_service.get(service, node) for service, node in zip(services, nodes, strict=True)]
+
     def name(self, nodes: Sequence[str]) -> str:
         """Return the name of a node's service, or of the connection between two nodes."""
-        return " and ".join(sorted(self.names.get(node, "") for node in nodes))
+        return " and ".join(sorted(self.names.get(node, "") for node in self.nodes_of(nodes)))
 
     def targets(self, is_pair: bool) -> dict[str, tuple[str, ...]]:
         """Return one node of each service, or else one pair of each connection, by name."""

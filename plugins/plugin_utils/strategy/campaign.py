@@ -15,6 +15,7 @@ from .failure_kind import FailureKind
 from .finding import Finding
 from .space import Space
 from .stages.findings import WorkOnFindings
+from .stages.grid import Grid
 from .stages.hangs import Hangs
 from .stages.inherited import InheritedFindings
 from .stages.measuring import Measuring
@@ -49,6 +50,7 @@ class Campaign:
 
         self.inherited = InheritedFindings(certified, self.failures.keys())
         self.measuring = Measuring(self.space, self._budget)
+        self.grid = Grid(self.space, self._budget, shard)
         self.sweep = Sweep(self.space, shard)
         self.hangs = Hangs()
         self._work_on_findings = WorkOnFindings(
@@ -58,6 +60,7 @@ class Campaign:
         self._stages: tuple[Stage, ...] = (
             self.inherited,
             self.measuring,
+            self.grid,
             ServiceSurvey(self.space, self._budget),
             self._work_on_findings,
             SingleFaults(self.space, self.totals),
@@ -86,7 +89,8 @@ class Campaign:
     def record(self, episode: Episode) -> None:
         """Take the outcome of a finished episode."""
         self._episode_number = max(self._episode_number, episode.number)
-        self.space.services = self.space.services.having_seen(episode.outcome.connections)
+        services = self.space.services.having_seen(episode.outcome.connections)
+        self.space.services = services.having_holders(episode.outcome.holders, self.space.cluster)
         self._chains.record(episode)
         self.totals.count(self._chains.ending_with(episode), self.space)
         self._budget.record(episode)

@@ -51,6 +51,11 @@ def choices_for(search: Search, cluster: ClusterView, system: str, providers: se
     return {each.variant.name: each for each in (*(_asked(search, every) or defaults), *swept)}
 
 
+def cell_choices() -> dict[str, Choice]:
+    """Return the columns of the grid by name."""
+    return {cell.name: Choice(kind, cell) for kind in fault_kinds() for cell in fault_class(kind).cells}
+
+
 def unswept(search: Search, cluster: ClusterView, system: str) -> str:
     """Return why a search has no sweep; empty if it has one."""
     if search.crash_points is not None:

@@ -81,6 +81,13 @@ class Confirming:
         for replay, episodes in replays.items():
             self.candidates[replay] = Candidate(plan, REPLAY_RUNS, PASSES_BEFORE_REPLAY, episodes)
 
+    def accept(self, plan: FaultPlan) -> None:
+        """Add a witness that has already failed again, after a reset."""
+        if plan not in self._witnesses:
+            self._witnesses.append(plan)
+        self.candidates[plan] = Candidate(plan, CONFIRMING_RUNS)
+        self.record(plan, failed=True)
+
     def record(self, plan: FaultPlan, failed: bool | None) -> None:
         """Take the result of a run; None if it was void."""
         self.tallies[plan].add(failed)

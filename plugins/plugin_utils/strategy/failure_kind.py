@@ -95,6 +95,20 @@ class FailureKind:
             finding.witness(sighting.plan, sighting.replays)
         self._sort_out()
 
+    def confirm_by_cell(self, plan: FaultPlan) -> bool:
+        """Give a cell that has broken again a finding; returns False if no failure of its plan is waiting."""
+        sighting = next((sighting for sighting in self._waiting if sighting.plan == plan), None)
+        if sighting is None:
+            return False
+        finding = self._without_cause()
+        if finding is None or finding.shrinker:
+            finding = self._start_from(sighting) if self._may_start(sighting) else None
+        if finding:
+            finding.first_s = sighting.at_s
+            finding.confirm_by_cell(plan)
+            self._sort_out()
+        return True
+
     def record(self, trial: Trial, failed: bool | None) -> None:
         """Give the result of a trial to its finding; None if it was void."""
         self.finding_of(trial).record(trial, failed)
@@ -121,17 +135,21 @@ class FailureKind:
 
     def _start_finding(self) -> None:
         """Start a finding from the waiting failure with the fewest faults, if the limits allow one."""
-        if len(self._started) >= MAX_FINDINGS or self._first_has_head_start:
+        if self._first_has_head_start:
             return
-        allowed = [sighting for sighting in self._waiting if self._has_room(self._cause(sighting.plan))]
-        if not allowed:
-            return
-        first = min(allowed, key=lambda sighting: len(sighting.plan.faults))
+        if allowed := list(filter(self._may_start, self._waiting)):
+            self._start_from(min(allowed, key=lambda sighting: len(sighting.plan.faults)))
+
+    def _may_start(self, sighting: Sighting) -> bool:
+        return len(self._started) < MAX_FINDINGS and self._has_room(self._cause(sighting.plan))
+
+    def _start_from(self, sighting: Sighting) -> Finding:
         number = len(self._started)
         is_known = partial(self._is_known, number)
-        finding = Finding(self._kind, number, first.at_s, first.chained, self._space, is_known)
-        finding.witness(first.plan, first.replays)
+        finding = Finding(self._kind, number, sighting.at_s, sighting.chained, self._space, is_known)
+        finding.witness(sighting.plan, sighting.replays)
         self._started.append(finding)
+        return finding
 
     @property
     def _first_has_head_start(self) -> bool:

@@ -97,6 +97,7 @@ class Finding:
         self._causes: list[Cause] = []
         """Each cause that it has had. Shrinking may still remove a fault, or weaken it to another type."""
         self._all_runs = Tally()
+        self._is_of_a_cell = False
         self._is_certifying = False
         self._confirmed_plan: FaultPlan | None = None
         self._certified_plan: FaultPlan | None = None
@@ -148,7 +149,8 @@ class Finding:
     @property
     def is_established(self) -> bool:
         """Whether its cause is known, and it has failed too often for an accident."""
-        return self.cause is not None and self._all_runs.failed >= FAILURES_TO_CONFIRM
+        has_failed_enough = self._is_of_a_cell or self._all_runs.failed >= FAILURES_TO_CONFIRM
+        return self.cause is not None and has_failed_enough
 
     @property
     def fresh_run_count(self) -> int:
@@ -273,6 +275,14 @@ class Finding:
         self._note_cause()
         self._certify_if_shrunk()
 
+    def confirm_by_cell(self, plan: FaultPlan) -> None:
+        """Take the plan of a cell that has broken twice. The grid's other cells show what it needs."""
+        self.confirming.accept(plan)
+        self._start_shrinking(plan)
+        self._causes.append(cause_of(plan, self._space))
+        self._is_of_a_cell = True
+        self._certify_if_shrunk()
+
     def shrink(self) -> None:
         """Go on with shrinking if there is any left; the certificate so far stays until then."""
         self._is_certifying = False
@@ -308,9 +318,11 @@ class Finding:
     def _record_confirming(self, plan: FaultPlan, failed: bool | None) -> None:
         self.confirming.record(plan, failed)
         if self.confirming.is_confirmed:
-            self._confirmed_plan = self.confirming.best
-            tallies = deepcopy(self.confirming.tallies)
-            self.shrinker = Shrinker(self._space, self._confirmed_plan, tallies, self._may_try)
+            self._start_shrinking(self.confirming.best)
+
+    def _start_shrinking(self, plan: FaultPlan) -> None:
+        self._confirmed_plan = plan
+        self.shrinker = Shrinker(self._space, plan, deepcopy(self.confirming.tallies), self._may_try)
 
     def _record_certifying(self, trial: Trial, failed: bool | None) -> None:
         """Count a run of a certificate, and tell the shrinker if the runs show that it was wrong."""

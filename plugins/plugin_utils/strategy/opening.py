@@ -49,15 +49,23 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
 def common_service_plans(space: Space) -> Iterator[FaultPlan]:
     """Yield each common fault on each service of an application, and each fault on each connection."""
     for variant in _service_variants(space):
-        if _is_common(variant):
+        if _is_common(variant, space) and not _is_in_grid(variant, space):
             yield from _on_each_target(space, variant)
 
 
 def rare_service_plans(space: Space) -> Iterator[FaultPlan]:
     """Yield each of the other faults on each service of an application."""
     for variant in _service_variants(space):
-        if not _is_common(variant):
+        if not _is_common(variant, space):
             yield from _on_each_target(space, variant)
+
+
+def promised_variants(space: Space) -> list[str]:
+    """Return the variants under which a pass must have judged `longest_outage`; a grid has its own cells."""
+    if space.columns:
+        return []
+    plans = (plan for plan in opening_plans(space) if space.judges_outage(plan))
+    return list(dict.fromkeys(plan.faults[0].variant for plan in plans))
 
 
 def _drawn_variants(space: Space) -> list[Variant]:
@@ -72,7 +80,8 @@ def _common_faults_and_outages(
     # Without a leader to aim at, the common faults would only repeat those on each service.
     is_surveyed = space.is_application and not space.has_leader
     for variant in variants:
-        if variant.is_outage or (variant.chance >= OFTEN and not is_surveyed):
+        is_common = variant.chance >= OFTEN or space.is_promised(variant.name)
+        if variant.is_outage or (is_common and not is_surveyed):
             yield _long_fault(space, variant.name, next(usual_loads))
 
 
@@ -112,8 +121,12 @@ def _survey_order(variant: Variant, space: Space) -> tuple[bool, ...]:
     )
 
 
-def _is_common(variant: Variant) -> bool:
-    return variant.is_pair or variant.chance >= OFTEN
+def _is_common(variant: Variant, space: Space) -> bool:
+    return variant.is_pair or variant.chance >= OFTEN or space.is_promised(variant.name)
+
+
+def _is_in_grid(variant: Variant, space: Space) -> bool:
+    return any((cell.levels, cell.is_pair) == (variant.levels, variant.is_pair) for cell in space.columns)
 
 
 def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:
@@ -123,7 +136,7 @@ def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:
         aimed = plan.with_fault(plan.faults[0]._replace(nodes=nodes))
         can_be_hit = variant.is_pair or nodes[0] in space.nodes_for(variant.name)
         if can_be_hit and space.fits(aimed):
-            yield aimed
+            yield space.ended(aimed)
 
 
 def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
@@ -136,6 +149,8 @@ def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
         for_ms=max(space.shortest_ms(name), min(middle_ms, space.longest_ms(name))),
         level=space.strongest(name),
     )
+    if space.promise and space.is_promised(name):
+        fault = fault._replace(for_ms=max(fault.for_ms, space.promise.fault_ms))
     if space.can_hit_leader(name):
         fault = fault._replace(nodes=LEADER)
     return space.ended(FaultPlan(0, (fault,), load=load))

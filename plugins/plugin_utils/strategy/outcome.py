@@ -12,10 +12,11 @@ from pydantic import BaseModel
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.faults import may_not_have_ended
+from ..judge.outages import longest
 from ..records.anomaly_kinds import KINDS
 from ..records.detection import Detection
 from ..records.judgement import CHECK, HANGS, NO_ANSWER, SERVER_DOWN, Doubt, Judgement
-from ..records.results import Results
+from ..records.results import FaultCost, Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .timing import Timing, observe
@@ -25,11 +26,12 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Causes of void episodes that have nothing to do with their plans; the others are doubts of the judge."""
 MISSED_CRITERION = "missed criterion"
 """The kind of any other failure: a finding's file may have been given further criteria."""
-OF_THE_PLAN = (Doubt.NO_TARGET, Doubt.UNPROVED_FAULT, Doubt.OUT_OF_ORDER, Doubt.UNREACHED)
+OF_THE_PLAN = (Doubt.NO_TARGET, Doubt.NO_HOLDER, Doubt.UNPROVED_FAULT, Doubt.OUT_OF_ORDER, Doubt.UNREACHED)
 """The doubts that make even a failed episode void, as it did not run its plan."""
 REDEPLOYED = "The playbooks ran again"
 """The topic of the remark on an episode for which a restore of its twin was not enough."""
 MOST_VIOLATED = 10
+MAX_HOLDINGS = 50
 LONGEST_SENTENCE = 400
 LONGEST_LIST = 8000
 
@@ -77,6 +79,12 @@ class Outcome(BaseModel):
     """By `RULE: NAME`, whether each named check had an answer, or found what it must `sometimes` find."""
     connections: list[tuple[str, str]] = []
     """The pairs of nodes that talked to each other."""
+    holders: dict[str, str] = {}
+    """The first holder of each floating address."""
+    cost: FaultCost | None = None
+    """The longest outages and the failed requests of all its faults; None if they were not measured."""
+    stayed_down: bool = False
+    """Whether a unit had not come back by itself before a heal."""
 
     @property
     def hung(self) -> bool:
@@ -136,11 +144,25 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         exits=sum(one.count for one in results.exits if one.verdict == "pass"),
         traced=traced_in(results, records), connections=_connections(records),
         seen={f"{one.rule}: {one.name}": one.is_seen for one in results.named_checks},
+        holders={holding.address: holding.node for holding in reversed(results.holdings[:MAX_HOLDINGS])},
+        cost=_cost(results), stayed_down=any(fault.stayed_down for fault in results.faults),
         refused=[
             fault.id for fault in results.faults
             if any("missed" in each.figures for each in fault.evidence.nodes.values())
         ],
     )  # fmt: skip
+
+
+def _cost(results: Results) -> FaultCost | None:
+    if results.outages_unknown:
+        return None
+    costs = [fault.cost for fault in results.faults if fault.cost]
+    return FaultCost(
+        during=longest([outage for outage in results.outages if not outage.after]),
+        after=longest([outage for outage in results.outages if outage.after]),
+        failed=sum(cost.failed for cost in costs),
+        failed_after=sum(cost.failed_after for cost in costs),
+    )
 
 
 def _connections(records: RunRecords) -> list[tuple[str, str]]:

@@ -41,6 +41,8 @@ BANDS = (
     RelativeBand(0.38, 1.5, 4.0),  # beyond a failover
     RelativeBand(0.07, 4.0, 10.0),  # far beyond it
 )
+OUTLASTING_MS = 3000
+"""A fault lasts so much longer than an allowed outage, so that its heal cannot pass for a failover."""
 
 
 class Band(NamedTuple):

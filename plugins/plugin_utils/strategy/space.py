@@ -12,17 +12,20 @@ from itertools import permutations
 from typing import Any, NamedTuple
 
 from ...module_utils.fault import NETWORK, POWER, ClusterView
-from ...module_utils.fault_variant import FAILOVER, LISTS
+from ...module_utils.fault_variant import FAILOVER, LISTS, Cell
+from ...module_utils.services import short_name
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, joined, parse_model, reasons_of
 from ..plan.faults import BOOT_S, TooManyDown, first_fault_error, unfit_nodes
+from ..records.plan import LONGEST_OUTAGE
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
 from .application import Services
-from .choices import Choice, choices_for
+from .choices import Choice, cell_choices, choices_for
 from .fault_plan import LEADER, USUAL, DrawnFault, FaultPlan, Load
 from .loads import workload_of
+from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, MAX_PATIENCE_S, Pace, fixed_pace, measured_pace
 from .subject import Subject
 from .timing import Timing
@@ -61,6 +64,8 @@ class Space:
     can run; `left_out` says why the others cannot. The space knows no rule about which faults may overlap on
     which nodes: it writes a plan as a scenario, and asks the compiler.
 
+    An application also has the `columns` of its grid among the choices, unless they are `refused_columns`.
+
     A campaign updates `timing` and `services` with what it measures and sees. The `pace` follows from them.
 
     Raises InputError if a fault that was asked for cannot be drawn, or none at all.
@@ -80,6 +85,7 @@ class Space:
         may_hit_every_server = self.services.spared.isdisjoint(cluster.endpoints(self._system))
         self.has_leader = "leader" in cluster.states[self._system] and may_hit_every_server
         """Whether faults can be aimed at the leader."""
+        self.promise = OutagePromise.of(subject, cluster)
         # Copies of a space share these caches, so neither may depend on what a campaign updates.
         self._refusal = lru_cache(maxsize=4096)(self._compile)
         self._params = cache(self._read_params)
@@ -89,6 +95,12 @@ class Space:
             self.choices = choices_for(subject.search, cluster, self._system, self.providers)
         except ValueError as error:
             raise subject.source.refused([str(error)]) from None
+        self.columns: list[Cell] = []
+        self.refused_columns: dict[str, str] = {}
+        if self.is_application and not (subject.search.faults or subject.search.episode):
+            cells = cell_choices()
+            self.choices |= cells
+            self.columns = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
         if self._system in cluster.tiers:
             self.choices = {name: self._among_fit_nodes(name) for name in self.choices}
         self.left_out: dict[str, str] = {}
@@ -98,8 +110,9 @@ class Space:
 
     @property
     def variants(self) -> list[str]:
-        """The names of the choices that are drawn at random, unlike those of the sweep."""
-        return [name for name, choice in self.choices.items() if not choice.variant.in_sweep]
+        """The names of the choices that are drawn at random, unlike those of the sweep and the grid."""
+        variants = (choice.variant for choice in self.choices.values())
+        return [variant.name for variant in variants if not (variant.in_sweep or isinstance(variant, Cell))]
 
     def leave_out(self, reasons: Mapping[str, str]) -> None:
         """Remove variants; raises InputError if none is left of an entry of `faults`, or none at all."""
@@ -110,6 +123,9 @@ class Space:
         removed = {name: self.choices.pop(name) for name in reasons}
         remaining_keys = {choice.key for choice in self.choices.values()}
         for name, choice in removed.items():
+            if isinstance(choice.variant, Cell):
+                self.refused_columns[name] = reasons[name]
+                continue
             label = SWEEP if name in swept else name
             self.left_out[label] = reasons[name]
             if choice.key and choice.key not in remaining_keys:
@@ -165,8 +181,7 @@ class Space:
         for member in self.members:
             if reason := choice.variant.needs(self.cluster, member):
                 return reason
-        refusal = self._refusal(self.sample(name), as_outage=not self.outage_refusal)
-        return refusal.reason if refusal else ""
+        return self.problem(self.sample(name))
 
     def _why_too_few_nodes(self, name: str) -> str:
         choice = self.choices[name]
@@ -286,6 +301,8 @@ class Space:
         """Return the time until the system can have recovered from all faults of a plan."""
         recovered_ms = max((self._recovered_ms(fault) for fault in plan.faults), default=0)
         rounded_up_ms = round(recovered_ms + self.pace.after_ms + 50, -2)
+        if self.promise and plan.faults and self._has_promised_faults(plan):
+            rounded_up_ms = max(rounded_up_ms, plan.end_ms + self.promise.after_ms)
         return max(SHORT_MS, rounded_up_ms)
 
     @property
@@ -306,7 +323,34 @@ class Space:
             return self._over_ms(fault) + self.pace.restart_ms
         return self._over_ms(fault)
 
+    # The promise of a longest outage
+
+    def judges_outage(self, plan: FaultPlan) -> bool:
+        """Return whether the system must keep its `longest_outage` under a plan."""
+        if self.promise is None or plan.duration_ms < plan.end_ms + self.promise.after_ms:
+            return False
+        return self._has_promised_faults(plan)
+
+    def is_promised(self, name: str) -> bool:
+        """Return whether the system has a `longest_outage` that holds under a variant."""
+        return self.promise is not None and self.promise.holds_under(self.choices[name])
+
+    def is_exempt(self, fault: DrawnFault) -> bool:
+        """Return whether a fault may hit a known single point of failure."""
+        nodes = list(self.cluster.endpoints(self._system)) if fault.nodes == LEADER else fault.nodes
+        return self.promise is not None and self.promise.is_exempt(fault, self.services.nodes_of(nodes))
+
+    def _has_promised_faults(self, plan: FaultPlan) -> bool:
+        if self.promise is None or not self.promise.has_single_faults(plan):
+            return False
+        return all(self.is_promised(fault.variant) and not self.is_exempt(fault) for fault in plan.faults)
+
     # Which plans fit
+
+    def problem(self, plan: FaultPlan) -> str:
+        """Return why the compiler refuses the faults of a plan; empty if it accepts them."""
+        refusal = self._refusal(plan, as_outage=not self.outage_refusal)
+        return refusal.reason if refusal else ""
 
     def fits(self, plan: FaultPlan) -> bool:
         """Return whether every fault of a plan can be proved, and the compiler accepts them together."""
@@ -372,6 +416,9 @@ class Space:
         if is_outage and self._system not in self.cluster.with_recovery_step:
             patience_s = min(OUTAGE_PATIENCE * patience_s, MAX_PATIENCE_S)
         scenario = self.subject.scenario(plan.duration_ms, workload, conditions, seed, patience_s)
+        if self.promise and self.judges_outage(plan):
+            criterion = {LONGEST_OUTAGE: f"{self.promise.allowed_ms / 1000:g}s"}
+            scenario["success_criteria"] = scenario.get("success_criteria", {}) | criterion
         if plan.default_timers:
             options = scenario["options"].items()
             scenario["options"] = {name: value for name, value in options if name not in self.changed_timers}
@@ -419,7 +466,11 @@ class Space:
         """Describe a fault without its times, such as `the leader cut off`."""
         variant = self.choices[fault.variant].variant
         parameters = {**variant.levels[fault.level], **dict(fault.extra_parameters)}
-        nodes = "the leader" if fault.nodes == LEADER else listed(fault.nodes)
+        holders = {name: f"the holder of {address}" for name, address in self.cluster.holder_names().items()}
+        names = [holders.get(node, node) for node in fault.nodes]
+        nodes = "the leader" if fault.nodes == LEADER else listed(names)
+        if isinstance(variant, Cell) and "unit" in parameters:
+            nodes = f"{short_name(parameters['unit'])} on {nodes}"
         words = variant.words.format(nodes=nodes, **parameters)
         return f"{words} during a burst of load" if fault.burst else words
 

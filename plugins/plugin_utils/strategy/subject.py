@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -13,6 +14,7 @@ from ...module_utils.values import quoted
 from ...module_utils.words import listed
 from ...module_utils.workload import all_workloads
 from ..chaos_toolkit.experiment import is_experiment
+from ..cluster.own_tests import OwnTests
 from ..inputs.fields import short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, parse_model
@@ -20,9 +22,11 @@ from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
 from ..plan.own_tests import shell_warnings_of, tests_of
 from ..plan.warnings import scenario_warnings
+from ..records.plan import LONGEST_OUTAGE
+from ..scenario.promises import is_built_in, threshold
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search
-from .pace import PATIENCE_S
+from .pace import OUTLASTING_MS, PATIENCE_S
 
 RATE = 150
 """Operations per second, if a system is named, or a scenario without a rate."""
@@ -49,6 +53,8 @@ class Subject:
     warnings: list[str]
     workloads: Sequence[str] = ()
     """Those from which each episode draws its load; none if the scenario sets the load."""
+    longest_outage_s: float | None = None
+    """The promise of the scenario, or else of `system.yml`."""
 
     @property
     def draws_load(self) -> bool:
@@ -65,7 +71,7 @@ class Subject:
         """The operations per second; for users who wait for their answers, an estimate."""
         workload = self.parsed.workload
         if workload.runs_commands:
-            return COMMAND_RATE
+            return workload.rate or COMMAND_RATE
         return workload.rate or (workload.users or 1) / (workload.think_time + ANSWER_S)
 
     def mix_for_losses(self, name: str = "") -> dict[str, float]:
@@ -132,6 +138,12 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     compile_plan(name, parsed, cluster)
     replaced = [key for key in (*data, *data["workload"]) if key in (*REPLACED, *REPLACED_IN_WORKLOAD)]
     left_out = [key for key in whole.success_criteria if key not in criteria]
+    outage_s = _longest_outage_s(whole, tests)
+    if outage_s is not None and LONGEST_OUTAGE in left_out:
+        left_out.remove(LONGEST_OUTAGE)
+    if outage_s is not None and not _has_room_for(outage_s, parsed.search):
+        left_out.append(LONGEST_OUTAGE)
+        outage_s = None
     left_out += [key for key in LEFT_OUT if key in data]
     unfit = _unfit_words(parsed.system, cluster) if workloads else ""
     workloads = workloads or [parsed.workload.type] * (is_open and not parsed.workload.types)
@@ -144,11 +156,23 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     notes += shell_warnings_of(cluster)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
-    subject = Subject(name, keys, parsed, source, notes, warnings, workloads)
+    subject = Subject(name, keys, parsed, source, notes, warnings, workloads, outage_s)
     for kind in workloads or [parsed.workload.type]:
         if mix := subject.mix_for_losses(kind):
             notes.append(f"Most episodes of {kind} send only {listed(list(mix))}, so that losses show.")
     return subject
+
+
+def _longest_outage_s(scenario: Scenario, tests: OwnTests) -> float | None:
+    given = scenario.success_criteria.get(LONGEST_OUTAGE)
+    if given is not None and is_built_in(LONGEST_OUTAGE, given):
+        return threshold(LONGEST_OUTAGE, given)
+    return tests.longest_outage
+
+
+def _has_room_for(outage_s: float, search: Search) -> bool:
+    """Return whether a search chooses the lengths of its episodes, and its faults may outlast an outage."""
+    return not search.episode and outage_s + OUTLASTING_MS / 1000 <= (search.longest_fault or math.inf)
 
 
 def _leaves_load_open(workload: object) -> bool:

@@ -29,6 +29,8 @@ class Totals(BaseModel):
     void_reasons: dict[str, str] = {}
     """The first reason of each cause."""
     proved: Counter[str] = Counter()
+    outages: Counter[str] = Counter()
+    """By variant, the episodes in which `longest_outage` was judged."""
     pairs: Counter[str] = Counter()
     """The episodes in which faults of two variants were proved, by `a b`."""
     planted: Counter[str] = Counter()
@@ -98,7 +100,10 @@ class Totals(BaseModel):
             if not space.is_swept(fault) and not _was_refused(fault, outcome)
         )
         self.proved.update(set(variants))
-        self.pairs.update({f"{one} {other}" for one, other in combinations(variants, 2)})
+        if space.judges_outage(episode.plan):
+            self.outages.update(set(variants))
+        drawn = [name for name in variants if name in space.variants]
+        self.pairs.update({f"{one} {other}" for one, other in combinations(drawn, 2)})
         self.planted.update({detection.violation: detection.planted for detection in outcome.caught})
         self.caught.update({detection.violation: detection.caught for detection in outcome.caught})
 

@@ -13,9 +13,12 @@ from .fault_plan import FaultPlan
 from .outcome import Outcome
 
 Purpose = Literal[
-    "measure", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink", "certify", "timers"
-]
-"""`single` tries one common fault alone. `retry` is for another release's finding.
+    "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
+    "certify", "timers",
+]  # fmt: skip
+"""`recheck` runs a broken `cell` of the grid again.
+
+`single` tries one common fault alone. `retry` is for another release's finding.
 
 Only releases up to 0.15.0 had `repeat`, for a hang.
 """
@@ -39,7 +42,7 @@ class Trial(NamedTuple):
     @property
     def searches(self) -> bool:
         """Whether it looks for new failures, and so counts towards a pass."""
-        return self.purpose in ("measure", "single", "sweep", "search")
+        return self.purpose in ("measure", "cell", "single", "sweep", "search")
 
 
 class Episode(BaseModel):

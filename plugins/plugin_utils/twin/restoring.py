@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from hashlib import sha256
 from pathlib import Path
+from typing import Any
 
 from pydantic import ValidationError
 
@@ -46,6 +47,7 @@ class LoadTry:
     system: str
     command: Sequence[str]
     variables: Mapping[str, str]
+    request: Mapping[str, Any] | None = None
 
 
 @dataclass
@@ -184,8 +186,14 @@ class Restorer:
             enough_s = time.monotonic() + LOAD_TRIES_S
             for _ in range(LOAD_TRIES):
                 variables = {**load.variables, "TESTBED_ID": f"{secrets.token_hex(4)}-0"}
-                request = {"name": load.system, "command": list(load.command), "variables": variables}
-                answer = self.hosts.by_name[load.host].ask("try_load", {**request, "agent": self._agent})
+                task = {
+                    "name": load.system,
+                    "command": list(load.command),
+                    "variables": variables,
+                    "request": load.request,
+                    "agent": self._agent,
+                }
+                answer = self.hosts.by_name[load.host].ask("try_load", task)
                 if problem := problem_of(answer) or answer.get("error"):
                     return f"its load fails: {printable(problem, 200)}"
                 if time.monotonic() >= enough_s:

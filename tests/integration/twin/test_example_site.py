@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 
@@ -75,6 +76,17 @@ def test_the_floating_address_leaves_a_balancer_whose_haproxy_is_killed(site):
     kill = {"type": "process", "action": "kill", "hold": True, "unit": "haproxy"}
     run(site, {**kill, "nodes": [holder], "for": "12s"})
     assert holder_of_floating_address(site) != holder
+
+
+def test_a_paused_haproxy_on_the_holder_costs_a_failover_of_a_few_seconds(site):
+    holder = holder_of_floating_address(site)
+    run(site, {"type": "process", "action": "pause", "unit": "haproxy", "nodes": ["holder"], "for": "12s"})
+    results = json.loads(max(site.glob("runs/*-example/results.json")).read_text())
+    (outage,) = results["outages"]
+    assert results["faults"][0]["targets"] == [holder]
+    assert 1 < outage["proved_s"] < 9
+    assert not outage["until_heal"]
+    assert {holding["node"] for holding in results["holdings"]} == set(BALANCERS)
 
 
 def test_the_site_survives_a_partition(site):

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
@@ -27,29 +29,38 @@ def searched(runs, seen=(), **keys):
 
 
 def test_single_faults_on_each_service_and_connection_come_first():
-    campaign, (_measuring, *plans) = searched(7)
-    assert [(fault.variant, campaign.space.services.name(fault.nodes)) for (fault,) in plans] == [
-        ("kill", "app"), ("kill", "main_db"), ("kill", "queue"), ("kill", "tester"),
-        ("cut", "app and main_db"), ("cut", "app and queue"),
-    ]  # fmt: skip
+    campaign, (_measuring, without_fault, *plans) = searched(50)
+    hits = [(faults[0].variant, campaign.space.services.name(faults[0].nodes)) for faults in plans]
+    assert without_fault == ()
+    assert hits[:4] == [("crashed", name) for name in ("app", "main_db", "queue", "tester")]
+    assert [name for variant, name in hits if variant == "cut-apart"] == ["app and main_db", "app and queue"]
+
+
+def test_a_scenario_with_its_own_faults_tries_them_on_each_service_instead_of_the_grid():
+    cluster = application()
+    Path("s.yml").write_text("{name: s, system: own, search: {faults: [kill, cut]}}")
+    campaign = Campaign(Space(read_subject("s.yml", cluster, None), cluster))
+    outcome = Outcome(connections=USED, timing=Timing(restart_s=0.3))
+    _measuring, *episodes = simulate(campaign, lambda _episode: outcome, 7, labs=1)
+    assert [episode.plan.faults[0].variant for episode in episodes] == ["kill"] * 4 + ["cut"] * 2
     assert "faults on 4 of 4 services and 2 of 2 connections" in words.progress(summary_of(campaign))
 
 
 def test_no_fault_hits_a_spared_service_or_the_load_and_only_used_connections_are_cut():
     _campaign, plans = searched(70, no_faults_on="main_db", load={"in": "tester", "command": "x"})
     faults = [fault for each in plans for fault in each]
-    assert {node for each in faults if each.variant != "cut" for node in each.nodes} == {
+    assert {node for each in faults if each.variant not in ("cut", "cut-apart") for node in each.nodes} == {
         "app-1",
         "app-2",
         "queue",
     }
-    assert {each.nodes for each in faults if each.variant == "cut"} <= set(USED)
+    assert {each.nodes for each in faults if each.variant in ("cut", "cut-apart")} <= set(USED)
     assert any(len(each) > 1 for each in plans)
 
 
 @pytest.mark.parametrize(("is_seen", "verdict"), [(True, "pass"), (False, "unknown")])
 def test_a_search_passes_only_if_it_has_seen_what_must_happen_sometimes(is_seen, verdict):
-    summary = summary_of(searched(45, {"sometimes: a retry": is_seen})[0], runs_commands=True)
+    summary = summary_of(searched(60, {"sometimes: a retry": is_seen})[0], runs_commands=True)
     assert summary.verdict == verdict
     assert is_seen or words.sentence(summary) == 'Never seen: "a retry".'
     assert list(words.remarks(summary))[-1].startswith("Only crashes and recovery were judged")

@@ -128,7 +128,7 @@ def test_the_same_fault_on_two_services_is_two_findings_but_on_two_replicas_one(
 @pytest.mark.usefixtures("project")
 def test_an_application_that_any_fault_breaks_gets_at_most_six_findings():
     system = system_with(lost=lambda plan: bool(plan.faults))
-    campaign, _episodes = searched(system, 40, application_space())
+    campaign, _episodes = searched(system, 80, application_space())
     first, *further = work_out(campaign, system)
     assert len(further) == 5 and first.unexplained
 

@@ -74,7 +74,7 @@ def test_a_mistake_in_the_system_is_named(keys, message):
     ("keys", "message"),
     [
         ({"workload": {"rate": 5}, "conditions": []}, "a system without a client"),
-        ({"workload": {"engine": "command", "rate": 5}}, "rate: given with the engine command"),
+        ({"workload": {"engine": "command", "rate": 5}}, "allowed: with a URL"),
         ({"success_criteria": {"data_consistency": 1}}, "allowed: checks in system.yml"),
     ],
 )

@@ -146,7 +146,7 @@ def test_a_twin_of_one_host_can_be_run_and_searched():
 
 def test_a_twin_needs_a_load_only_for_a_run_or_a_search():
     cluster = view({"twin": TWIN}, load=None)
-    message = r"system\.yml:1: load: is required but missing; add a command"
+    message = r"system\.yml:1: load: is required but missing; add a URL"
     with pytest.raises(InputError, match=message):
         plan_for(cluster, conditions=[])
     for subject in ("own", "scenario.yml"):

@@ -409,12 +409,12 @@ def test_no_value_of_a_vault_is_written_or_said():
 @pytest.mark.parametrize(
     ("packages", "template", "expected"),
     [
-        ("[haproxy, keepalived]", "bind *:8404\nbind :80", "curl -fsS -m 2 http://10.1.0.100/"),
-        ("[nginx]", "listen 80;\nlisten 443 ssl;", "curl -fsSk -m 2 https://10.1.0.5/"),
-        ("[apache2]", "", "curl -fsS -m 2 http://10.1.0.5/"),
+        ("[haproxy, keepalived]", "bind *:8404\nbind :80", "http://10.1.0.100/"),
+        ("[nginx]", "listen 80;\nlisten 443 ssl;", "https://10.1.0.5/"),
+        ("[apache2]", "", "http://10.1.0.5/"),
         ("[haproxy, keepalived]", "bind *:5432", None),
         ("[haproxy]", "bind *:5672\nlisten stats\n bind :8080\n stats enable", None),
-        ("[haproxy]", "bind :8080", "curl -fsS -m 2 http://10.1.0.5:8080/"),
+        ("[haproxy]", "bind :8080", "http://10.1.0.5:8080/"),
         ("[redis]", "", None),
     ],
 )

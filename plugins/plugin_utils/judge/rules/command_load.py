@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A load of commands works at the end."""
+"""A system's own load, be it a URL or commands, works at the end."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from ...records.plan import Plan
 from ...records.results import JudgedFault
 from ...records.run_records import RunRecords
 from ..evidence import RunEvidence
+from ..holdings import holdings_of
 from ..recovered import is_worth_probing, not_recovered, unchecked
 
 LOAD_FAILS = "load fails"
@@ -39,6 +40,7 @@ class _Rerun(BaseModel):
 
 class _Report(BaseModel):
     sent_s: list[float] = []
+    sent_elsewhere_s: dict[str, list[float]] = {}
     rerun: _Rerun | None = None
     was_stopped: bool = False
     """Whether a run of the command was stopped at the end."""
@@ -50,17 +52,23 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         yield from judge_rerun(evidence.plan, evidence.records, evidence.faults)
 
 
+def _what(plan: Plan) -> str:
+    return "request" if any(part.request for part in plan.load) else "command"
+
+
 def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) -> Iterator[str]:
     """Yield why the commands did not test the system; raises ValueError for a damaged record."""
     reports = [_Report.model_validate(own) for own in records.load]
     sent_s = [at_s for report in reports for at_s in report.sent_s]
+    for address in {holding.address for holding in holdings_of(plan, records.ledger, faults)}:
+        sent_s += [at_s for report in reports for at_s in report.sent_elsewhere_s.get(address, ())]
     main = [each for each in records.operations if each.phase == "main"]
     if main and not any(each.answered for each in main):
         was_stopped = any(report.was_stopped for report in reports)
         hint = " Raise recovery_wait, or give the load `endless: true`." if was_stopped else ""
         yield f"Of the runs of the load, none succeeded; the first: {printable(main[0].error)}.{hint}"
     if not sent_s:
-        yield f"Too little load: its command sent nothing to {plan.scenario.system} over IPv4."
+        yield f"Too little load: its {_what(plan)} sent nothing to {plan.scenario.system} over IPv4."
         return
     since_s, until_s = 0.0, -HELD_UP_S
     for (from_s, to_s), name in sorted((each.window(plan.fault(each.id)), each.id) for each in faults):
@@ -76,7 +84,7 @@ def judge_rerun(plan: Plan, records: RunRecords, faults: Sequence[JudgedFault]) 
     failed = [rerun for rerun in reruns if rerun and rerun.error]
     if error := next((rerun.error for rerun in failed if not rerun.is_cut_short), ""):
         waited = duration(min(plan.recovery_wait_s, LONGEST_WAIT_S))
-        summary = f"The load's command still failed {waited} after the end ({printable(error, 200)})."
+        summary = f"The load's {_what(plan)} still failed {waited} after the end ({printable(error, 200)})."
         yield not_recovered(LOAD_FAILS, summary, plan.members, plan)
     elif failed:
         yield undecided(

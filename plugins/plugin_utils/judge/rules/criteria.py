@@ -12,7 +12,7 @@ from ...records.judgement import (
 from ..evidence import RunEvidence
 from ..thresholds import judge_criterion
 
-OF_OTHER_RULES = ("log_errors", "detection_power")
+OF_OTHER_RULES = ("log_errors", "detection_power", "longest_outage")
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:

@@ -93,6 +93,8 @@ class WorkOnFindings:
         chain = self._chains.ending_with(episode)
         if kind not in self._failures:
             self._failures[kind] = FailureKind(kind, self._space)
+        if episode.trial.purpose == "recheck" and self._failures[kind].confirm_by_cell(episode.plan):
+            return
         self._failures[kind].see(
             Sighting(episode.plan, episode.at_s, len(chain), replays(chain, self._space))
         )

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import itertools
+from collections import Counter
 from collections.abc import Iterable
 
 from ..budget import Budget
@@ -15,16 +16,21 @@ from ..totals import Totals
 from ..trial import Episode, Trial
 from .stage import Slot
 
+MAX_VOID_RUNS = 3
 SURVEY_SHARE = 0.5
 """The first share of the budget, in which the survey of an application goes before its findings."""
 
 
 class _Checklist:
-    """The single faults that have been tried, by either stage. Each is tried once."""
+    """The single faults that have been tried, by either stage.
+
+    Each is tried once. One that is to judge `longest_outage` gets further tries if it was void.
+    """
 
     def __init__(self, space: Space):
         self._space = space
         self._tried: set[OpeningKey] = set()
+        self._void_runs = Counter[OpeningKey]()
 
     def first_untried(self, plans: Iterable[FaultPlan], slot: Slot) -> Episode | None:
         """Return an episode for the first plan that has not run and is not running."""
@@ -39,12 +45,18 @@ class _Checklist:
 
     def record(self, episode: Episode) -> None:
         """Tick off the fault of an episode."""
-        if episode.trial.purpose == "single":
-            self._tried.add(opening_key(episode.plan, self._space))
+        if episode.trial.purpose != "single":
+            return
+        key = opening_key(episode.plan, self._space)
+        if episode.outcome.void and self._space.judges_outage(episode.plan):
+            self._void_runs[key] += 1
+            if self._void_runs[key] < MAX_VOID_RUNS:
+                return
+        self._tried.add(key)
 
 
 class ServiceSurvey:
-    """Tries the common faults on each service and each used connection of an application.
+    """Tries the common faults on each service and each used connection of an application without a grid.
 
     It goes before the work on findings: what it finds has only one fault, so shrinking can wait. After
     `SURVEY_SHARE` of the budget it leaves its remaining plans to `SingleFaults`, which comes after that work.
@@ -57,7 +69,7 @@ class ServiceSurvey:
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the next common fault on a service or connection, while the survey has time."""
-        if self._budget.spent_s >= SURVEY_SHARE * self._budget.total_s(slot.left_s):
+        if self._space.columns or self._budget.spent_s >= SURVEY_SHARE * self._budget.total_s(slot.left_s):
             return None
         return self._checklist.first_untried(common_service_plans(self._space), slot)
 

@@ -53,5 +53,5 @@ def _web_port(host: Host) -> int | None:
 
 def _request(address: IPv4Address, port: int) -> str:
     if port == 443:
-        return f"curl -fsSk -m 2 https://{address}/"
-    return f"curl -fsS -m 2 http://{address}{'' if port == 80 else f':{port}'}/"
+        return f"https://{address}/"
+    return f"http://{address}{'' if port == 80 else f':{port}'}/"

@@ -49,7 +49,7 @@ def project_folder(request: TwinRequest, here: Path) -> Path:
             f"--project: given {quoted(request.project)}; allowed: the folder in which you run Ansible"
         )
     if request.load is not None and not request.load.strip():
-        problems.append(f"--load: given {quoted(request.load)}; allowed: a shell command")
+        problems.append(f"--load: given {quoted(request.load)}; allowed: a URL, or a shell command")
     if problems:
         raise InputError(problems)
     return folder

@@ -38,6 +38,7 @@ SYSTEM = """---
 title: {name}
 units: {{}} # the first `testbed up` fills in what the playbooks have started
 {load}
+longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
 # FILL IN: each check lists what it finds
 # eventually:
 #   no job is left over: {{http: "http://{address}/jobs/open"}}
@@ -75,9 +76,9 @@ def system_text(name: str, load: str | None, proposal: Proposal) -> str:
     if load:
         line = yaml.safe_dump({"load": load}, width=10**6, allow_unicode=True).rstrip("\n")
     elif proposal.load:
-        line = f"load: {proposal.load} # FILL IN: a guess; any command that uses the site will do"
+        line = f"load: {proposal.load} # FILL IN: a guess; any URL or command that uses the site will do"
     else:
-        line = f"# FILL IN: a command that uses the site, and fails if that does\n# load: curl -fsS -m 2 http://{address}/"
+        line = f"# FILL IN: a URL or a command that fails if the site does\n# load: http://{address}/"
     return SYSTEM.format(name=scalar(name), load=line, address=address)
 
 

@@ -1,0 +1,70 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""List this host's IPv4 addresses through netlink, which is cheap enough to do several times a second."""
+
+from __future__ import annotations
+
+import fcntl
+import socket
+import struct
+from collections.abc import Iterator
+from ipaddress import IPv4Interface
+from typing import NamedTuple
+
+from .netlink import attributes
+
+RTM_NEWADDR = 20
+RTM_GETADDR = 22
+DUMP_REQUEST = 0x301
+IFA_LOCAL = 2
+SIOCGIFFLAGS = 0x8913
+IFF_UP = 0x1
+IFF_LOOPBACK = 0x8
+IFF_NOARP = 0x80
+_HEADER = struct.Struct("=IHHII")
+_ADDRESS = struct.Struct("=BBBBI")
+
+
+class Address(NamedTuple):
+    """An address with its prefix, and the index of its network interface."""
+
+    value: IPv4Interface
+    interface: int
+
+
+def announced_addresses() -> list[IPv4Interface]:
+    """Return the addresses of the interfaces that are up and use ARP.
+
+    That leaves out the loopback and dummy interfaces, where many hosts may rightly have the same address.
+    """
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as netlink:
+        return [address.value for address in list(_dump(netlink)) if _uses_arp(address.interface)]
+
+
+def _dump(netlink: socket.socket) -> Iterator[Address]:
+    request = _ADDRESS.pack(socket.AF_INET, 0, 0, 0, 0)
+    netlink.send(_HEADER.pack(_HEADER.size + len(request), RTM_GETADDR, DUMP_REQUEST, 1, 0) + request)
+    while True:
+        data = netlink.recv(2**16)
+        while data:
+            length, kind, *_rest = _HEADER.unpack_from(data)
+            if kind != RTM_NEWADDR:  # the end, or an error
+                return
+            yield from _parse(data[_HEADER.size : length])
+            data = data[(length + 3) & ~3 :]
+
+
+def _parse(message: bytes) -> Iterator[Address]:
+    _family, prefix, _flags, _scope, interface = _ADDRESS.unpack_from(message)
+    if local := attributes(message[_ADDRESS.size :]).get(IFA_LOCAL):
+        yield Address(IPv4Interface((local, prefix)), interface)
+
+
+def _uses_arp(interface: int) -> bool:
+    try:
+        request = struct.pack("16s24x", socket.if_indextoname(interface).encode())
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+            (flags,) = struct.unpack_from("H", fcntl.ioctl(probe, SIOCGIFFLAGS, request), 16)
+    except OSError:  # it has just been removed
+        return False
+    return bool(flags & (IFF_UP | IFF_LOOPBACK | IFF_NOARP) == IFF_UP)

@@ -1,0 +1,110 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The grid of a campaign as tables, for the terminal, the page and Markdown. Pure."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ...module_utils.words import counted, duration, listed
+from ..strategy.grid_results import CellResult, CellState, GridResults
+from .summary import Summary
+
+HEADS = {"units": "unit", "hosts": "host", "connections": "connection", "site": "site"}
+MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
+NOT_TRIED = "·"
+WIDTH = 110
+GAP = "   "
+
+
+class GridTable(NamedTuple):
+    """The cells of one kind of row. A row has None in the columns that do not apply to it."""
+
+    head: str
+    columns: list[str]
+    rows: dict[str, list[CellResult | None]]
+
+
+def tables(grid: GridResults) -> list[GridTable]:
+    """Return the tables that have any cell which the cluster allows."""
+    result = []
+    for name, head in HEADS.items():
+        cells = [cell for cell in grid.possible if cell.table == name]
+        columns = list(dict.fromkeys(cell.column for cell in sorted(cells, key=lambda cell: cell.place)))
+        by_place = {(cell.row, cell.column): cell for cell in cells}
+        rows = {cell.row: [by_place.get((cell.row, column)) for column in columns] for cell in cells}
+        if cells:
+            result.append(GridTable(head, columns, rows))
+    return result
+
+
+def title(summary: Summary) -> str:
+    """Return what the cells show."""
+    if summary.longest_outage_s is None:
+        return "Longest outage of each fault (not judged: system.yml has no longest_outage)"
+    return f"Longest outage of each fault ({duration(summary.longest_outage_s)} allowed)"
+
+
+def cell_words(cell: CellResult | None) -> str:
+    """Return the text of a cell, with the mark of a failure."""
+    if cell is None:
+        return ""
+    return (cell.text or NOT_TRIED) + MARKS.get(cell.state, "")
+
+
+def progress(grid: GridResults) -> str:
+    """Return how far the grid has got; empty without one."""
+    if not grid.cells:
+        return ""
+    failed = sum(cell.has_failed for cell in grid.cells)
+    tried = len(grid.possible) - len(grid.untried)
+    return f"{tried} of {counted(len(grid.possible), 'cell')} tried, {failed} broken"
+
+
+def legend(grid: GridResults) -> Iterator[str]:
+    """Yield how many cells are in each state, what the untried ones would take, and which are impossible."""
+    counts = Counter(cell.state for cell in grid.possible)
+    parts = [f"{counts[CellState.HELD]} held", f"{counts[CellState.BROKEN]} broken (✗)"]
+    if once := counts[CellState.BROKE_ONCE]:
+        parts.append(f"{once} broke only once (✗?)")
+    if untried := grid.untried:
+        minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
+        parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
+    yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
+    by_reason: dict[str, list[CellResult]] = {}
+    for cell in grid.cells:
+        if cell.state == CellState.NOT_POSSIBLE:
+            by_reason.setdefault(cell.detail, []).append(cell)
+    for reason, cells in by_reason.items():
+        columns = listed(list(dict.fromkeys(cell.column for cell in cells)))
+        yield f"Not possible here: {columns} ({reason.removesuffix('.')})."
+
+
+def terminal_text(summary: Summary) -> str:
+    """Return the grid as aligned text; empty without one."""
+    if not summary.grid.cells:
+        return ""
+    blocks = [block for table in tables(summary.grid) for block in _blocks(text_rows(table))]
+    return "\n\n".join([title(summary), *blocks, "\n".join(legend(summary.grid))])
+
+
+def text_rows(table: GridTable) -> list[list[str]]:
+    """Return the head and the rows of a table as text."""
+    rows = [[row, *map(cell_words, cells)] for row, cells in table.rows.items()]
+    return [[table.head, *table.columns], *rows]
+
+
+def _blocks(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+    """Yield a table in parts that fit the terminal, each with the first column."""
+    widths = [max(len(row[place]) for row in rows) for place in range(len(rows[0]))]
+    parts: list[list[int]] = []
+    for place in range(1, len(widths)):
+        if not parts or sum(widths[own] + len(GAP) for own in parts[-1]) + widths[place] > WIDTH:
+            parts.append([0])
+        parts[-1].append(place)
+    for places in parts:
+        lines = (GAP.join(row[place].ljust(widths[place]) for place in places).rstrip() for row in rows)
+        yield "\n".join(lines)

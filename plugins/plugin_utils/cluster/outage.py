@@ -1,0 +1,56 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What counts as an outage, in a scenario and in `system.yml` (docs/outages.md)."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
+
+from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.values import not_allowed
+from ..inputs.fields import SHARE_SCHEMA, Duration, share
+from ..inputs.hand_written import HandWritten
+from ..records.plan import PlannedOutage
+
+_USUAL = PlannedOutage()
+
+
+def _fault_name(given: str) -> str:
+    names = []
+    for kind in fault_kinds():
+        variants = [*fault_class(kind).variants, *fault_class(kind).cells]
+        names += [kind, *(variant.name for variant in variants if not variant.in_sweep)]
+    if given not in names:
+        raise ValueError(not_allowed(given, names))
+    return given
+
+
+class OutageDefinition(HandWritten):
+    """An outage lasts while more than `failing` of the due requests fail, or take longer than `slow`."""
+
+    failing: Annotated[
+        float,
+        Field(ge=0, lt=1, description="The share of the requests that may fail or be slow."),
+        BeforeValidator(share),
+        WithJsonSchema(SHARE_SCHEMA),
+    ] = _USUAL.failing
+    slow: Annotated[Duration, Field(le=60, description="The longest time that a request may take.")] = (
+        _USUAL.slow_s
+    )
+
+
+class OutageTerms(OutageDefinition):
+    """A system's definition, and the faults under which a search demands its `longest_outage`."""
+
+    exempt: list[str] = Field(default=[])
+    """Known single points of failure: services, groups or nodes, each perhaps with `/UNIT`."""
+    also: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
+    """Further fault types or variants."""
+
+
+def planned_outage(of_scenario: OutageDefinition, of_system: OutageDefinition) -> PlannedOutage:
+    """Return the definition of a system, with the keys that a scenario has set."""
+    chosen = of_system.model_copy(update=of_scenario.model_dump(exclude_unset=True))
+    return PlannedOutage(failing=chosen.failing, slow_s=chosen.slow)

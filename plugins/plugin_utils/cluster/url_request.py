@@ -1,0 +1,74 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The request of a load that is a URL, from its keys in `system.yml`. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Annotated, Any
+from urllib.parse import quote, urlsplit
+
+from pydantic import AfterValidator, BeforeValidator
+
+from ...module_utils.values import quoted, text
+
+URL_ALONE = re.compile(r"\s*https?://\S*\s*", re.IGNORECASE)
+SET_BY_THE_TESTBED = ("connection", "content-length", "transfer-encoding")
+_HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
+
+
+def _url(given: str) -> str:
+    allowed = "a URL such as http://ADDRESS:8080/path, with an IPv4 address or a name"
+    try:
+        parts = urlsplit(given.strip())
+        is_valid = parts.port != 0 and _HOST.fullmatch(parts.hostname or "")
+    except ValueError:
+        is_valid = False
+    if "@" in re.split(r"[/?]", given.partition("//")[2])[0]:
+        raise ValueError("given a URL with a user; allowed: one without, and Authorization under headers")
+    if not (is_valid and URL_ALONE.fullmatch(given)):
+        raise ValueError(f"given {quoted(given)}; allowed: {allowed}")
+    return given.strip()
+
+
+def _header_name(given: str) -> str:
+    if not re.fullmatch(r"[\w!#$%&'*+.^`|~-]+", given, re.ASCII):
+        raise ValueError(f"given {quoted(given)}; allowed: the name of an HTTP header")
+    if given.lower() in SET_BY_THE_TESTBED:
+        raise ValueError(f"given {given}, which the testbed sets; allowed: other headers")
+    return given
+
+
+def _header_value(given: Any) -> str:
+    value = str(given).strip() if type(given) in (str, int, float) else ""
+    if not (value and value.isprintable()):
+        raise ValueError("given no line of text; allowed: text or a number, on one line")
+    return value
+
+
+Url = Annotated[str, AfterValidator(_url)]
+Method = Annotated[
+    str, BeforeValidator(text(r"[A-Za-z]{1,20}", "an HTTP method, such as POST")), AfterValidator(str.upper)
+]
+Headers = dict[Annotated[str, AfterValidator(_header_name)], Annotated[str, BeforeValidator(_header_value)]]
+
+
+def planned_request(
+    url: str, method: str, headers: Mapping[str, str], body: str, status: Sequence[int]
+) -> dict[str, Any]:
+    """Return the `request` of a plan."""
+    parts = urlsplit(url)
+    uses_tls = parts.scheme == "https"
+    path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
+    return {
+        "tls": uses_tls,
+        "host": parts.hostname,
+        "port": parts.port or (443 if uses_tls else 80),
+        "authority": parts.netloc,
+        "path": quote(path, safe="%/?:@!$&'()*+,;=[]"),
+        "method": method,
+        "headers": dict(headers),
+        "body": body,
+        "status": list(status),
+    }

@@ -1,0 +1,147 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The outages of a run, and what each fault has cost (docs/outages.md). Pure."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+
+from ...module_utils.checks.command_load import PERIOD_S
+from ...module_utils.words import duration
+from ..records.columns import Bools, Columns
+from ..records.plan import Plan
+from ..records.results import FaultCost, JudgedFault, Outage
+from .cut_members import without_majority
+from .outage_periods import MIN_WINDOW, WINDOW_S, Period, Requests, sent_outages, waited_outages
+
+
+@dataclass(frozen=True)
+class Outages:
+    """The outages of a run in their order, or the reason why they could not be measured."""
+
+    found: list[Outage] = field(default_factory=list)
+    unmeasured: str = ""
+
+
+def find_outages(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) -> Outages:
+    """Return the outages of the clients that count, each with the faults that it met."""
+    requests = requests_of(plan, columns, _counted(plan, columns, faults))
+    if reason := _obstacle(plan, requests, faults):
+        return Outages(unmeasured=reason)
+    terms = plan.outage
+    sent = sent_outages(requests, terms.failing, terms.slow_s, at_rate=not plan.closed)
+    periods = sent
+    if plan.closed:
+        periods = _joined([*sent, *waited_outages(requests, terms.failing, terms.slow_s, plan.duration_s)])
+    return Outages([_outage(period, sent, plan, faults) for period in periods])
+
+
+def cost_of(
+    fault: JudgedFault, plan: Plan, columns: Columns, faults: Sequence[JudgedFault], outages: Sequence[Outage]
+) -> FaultCost:
+    """Return the longest outages and the failed requests, during a fault and until the next one."""
+    from_s, to_s = fault.window(plan.fault(fault.id))
+    starts_s = [other.applied_s for other in faults if other.applied_s is not None]
+    next_s = min((start_s for start_s in starts_s if start_s >= to_s), default=math.inf)
+    failed = _counted(plan, columns, faults) & ~columns.answered
+    had_ended = columns.complete_s < from_s
+    due_s = columns.intended_s
+    return FaultCost(
+        during=longest([outage for outage in outages if fault.id in outage.during]),
+        after=longest([outage for outage in outages if fault.id == outage.after]),
+        failed=int((failed & ~had_ended & (due_s < to_s)).sum()),
+        failed_after=int((failed & (due_s >= to_s) & (due_s < next_s)).sum()),
+    )
+
+
+def requests_of(plan: Plan, columns: Columns, chosen: Bools) -> Requests:
+    """Return some of the operations. One that never ended has lasted until the end of the load."""
+    due_s = columns.intended_s[chosen]
+    end_s = np.maximum(due_s, np.nan_to_num(columns.complete_s[chosen], nan=plan.duration_s))
+    think_s = max((part.think_time_s for part in plan.load), default=0.0)
+    period_s = PERIOD_S if plan.runs_commands else 0.0
+    return Requests(due_s, end_s, columns.answered[chosen], np.maximum(end_s + think_s, due_s + period_s))
+
+
+def _counted(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) -> Bools:
+    """Choose all operations, except those of clients that are pinned to a node which a fault has hit."""
+    counted = np.full(len(columns), True)
+    pinned = plan.clients(pinned=True) & set(columns.clients)
+    for fault in faults:
+        planned = plan.fault(fault.id)
+        had_ended = columns.complete_s < fault.window(planned)[0]
+        took_part = list(fault.evidence.nodes)
+        # Both sides take part in a partition, but it hits only a side without a majority, if there is one.
+        hit = without_majority(planned, plan.served_by, took_part) or took_part
+        for node in pinned.intersection(hit):
+            counted &= had_ended | (columns.client != columns.clients.index(node))
+    return counted
+
+
+def _obstacle(plan: Plan, requests: Requests, faults: Sequence[JudgedFault]) -> str:
+    """Return why the requests cannot show an outage; empty if they can."""
+    if any(part.endless or (part.command == [] and not part.request) for part in plan.load):
+        return "the load has no single requests"
+    if len(requests.due_s) < MIN_WINDOW:
+        return f"fewer than {MIN_WINDOW} requests count"
+    windows = {fault.id: fault.window(plan.fault(fault.id)) for fault in faults}
+    for name, (from_s, to_s) in windows.items():
+        if not ((requests.due_s <= to_s + WINDOW_S) & (requests.free_s >= from_s - WINDOW_S)).any():
+            return f"no client that counts sent anything during fault {name}"
+    if not requests.answered.any():
+        return "no request was answered"
+    first_s = min((from_s for from_s, _to_s in windows.values()), default=math.inf)
+    latency_s = requests.end_s - requests.due_s
+    calm = requests.answered & (requests.end_s < first_s)
+    usual_s = np.median(latency_s[calm]) if calm.any() else latency_s[requests.answered].min()
+    if faults and usual_s > plan.outage.slow_s:
+        return f"even without a fault, requests take over {duration(plan.outage.slow_s)}; raise outage.slow"
+    return ""
+
+
+def _joined(periods: Sequence[Period]) -> list[Period]:
+    joined: list[Period] = []
+    for period in sorted(periods):
+        if joined and period.from_s <= joined[-1].to_s:
+            joined[-1] = Period(joined[-1].from_s, max(joined[-1].to_s, period.to_s))
+        else:
+            joined.append(period)
+    return joined
+
+
+def _outage(period: Period, sent: Sequence[Period], plan: Plan, faults: Sequence[JudgedFault]) -> Outage:
+    """Describe an outage. Requests that were due just before its real end are answered in time."""
+    margin_s = max(plan.outage.slow_s, WINDOW_S)
+    windows = {
+        fault.id: fault.window(plan.fault(fault.id)) for fault in faults if fault.applied_s is not None
+    }
+    during = [
+        name for name, (from_s, to_s) in windows.items() if period.from_s < to_s and from_s <= period.to_s
+    ]
+    healed = [fault for fault in faults if fault.id in during and _heal_helps(fault, plan)]
+    earlier = [(to_s, name) for name, (_from_s, to_s) in windows.items() if to_s <= period.from_s]
+    proved = [part.length_s for part in sent if period.from_s <= part.from_s <= period.to_s]
+    return Outage(
+        from_s=round(period.from_s, 3),
+        to_s=round(period.to_s, 3),
+        proved_s=round(max(proved, default=0.0), 3),
+        during=during,
+        after=max(earlier)[1] if earlier and not during else "",
+        until_heal=any(period.to_s + margin_s >= windows[fault.id][1] for fault in healed),
+        until_end=period.to_s + margin_s >= plan.duration_s,
+    )
+
+
+def _heal_helps(fault: JudgedFault, plan: Plan) -> bool:
+    """Return whether the end of a fault changes anything; that of a reboot, for one, does not."""
+    planned = plan.fault(fault.id)
+    return planned.kind.acts_throughout(planned.params) or bool(fault.stayed_down)
+
+
+def longest(outages: Sequence[Outage]) -> Outage | None:
+    """Return the longest of some outages; None if there is none."""
+    return max(outages, key=lambda outage: outage.length_s, default=None)

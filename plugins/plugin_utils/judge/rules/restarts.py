@@ -1,0 +1,43 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""After a crash, the units under `restarts` come back by themselves, before the heal starts them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....module_utils.services import short_name
+from ....module_utils.words import listed
+from ...records.judgement import NOT_RESTARTED, Judgement, note, undecided
+from ..before_heal import Look, looks_of
+from ..evidence import RunEvidence
+
+
+def judge(evidence: RunEvidence) -> Iterator[Judgement]:
+    """Yield each unit that stayed down; without the promise, as a note."""
+    plan = evidence.plan
+    for fault in evidence.faults:
+        planned = plan.fault(fault.id)
+        if fault.proved and planned.kind.crashes(planned.params):
+            for look in looks_of(fault, plan, evidence.faults, evidence.records.ledger):
+                yield from _of_node(look, plan.restarts.get(look.node, []), fault.id)
+
+
+def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]:
+    def words(units: list[str]) -> str:
+        return f"{listed([short_name(unit) for unit in units])} on {look.node}"
+
+    if broken := [unit for unit in look.down if unit in promised]:
+        yield Judgement(
+            verdict="fail",
+            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until the heal.",
+            title=f"restart of {words(broken)}",
+            subject=broken[0],
+            nodes=[look.node],
+            at_s=look.t_s,
+            kinds=[NOT_RESTARTED],
+        )
+    if others := [unit for unit in look.down if unit not in promised]:
+        yield note(f"{words(others)} stayed down after the crash of fault {fault}, until the heal.")
+    if slow := [unit for unit in look.starting if unit in promised]:
+        yield undecided(f"{words(slow)} was still about to restart when fault {fault} ended; make it longer.")

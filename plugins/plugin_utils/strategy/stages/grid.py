@@ -1,0 +1,160 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The stage that fills an application's grid. Pure."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ...records.judgement import Doubt
+from ..budget import Budget
+from ..cell_words import cell_detail, cell_text
+from ..grid import CellKey, GridCell, cells_of, key_of, plan_of
+from ..grid_results import MAX_CELLS, CellResult, CellState, GridResults
+from ..space import Space
+from ..trial import Episode, Trial
+from .stage import Slot
+
+COMPOSE_SHARE = 0.5
+"""The share of the budget that the grid of a Compose application may take."""
+MAX_VOID_RUNS = 3
+
+
+@dataclass
+class _Progress:
+    """The episodes of one cell: its `answer`, the `recheck` of a failure, and those that were `void`."""
+
+    answer: Episode | None = None
+    recheck: Episode | None = None
+    void: list[Episode] = field(default_factory=list)
+
+    @property
+    def state(self) -> CellState:
+        if self.answer is None:
+            return CellState.NOT_TRIED
+        if not self.answer.outcome.failures:
+            return CellState.HELD
+        if self.recheck and self.recheck.outcome.failures:
+            return CellState.BROKEN
+        return CellState.BROKE_ONCE
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the cell needs another run: its first, or the recheck."""
+        is_unconfirmed = self.state == CellState.BROKE_ONCE and self.recheck is None
+        return (self.answer is None or is_unconfirmed) and len(self.void) < MAX_VOID_RUNS
+
+    @property
+    def shown(self) -> Episode | None:
+        """The episode that the grid shows, and links to."""
+        if self.state == CellState.BROKEN:
+            return self.recheck
+        return self.answer or next(iter(self.void), None)
+
+
+class Grid:
+    """Tries each cell once, and each broken one again from a reset. It goes before the work on findings.
+
+    Cells may follow each other without a reset, so only the second run shows that a failure is the cell's
+    own. A void cell is tried again, and is made longer if its outage was undecided. The cells are known only
+    after a first episode, which shows the connections and the holders of floating addresses.
+
+    Shards divide the cells among themselves, except for the one without a fault.
+    """
+
+    def __init__(self, space: Space, budget: Budget, shard: tuple[int, int]):
+        self._space = space
+        self._budget = budget
+        self._shard = shard
+        self._progress: dict[CellKey, _Progress] = {}
+        self._spent_s = 0.0
+
+    def next_episode(self, slot: Slot) -> Episode | None:
+        """Return the second run of a broken cell, or else the first of the next cell."""
+        if not self._space.columns or slot.is_measuring or not self._budget.spent_s:
+            return None
+        has_tiers = self._space.subject.parsed.system in self._space.cluster.tiers
+        if not has_tiers and self._spent_s >= COMPOSE_SHARE * self._budget.total_s(slot.left_s):
+            return None
+        running = [*slot.running_plans("cell"), *slot.running_plans("recheck")]
+        taken = {key_of(plan.faults, self._space) for plan in running}
+        for trial in self._wanted():
+            if key_of(trial.plan.faults, self._space) not in taken:
+                return slot.fill(trial)
+        return None
+
+    def record(self, episode: Episode) -> None:
+        """Take the result of a cell."""
+        if episode.trial.purpose not in ("cell", "recheck"):
+            return
+        self._spent_s += self._budget.took_s(episode)
+        progress = self._progress.setdefault(key_of(episode.plan.faults, self._space), _Progress())
+        if episode.outcome.void and not episode.outcome.failures:
+            progress.void.append(episode)
+        elif episode.trial.purpose == "cell":
+            progress.answer = episode
+        else:
+            progress.recheck = episode
+
+    @property
+    def shown(self) -> list[Episode]:
+        """The episodes that the grid links to."""
+        return [progress.shown for progress in self._progress.values() if progress.shown]
+
+    @property
+    def results(self) -> GridResults:
+        """All cells, with what is known about each."""
+        if not self._space.columns:
+            return GridResults()
+        return GridResults(cells=[self._result(cell) for cell in cells_of(self._space)][:MAX_CELLS])
+
+    def _wanted(self) -> Iterator[Trial]:
+        # A failure is a fault's own only once it is known what the system does without any.
+        without_fault = self._progress.get((), _Progress())
+        for progress in [without_fault] if without_fault.is_open else self._progress.values():
+            if progress.answer and progress.is_open:
+                yield Trial("recheck", progress.answer.plan)
+        for cell in cells_of(self._space):
+            progress = self._progress_of(cell)
+            if progress.is_open and not progress.answer and self._is_own(cell) and not self._obstacle(cell):
+                undecided = sum(episode.outcome.void == Doubt.UNDECIDED for episode in progress.void)
+                yield Trial("cell", plan_of(cell, self._space, stretch=1 + undecided))
+
+    def _progress_of(self, cell: GridCell) -> _Progress:
+        return self._progress.get(key_of(cell.hits, self._space), _Progress())
+
+    def _is_own(self, cell: GridCell) -> bool:
+        number, shards = self._shard
+        name = f"{cell.table} {cell.row} {cell.column}"
+        return not cell.hits or zlib.crc32(name.encode()) % shards == number - 1
+
+    def _obstacle(self, cell: GridCell) -> str:
+        """Return why this cluster does not allow a cell; empty if it does."""
+        for hit in cell.hits:
+            if hit.variant in self._space.refused_columns:
+                return self._space.refused_columns[hit.variant]
+        return self._space.problem(plan_of(cell, self._space))
+
+    def _result(self, cell: GridCell) -> CellResult:
+        result = CellResult(
+            table=cell.table, row=cell.row, column=cell.column, place=cell.place, is_needed=cell.is_needed
+        )
+        progress = self._progress_of(cell)
+        if obstacle := self._obstacle(cell):
+            result.state = CellState.NOT_POSSIBLE
+            result.detail = obstacle
+            return result
+        result.state = progress.state
+        result.takes_s = round(self._budget.cost_s(plan_of(cell, self._space)), 1)
+        if episode := progress.shown:
+            result.text = cell_text(episode, self._space)
+            result.detail = cell_detail(episode, progress.recheck, self._space)
+            result.records = cell_records_name(episode)
+        return result
+
+
+def cell_records_name(episode: Episode) -> str:
+    """Return the name of the folder with the records of a cell's episode; no two shards share one."""
+    return f"cell-{episode.number}-{zlib.crc32(repr(episode.plan).encode()):08x}"
