@@ -1026,13 +1026,6 @@ releases:
   0.16.0:
     changes:
       bugfixes:
-        - After the faults, every replica must hold the load's own keys, as far as
-          the promise demands. A replica that skipped what it had missed now fails
-          as ``replica differs``.
-        - After the faults, the load's keys must take writes again, through every
-          node whose present role took writes before. The new failures are ``locked
-          keys`` and ``refuses writes``. These writes are in the history, in phase
-          ``rewrite``, but not in the load's figures.
         - A Go program that exits with status 2 after SIGSEGV or a similar signal
           has crashed by that signal.
         - A backlog inside a JSON object, or in JSON that a command prints, counts
@@ -1053,6 +1046,13 @@ releases:
           losses.
         - After a run, every system of the cluster must be healthy again, not only
           the scenario's. Each gets its own ``recovery_step``.
+        - After the faults, every replica must hold the load's own keys, as far as
+          the promise demands. A replica that skipped what it had missed now fails
+          as ``replica differs``.
+        - After the faults, the load's keys must take writes again, through every
+          node whose present role took writes before. The new failures are ``locked
+          keys`` and ``refuses writes``. These writes are in the history, in phase
+          ``rewrite``, but not in the load's figures.
         - An SQL check whose query never ran no longer holds. The rows of all its
           statements count, and the clients use UTF-8.
         - Control characters of a node no longer reach the page's table of the ledger.
@@ -1115,3 +1115,98 @@ releases:
       - logs.yml
       - recovery.yml
     release_date: '2026-12-30'
+  0.17.0:
+    changes:
+      bugfixes:
+        - A command load to an address that floats between the nodes counts as load
+          on the system.
+        - A system without a client is no longer unhealthy because ``units`` names
+          an alias or leaves out ``.service``.
+        - An action whose nodes take turns no longer fails if a node has a long name.
+        - Partitions and link faults cover a peer with all its addresses. Second addresses,
+          floating addresses, IPv6 and some multicast used to pass. What a node cannot
+          cover is listed under ``stays_open`` in its evidence, and in a note.
+        - The ``unit`` of a fault may leave out ``.service`` even if its name has
+          a dot, such as ``php8.2-fpm``.
+        - '``system_availability`` is ``unknown`` if users who wait for their answers
+          sent so little during an outage that it would fail by time.'
+      major_changes:
+        - A cluster can be a sealed twin of the site that an Ansible repository deploys
+          (``twin`` in ``cluster.yml``), with its host names, groups, variables, addresses
+          and interface names, in containers or virtual machines. The user's own ``ansible-playbook``
+          deploys it, and nothing in it reaches the original hosts. A twin needs ``nftables``
+          on the controller.
+        - A search of a twin, of a system with tiers or of a Compose application begins
+          with a grid. It tries each fault on each unit, host and connection, and
+          shows what each costs. A pass needs its crashes, pauses, cuts, reboots and
+          rounds, instead of every variant.
+      minor_changes:
+        - A command load to a twin's floating address, or to a second address of a
+          node, counts as load on the system.
+        - A run names the units that stay down between a crash and its heal. That
+          fails it if ``system.yml`` has ``restarts``.
+        - Every run shows the longest outage and the failed requests of each fault,
+          also after its heal. ``outage`` sets what counts as one.
+        - In a twin's containers, ``sysctl`` succeeds without touching the controller.
+          Settings without effect are listed by ``testbed up`` and with every verdict,
+          and a task that needs its own kernel fails with the advice to use VMs.
+        - Runs record who holds each floating address. With ``longest_outage``, two
+          holders fail a run. A twin's scenarios can name the ``holder``.
+        - The hosts of a twin have the usual tools of a Debian server, and their facts
+          give their own memory and processors.
+        - The new fault type ``interface`` takes a host's network interfaces down,
+          so that the host itself sees its link fail. It works in twins, and on hosts
+          that the controller reaches through another interface.
+        - '``longest_outage`` is a criterion, and a promise in ``system.yml`` that
+          searches judge under single faults.'
+        - cluster.yml - a node's name may have dots, capitals, underscores and up
+          to 200 characters, or be an IPv4 address.
+        - cluster.yml - nodes have ``groups``. Groups, tiers and Compose services
+          can be named wherever nodes can, also as peers and as the sides of a partition.
+        - examples/site - an ordinary Ansible repository with keepalived, HAProxy,
+          nginx and Redis.
+        - link - the peers may be behind several network devices.
+        - partition - with ``shape`` set to ``alone`` and ``clients`` to ``cut``,
+          a host of a twin also loses its router, and no longer answers ARP for a
+          floating address.
+        - partition, link - in a twin, a peer whose firewall dropped pings before
+          the fault need not answer them after it.
+        - system.yml - ``load`` may be a URL, which is requested at a fixed rate.
+        - 'system.yml - ``units`` may be a mapping of tiers, such as ``{lb: [haproxy,
+          keepalived], web: [nginx]}``. Each node then has only its own units, and
+          a search treats the tiers like the services of an application.'
+        - testbed new - with ``--inventory`` or ``--playbook``, it proposes a twin
+          of the site that an Ansible repository deploys, and says what will not work
+          in it.
+        - testbed search - two bugs that break the same check give two findings, if
+          they need faults of different types or on different services or tiers.
+        - twin - the first ``testbed up`` proposes tiers from the services that the
+          playbooks have started; later ones name the services that no tier lists.
+        - twin - without ``reset`` steps, ``testbed reset``, ``search`` and ``regress``
+          return to the deployed state, and run the playbooks again if that is not
+          enough.
+    fragments:
+      - causes.yml
+      - host_names.yml
+      - interface.yml
+      - new_twin.yml
+      - outages.yml
+      - tiers.yml
+      - twin.yml
+      - twin_deployed_state.yml
+      - twin_servers.yml
+      - whole_hosts.yml
+    modules:
+      - description: Read the inventory of a twin's site, and unlock its vault (internal)
+        name: twin_inputs
+        namespace: ''
+      - description: Run the user's playbooks on a twin (internal)
+        name: twin_playbooks
+        namespace: ''
+      - description: Keep the deployed state of a twin, or return to it (internal)
+        name: twin_state
+        namespace: ''
+      - description: Propose the tiers of a twin (internal)
+        name: twin_tiers
+        namespace: ''
+    release_date: '2026-12-31'
