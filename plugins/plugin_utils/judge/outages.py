@@ -18,6 +18,9 @@ from ..records.results import FaultCost, JudgedFault, Outage
 from .cut_members import without_majority
 from .outage_periods import MIN_WINDOW, WINDOW_S, Period, Requests, sent_outages, waited_outages
 
+EDGE_S = 0.3
+"""The heal of a fault may take this long to reach the last node."""
+
 
 @dataclass(frozen=True)
 class Outages:
@@ -115,7 +118,7 @@ def _joined(periods: Sequence[Period]) -> list[Period]:
 
 def _outage(period: Period, sent: Sequence[Period], plan: Plan, faults: Sequence[JudgedFault]) -> Outage:
     """Describe an outage. Requests that were due just before its real end are answered in time."""
-    margin_s = max(plan.outage.slow_s, WINDOW_S)
+    margin_s = max(plan.outage.slow_s, WINDOW_S) + EDGE_S
     windows = {
         fault.id: fault.window(plan.fault(fault.id)) for fault in faults if fault.applied_s is not None
     }

@@ -257,8 +257,13 @@ class FaultCost(Part):
     failed_after: int = 0
 
     @property
+    def longest_s(self) -> float:
+        """The length of the longer outage; 0 without any."""
+        return max((outage.length_s for outage in (self.during, self.after) if outage), default=0.0)
+
+    @property
     def words(self) -> str:
-        """The cost, such as `3.3 s, 165 failed; after the heal 3.5 s, 170 failed`."""
+        """The cost, such as `3.3 s, 165 requests failed; after the heal none, 2 requests failed`."""
         words = _cost_words(self.during, self.failed)
         if self.after or self.failed_after:
             return f"{words}; after the heal {_cost_words(self.after, self.failed_after)}"

@@ -36,5 +36,4 @@ def holder_lines(results: Results) -> list[str]:
 
 
 def _longest_s(fault: JudgedFault) -> float:
-    outages = (fault.cost.during, fault.cost.after) if fault.cost else ()
-    return max((outage.length_s for outage in outages if outage), default=0.0)
+    return fault.cost.longest_s if fault.cost else 0.0

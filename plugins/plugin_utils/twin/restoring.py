@@ -23,6 +23,7 @@ from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
 from ..inputs.printable import printable
 from .deployed_state import FILE, DeployedHost, DeployedState, Readiness, reason_against_disks, shortfalls
+from .holders import await_settled_holders
 from .running import Survey, ask_all, survey_hosts
 
 ON_VMS = "only containers keep a copy of their disks"
@@ -150,6 +151,8 @@ class Restorer:
         deadline_s = time.monotonic() + patience_s
         while True:
             problem = self._ask_readiness(state, stopping=False) or self._try_loads()
+            if not problem and state.floating_addresses:
+                await_settled_holders(self._site_hosts(), state.floating_addresses)
             if not problem or interrupted() or time.monotonic() >= deadline_s:
                 return problem
             time.sleep(POLL_S)

@@ -174,6 +174,19 @@ def test_a_needed_cell_that_is_always_void_prevents_a_pass():
     assert words.sentence(results(campaign)).endswith("a pass needs the cells cache/redis paused.")
 
 
+def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_others():
+    campaign = campaign_of(site())
+    correct = system(campaign)
+
+    def busy_at_first(episode):
+        is_void = episode.number < 10 and "haproxy" in campaign.space.plan_words(episode.plan)
+        return Outcome(void="undecided", cost=LONG) if is_void else correct(episode)
+
+    cells = [one for one in simulate(campaign, busy_at_first, 30, labs=1) if one.trial.purpose == "cell"]
+    assert cell(campaign, "lb/haproxy", "crashed").state == CellState.HELD
+    assert {fault.for_ms for episode in cells[:22] for fault in episode.plan.faults} == {8000}
+
+
 @pytest.mark.parametrize(
     ("outage", "plan", "is_judged"),
     [

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 from types import SimpleNamespace
 from unittest import mock
 
@@ -12,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.command imp
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.twin_reset import TwinReset
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts, Settings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import REDEPLOYED
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import restoring
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import holders, restoring
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.deployed_state import DeployedHost
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.restoring import LoadTry, Restorer
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
@@ -34,6 +35,7 @@ class Site:
     def __init__(self, folder, has_disks=True):
         ready = {"ports": [80], "addresses": [FLOATING]}
         self.answers = {"survey": {"units": UNITS, **ready}, "start_site": ready, "try_load": {"error": ""}}
+        self.held = iter(())
         self.asked = []
         self.disks = mock.Mock() if has_disks else None
         self.settings = Settings("t")
@@ -44,6 +46,8 @@ class Site:
 
     def ask(self, task, arguments):
         self.asked.append((task, arguments))
+        if task == "addresses":
+            return {"addresses": next(self.held, [FLOATING])}
         return self.answers[task]
 
     @property
@@ -56,6 +60,7 @@ class Site:
 def site(tmp_path, monkeypatch):
     monkeypatch.setattr(restoring, "HEALTH_S", 0.0)
     monkeypatch.setattr(restoring, "HEALTH_AFTER_PLAYBOOKS_S", 0.0)
+    monkeypatch.setattr(holders, "SETTLED_S", 0.0)
     return Site(tmp_path)
 
 
@@ -113,6 +118,16 @@ def test_a_restored_site_that_lacks_something_needs_the_playbooks(site, task, an
     problem = site.restorer.restore(never)
     assert problem.startswith(f"the restored site is not healthy: {reason}")
     assert problem.isprintable()
+
+
+def test_a_restore_ends_only_when_the_floating_address_has_stopped_moving(site, monkeypatch):
+    clock = mock.Mock(monotonic=mock.Mock(side_effect=itertools.count(0, 0.5)))
+    monkeypatch.setattr(holders, "time", clock)
+    monkeypatch.setattr(holders, "SETTLED_S", 2.0)
+    site.restorer.keep()
+    site.held = iter([[FLOATING], [FLOATING], [], [FLOATING], [FLOATING], []])
+    assert site.restorer.restore(never) == ""
+    assert list(site.held) == []
 
 
 def test_after_the_playbooks_a_port_that_has_not_come_back_is_no_problem(site):

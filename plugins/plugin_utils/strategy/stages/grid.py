@@ -58,7 +58,7 @@ class Grid:
     """Tries each cell once, and each broken one again from a reset. It goes before the work on findings.
 
     Cells may follow each other without a reset, so only the second run shows that a failure is the cell's
-    own. A void cell is tried again, and is made longer if its outage was undecided. The cells are known only
+    own. A void cell is tried again later, and for longer if that may decide it. The cells are known only
     after a first episode, which shows the connections and the holders of floating addresses.
 
     Shards divide the cells among themselves, except for the one without a fault.
@@ -116,11 +116,22 @@ class Grid:
         for progress in [without_fault] if without_fault.is_open else self._progress.values():
             if progress.answer and progress.is_open:
                 yield Trial("recheck", progress.answer.plan)
-        for cell in cells_of(self._space):
+        for cell in sorted(cells_of(self._space), key=self._urgency):
             progress = self._progress_of(cell)
             if progress.is_open and not progress.answer and self._is_own(cell) and not self._obstacle(cell):
-                undecided = sum(episode.outcome.void == Doubt.UNDECIDED for episode in progress.void)
-                yield Trial("cell", plan_of(cell, self._space, stretch=1 + undecided))
+                too_short = sum(map(self._was_too_short, progress.void))
+                yield Trial("cell", plan_of(cell, self._space, stretch=1 + too_short))
+
+    def _urgency(self, cell: GridCell) -> tuple[bool, int]:
+        """Let a void cell wait for the others, as its cause, such as a busy machine, may pass meanwhile."""
+        return not cell.is_needed, len(self._progress_of(cell).void)
+
+    def _was_too_short(self, episode: Episode) -> bool:
+        """Return whether more time may decide a void episode; not if its outage was already too long."""
+        promise = self._space.promise
+        cost = episode.outcome.cost
+        was_too_long = promise and cost and 1000 * cost.longest_s > promise.allowed_ms
+        return episode.outcome.void == Doubt.UNDECIDED and not was_too_long
 
     def _progress_of(self, cell: GridCell) -> _Progress:
         return self._progress.get(key_of(cell.hits, self._space), _Progress())
