@@ -24,6 +24,7 @@ BASE_UNITS = (
     "packagekit", "unattended-upgrades", "apt-daily*", "networking", "ifup@*", "NetworkManager*", "cloud-*",
     "qemu-guest-agent", "acpid", "irqbalance", "haveged", "uuidd", "auditd", "chrony", "ntp", "ntpsec",
     "firewalld", "emergency", "rescue",
+    "apache-htcacheclean",  # installing apache2 starts it, although the package leaves it disabled
 )  # fmt: skip
 
 UnitName = Annotated[str, Field(pattern=r"^[A-Za-z0-9:_.@\\-]{1,255}$")]

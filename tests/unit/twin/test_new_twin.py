@@ -48,7 +48,8 @@ def test_the_example_gets_three_new_files_and_no_warning(site):
     before = contents(site)
     line = [sys.executable, "-m", command.__name__, "new", "site", "--inventory", "inventories/staging/"]
     line += ["--playbook", "./site.yml", "-e", "a=b c=d", "--", "--tags", "all"]
-    done = subprocess.run(line, capture_output=True, text=True, check=False)
+    environment = {**os.environ, "PYTHONPATH": str(EXAMPLE.parents[1] / ".collections")}
+    done = subprocess.run(line, capture_output=True, text=True, check=False, env=environment)
     assert (done.returncode, done.stderr) == (0, "") and "warning" not in done.stdout
     written = dict(contents(site).items() - before.items())
     assert set(written) == {
