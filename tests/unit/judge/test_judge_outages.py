@@ -227,6 +227,16 @@ def test_a_partition_explains_two_holders_only_if_it_lies_between_them(alone, fa
     assert len(on_two_holders(plan_with(fault=cut), GIVEN_BACK)) == failures
 
 
+def test_two_holders_that_only_the_heal_of_a_crash_has_ended_in_time_do_not_pass():
+    plan = plan_with(fault=CRASH | {"for": "7s"})
+    evidence = RunEvidence(plan, RunRecords(plan, ledger=[*TAKEN_OVER, holds("app-1", 11.2)]))
+    evidence.faults = applied(plan)
+    evidence.aborted = None
+    assert [judgement.verdict for judgement in floating_addresses.judge(evidence)] == ["pass"]
+    evidence.faults[0].stayed_down = {"app-1": ["keepalived.service"]}
+    assert [judgement.verdict for judgement in floating_addresses.judge(evidence)] == ["unknown"]
+
+
 def test_a_node_without_power_holds_nothing():
     off = {"id": "hit", "type": "power", "action": "off", "nodes": ["app-1"], "at": "4s", "for": "8s"}
     assert on_two_holders(plan_with(fault=off), TAKEN_OVER) == []

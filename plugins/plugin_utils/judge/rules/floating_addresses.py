@@ -48,8 +48,15 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
                 kinds=[TWO_HOLDERS],
                 symptom=Symptom.SLOW,
             )
+        elif wanted and _was_ended_by_a_heal(period, evidence):
+            yield undecided(f"{words}, until a heal started what had stayed down. Make the fault longer.")
         elif period.length_s > WORTH_A_NOTE_S:
             yield note(f"{words}." if wanted else f"{words}. Only `longest_outage` judges that.")
+
+
+def _was_ended_by_a_heal(period: Period, evidence: RunEvidence) -> bool:
+    heals_s = (fault.reverted_s for fault in evidence.faults if fault.stayed_down)
+    return any(at_s is not None and period.from_s < at_s <= period.to_s + EDGE_S for at_s in heals_s)
 
 
 def _wrong_targets(evidence: RunEvidence) -> Iterator[Judgement]:
