@@ -56,6 +56,11 @@ def _services(given: Any) -> Any:
     return as_declared(given, list[str])
 
 
+def _restarted(given: Any) -> Any:
+    """Return what `restarts` names. Only `true` stands for everything; an empty list promises nothing."""
+    return None if given == [] else _services(given)
+
+
 Time = Annotated[Duration, AfterValidator(_bounded)]
 CheckName = Annotated[
     str,
@@ -160,7 +165,7 @@ class OwnTests(HandWritten):
     no_faults_on: list[str] = Field(default=[])
     longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None
     outage: OutageTerms = OutageTerms()
-    restarts: Annotated[list[str] | None, BeforeValidator(_services)] = None
+    restarts: Annotated[list[str] | None, BeforeValidator(_restarted)] = None
     """What must come back by itself after a crash; empty for everything, and None for nothing."""
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))

@@ -266,6 +266,7 @@ def test_a_fault_that_has_missed_the_holder_decides_nothing(holder, verdicts):
     [
         ({}, "down", ["pass"]),
         ({"restarts": True}, "down", ["fail"]),
+        ({"restarts": []}, "down", ["pass"]),
         ({"restarts": "queue"}, "down", ["pass"]),
         ({"restarts": "app"}, "starting", ["unknown"]),
         ({}, "starting", []),
