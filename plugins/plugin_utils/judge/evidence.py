@@ -13,8 +13,9 @@ from ...module_utils.agent.ledger import ASKED_AGAIN
 from ..records.columns import Columns, to_columns
 from ..records.judgement import Judgement
 from ..records.ledger_entry import Entry
+from ..records.outage import Holding
 from ..records.plan import Plan
-from ..records.results import Holding, JudgedCheck, JudgedFault, MachineLoad, SteadyStates
+from ..records.results import JudgedCheck, JudgedFault, MachineLoad, SteadyStates
 from ..records.run_records import RunRecords
 from ..records.run_state import AskedAgain
 from . import measures

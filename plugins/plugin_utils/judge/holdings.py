@@ -13,8 +13,9 @@ from pydantic import BaseModel
 
 from ...module_utils.checks.floating import HOLDS
 from ..records.ledger_entry import Entry
+from ..records.outage import Holding
 from ..records.plan import Plan, PlannedFault
-from ..records.results import Holding, JudgedFault
+from ..records.results import JudgedFault
 from .outage_periods import Period
 
 

@@ -14,8 +14,9 @@ import numpy as np
 
 from ...module_utils.words import listed, rounded
 from ..records.columns import Bools, Columns, Floats, quantile_ms
+from ..records.outage import Outage
 from ..records.plan import Plan
-from ..records.results import JudgedCheck, JudgedFault, Outage
+from ..records.results import JudgedCheck, JudgedFault
 from ..records.run_records import RunRecords
 from .cut_members import noticed_s
 from .measured import Windows, first_gap, series_named, worst_value

@@ -13,8 +13,9 @@ import numpy as np
 from ...module_utils.checks.command_load import PERIOD_S
 from ...module_utils.words import duration
 from ..records.columns import Bools, Columns
+from ..records.outage import FaultCost, Outage
 from ..records.plan import Plan
-from ..records.results import FaultCost, JudgedFault, Outage
+from ..records.results import JudgedFault
 from .cut_members import without_majority
 from .outage_periods import MIN_WINDOW, WINDOW_S, Period, Requests, sent_outages, waited_outages
 

@@ -26,12 +26,11 @@ from .anomaly_kinds import UNNAMED, gravest_first, rank
 from .detection import Detection
 from .judgement import Judgement
 from .judgement import Verdict as Verdict
+from .outage import FaultCost, Holding, Outage
 from .plan import PlannedFault, PlannedSteadyState
 from .run_records import write_json
 
 NAME = "results.json"
-VAGUE_S = 0.5
-"""The length of an outage is given as a range if its bounds are this far apart."""
 
 
 class Part(BaseModel):
@@ -213,74 +212,6 @@ class FaultEvidence(Part):
     probes_blocked: int = 0
     nodes: dict[str, NodeEvidence] = {}
     idle: dict[str, str] = {}
-
-
-class Outage(Part):
-    """A period in which too many requests failed or were slow."""
-
-    from_s: float
-    to_s: float
-    proved_s: float
-    """The length that the sent requests prove; less than the period's only if users wait for answers."""
-    during: list[str] = []
-    """The ids of the faults that were active in it."""
-    after: str = ""
-    """The id of the fault that had ended last, if none was active."""
-    until_heal: bool = False
-    until_end: bool = False
-
-    @property
-    def length_s(self) -> float:
-        """The seconds from its start to its end."""
-        return round(self.to_s - self.from_s, 3)
-
-    @property
-    def is_cut_short(self) -> bool:
-        """Whether it might have lasted longer, had the fault or the load gone on."""
-        return self.until_heal or self.until_end
-
-    @property
-    def words(self) -> str:
-        """The length, such as `3.3 s`, `at least 16.0 s` or, for waiting users, `2.0 to 4.1 s`."""
-        length = f"{self.length_s:.1f} s"
-        if self.length_s - self.proved_s >= VAGUE_S:
-            length = f"{self.proved_s:.1f} to {length}"
-        return f"at least {length}" if self.is_cut_short else length
-
-
-class FaultCost(Part):
-    """The longest outage and the failed requests during a fault, and from its end until the next one."""
-
-    during: Outage | None = None
-    after: Outage | None = None
-    failed: int = 0
-    failed_after: int = 0
-
-    @property
-    def longest_s(self) -> float:
-        """The length of the longer outage; 0 without any."""
-        return max((outage.length_s for outage in (self.during, self.after) if outage), default=0.0)
-
-    @property
-    def words(self) -> str:
-        """The cost, such as `3.3 s, 165 requests failed; after the heal none, 2 requests failed`."""
-        words = _cost_words(self.during, self.failed)
-        if self.after or self.failed_after:
-            return f"{words}; after the heal {_cost_words(self.after, self.failed_after)}"
-        return words
-
-
-def _cost_words(outage: Outage | None, failed: int) -> str:
-    return f"{outage.words if outage else 'none'}, {counted(failed, 'request')} failed"
-
-
-class Holding(Part):
-    """A period in which a node had a floating address."""
-
-    address: str
-    node: str
-    from_s: float
-    to_s: float
 
 
 class JudgedFault(Part):

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..records.judgement import NOT_RESTARTED, OUTAGE, SERVER_DOWN
-from ..records.results import FaultCost, Outage
+from ..records.outage import FaultCost, Outage
 from .outcome import title_of
 from .space import Space
 from .trial import Episode

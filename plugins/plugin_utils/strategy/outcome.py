@@ -16,7 +16,8 @@ from ..judge.outages import longest
 from ..records.anomaly_kinds import KINDS
 from ..records.detection import Detection
 from ..records.judgement import CHECK, HANGS, NO_ANSWER, SERVER_DOWN, Doubt, Judgement
-from ..records.results import FaultCost, Results
+from ..records.outage import FaultCost
+from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .timing import Timing, observe

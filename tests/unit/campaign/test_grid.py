@@ -18,7 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import FaultCost, Outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_results import CellState
