@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ..cluster.client_values import client_names, client_values
+from ..users_playbooks.outcome import PlaybookRunner
 from .admission import Admission
 from .answers import Answer
 from .run import Run
@@ -110,6 +111,7 @@ class Hosts:
     provider: Provider
     agent: Callable[[], bytes]
     """Returns the archive of the agent that the hosts should have."""
+    playbooks: PlaybookRunner | None = None
 
     def each(
         self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None

@@ -22,6 +22,7 @@ from ..engine.hosts import Host, Hosts, Settings
 from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
+from ..users_playbooks.running import UsersPlaybooks
 from . import main_process
 from .agent_archive import agent_archive
 from .node_command import prepared_sudo, terminal_choices
@@ -44,7 +45,7 @@ def connected(
     logins = Logins(task_vars["ansible_forks"])
     hosts = {name: _host(action, name, task_vars["hostvars"][name], logins, interrupted) for name in names}
     try:
-        yield Hosts(hosts, InventoryProvider(task_vars), agent_archive)
+        yield Hosts(hosts, InventoryProvider(task_vars), agent_archive, UsersPlaybooks(task_vars))
     finally:
         for host in hosts.values():
             if isinstance(host, SessionHost):

@@ -7,25 +7,28 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from ...module_utils.lab.command import LabError, run
 from ...module_utils.lab.paths import LabPaths
-from ..cluster.twin_hosts import TwinLab
+from ..cluster.twin_hosts import TWIN_LABS, TwinLab
 from ..inputs.printable import printable
-from . import entering, logins, task_events
-from .inputs import Inputs
+from ..users_playbooks import task_events
+from ..users_playbooks.outcome import Playbook, TaskResult, parse_tasks
+from . import entering, logins
+from .inputs import Inputs, stored
 from .seal import Seal, open_seal
 from .serving import serving
-from .users_ansible import UsersAnsible
+from .users_ansible import UsersAnsible, find_ansible
 from .vault import split_vault_arguments, vault_environment
 from .way_out import open_proxy
 
 INVENTORY_COPY = ".twin-hosts.json"
-DEFAULT_CALLBACK_FOLDERS = ["~/.ansible/plugins/callback", "/usr/share/ansible/plugins/callback"]
+SELECTING_OPTIONS = ("-t", "--tags", "--start-at-task")
 ENVIRONMENT = {
     "ANSIBLE_INVENTORY_ENABLED": "yaml",
     "ANSIBLE_INVENTORY_UNPARSED_FAILED": "true",
@@ -73,33 +76,65 @@ class Deployment:
 
     def run_playbooks(self, show: Callable[[str], None], in_colour: bool = False) -> PlaybookResult:
         """Run the playbooks, and `show` each line of their output; raises LabError or OSError."""
+        twin = self.lab.site.twin
         blocked: list[str] = []
+        with self._opened(show, blocked) as seal:
+            environment = self._environment(seal)
+            if in_colour:
+                environment.setdefault("ANSIBLE_FORCE_COLOR", "true")
+            self._refresh_apt_lists(show)
+            status = seal.run(
+                self._command(seal, Playbook(twin.playbooks)), self.lab.folder, environment, show
+            )
+            failed = [
+                FailedTask(task.host, task.name, task.place, task.action, task.message)
+                for task in self._tasks(seal)
+                if task.status in ("failed", "unreachable")
+            ]
+        return PlaybookResult(status, failed, blocked)
+
+    def launch(
+        self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]
+    ) -> tuple[int, list[TaskResult]]:
+        """Run any playbook, and return its exit status and its tasks; raises LabError or OSError."""
+        with self._opened(show, []) as seal:
+            # The limit also holds while this process is suspended.
+            command = ["timeout", "--signal=KILL", f"{limit_s:.3f}", *self._command(seal, playbook)]
+            status = seal.run(command, self.lab.folder, self._environment(seal), show, must_stop)
+            return status, self._tasks(seal)
+
+    @contextlib.contextmanager
+    def _opened(self, show: Callable[[str], None], blocked: list[str]) -> Iterator[Seal]:
+        """Yield the seal while its logins and downloads are served; refused hosts are added to `blocked`."""
 
         def note_blocked(host: str) -> None:
             if host not in blocked:
                 blocked.append(host)
                 show(f"blocked   a download from {host}, which is not in twin.downloads")
 
-        twin = self.lab.site.twin
-        _sources, arguments = split_vault_arguments(twin.arguments, {})
         with open_seal(self.paths, self.lab.site) as seal:
             relays = logins.open_logins(seal, self.lab_addresses.values())
-            login_variables = logins.write_login_variables(seal, self.lab.site, self.lab_addresses)
-            command = [
-                str(self.ansible.program),
-                *(f"--inventory={source}" for source in self._place_inventories(seal)),
-                *(argument for argument in arguments if argument not in logins.ASKING_OPTIONS),
-                f"--extra-vars=@{login_variables}",
-                "--",
-                *twin.playbooks,
-            ]
-            environment = self._environment(seal)
-            if in_colour:
-                environment.setdefault("ANSIBLE_FORCE_COLOR", "true")
             with serving(relays | open_proxy(seal, self.lab, self.inputs.inventory, note_blocked)):
-                self._refresh_apt_lists(show)
-                status = seal.run(command, self.lab.folder, environment, show)
-            return PlaybookResult(status, _failed_tasks(seal), blocked)
+                yield seal
+
+    def _command(self, seal: Seal, playbook: Playbook) -> list[str]:
+        twin = self.lab.site.twin
+        _sources, arguments = split_vault_arguments(twin.arguments, {})
+        if list(playbook.files) != twin.playbooks:
+            arguments = without_task_selection(arguments)
+        login_variables = logins.write_login_variables(seal, self.lab.site, self.lab_addresses)
+        return [
+            str(self.ansible.program),
+            *(f"--inventory={source}" for source in self._place_inventories(seal)),
+            *(argument for argument in arguments if argument not in logins.ASKING_OPTIONS),
+            *playbook.arguments,
+            f"--extra-vars=@{login_variables}",
+            "--",
+            *playbook.files,
+        ]
+
+    def _tasks(self, seal: Seal) -> list[TaskResult]:
+        return parse_tasks(seal.read_file(task_events.FILE), self.lab.folder)
 
     def _place_inventories(self, seal: Seal) -> list[Path]:
         """Put the inventory's copy where the original is, so that Ansible finds the variables beside it.
@@ -122,7 +157,7 @@ class Deployment:
     def _environment(self, seal: Seal) -> dict[str, str]:
         source = Path(task_events.__file__).read_text(encoding="utf-8")
         plugin = seal.add_file(f"callbacks/{task_events.CallbackModule.CALLBACK_NAME}.py", source)
-        callbacks = self.ansible.settings.get("DEFAULT_CALLBACK_PLUGIN_PATH", DEFAULT_CALLBACK_FOLDERS)
+        callbacks = self.ansible.callback_folders
         return {
             **self.ansible.environment,
             **ENVIRONMENT,
@@ -143,10 +178,26 @@ class Deployment:
             list(pool.map(refresh, self.lab_addresses))
 
 
-def _failed_tasks(seal: Seal) -> list[FailedTask]:
-    """Return what the callback plugin has recorded; any task could have written to that file."""
-    tasks = []
-    for line in seal.read_file(task_events.FILE).splitlines():
-        with contextlib.suppress(ValueError, TypeError, AttributeError):
-            tasks.append(FailedTask(**{key: str(value) for key, value in json.loads(line).items()}))
-    return tasks
+def without_task_selection(arguments: Sequence[str]) -> list[str]:
+    """Return the arguments without those that choose tasks: in another playbook, they may match none."""
+    kept = []
+    remaining = iter(arguments)
+    for argument in remaining:
+        if argument in SELECTING_OPTIONS:
+            next(remaining, "")
+        elif not argument.startswith(SELECTING_OPTIONS):
+            kept.append(argument)
+    return kept
+
+
+def running_twin(variables: Mapping[str, Any]) -> Deployment:
+    """Return the twin in a task's variables, which may be a search's copy; raises InputError or LabError."""
+    lab = TWIN_LABS[variables["testbed_id"]]
+    state_dir = Path(variables["testbed_state_dir"])
+    inputs = stored(LabPaths(state_dir, lab.original_id).secrets)
+    if inputs is None:
+        raise LabError(f"the twin {lab.original_id} is not up; run `testbed up`")
+    hostvars = variables["hostvars"]
+    addresses = {node.name: str(hostvars[node.name]["testbed_lab_address"]) for node in lab.cluster.nodes}
+    ansible = find_ansible(lab.folder, lab.site.twin.ansible_playbook)
+    return Deployment(lab, LabPaths(state_dir, str(variables["testbed_id"])), addresses, ansible, inputs)

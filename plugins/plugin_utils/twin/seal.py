@@ -26,11 +26,11 @@ from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_network import SiteNetwork
 from ..cluster.site import Site
+from ..users_playbooks.output import follow_output, never
 from . import entering
 
 CLONE_NEWNET = 0x40000000
-MAX_LINE_BYTES = 2**16
-MAX_FILE_CHARACTERS = 2**24
+MAX_FILE_CHARACTERS = 2**27
 # These lead to the controller's services or proxies. The seal has closed them, so they would only mislead.
 OUTSIDE_VARIABLES = (
     "SSH_AUTH_SOCK", "SSH_AGENT_PID", "GPG_AGENT_INFO", "DBUS_SESSION_BUS_ADDRESS", "XDG_RUNTIME_DIR",
@@ -91,10 +91,11 @@ class Seal:
         folder: Path,
         environment: Mapping[str, str],
         show: Callable[[str], None],
+        must_stop: Callable[[], bool] = never,
     ) -> int:
         """Run a command, `show` each line of its output, and return its exit status; raises LabError.
 
-        The command and all that it starts die with this process.
+        The command and all that it starts die with this process, or as soon as it `must_stop`.
         """
         request = {
             "command": list(command),
@@ -129,12 +130,8 @@ class Seal:
             stderr=subprocess.STDOUT,
             start_new_session=True,
         ) as child:
-            line = ""
             try:
-                while child.stdout and (read := child.stdout.readline(MAX_LINE_BYTES)):
-                    line = read.decode(errors="replace").rstrip("\r\n")
-                    show(line)
-                child.wait()
+                line = follow_output(child, show, must_stop)
             finally:
                 child.kill()
         if child.returncode == entering.FAILED:

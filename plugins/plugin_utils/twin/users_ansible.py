@@ -25,6 +25,7 @@ from ..inputs.validation import InputError
 PROGRAM = "ansible-playbook"
 PROJECT_ENVIRONMENTS = (".venv/bin", "venv/bin")
 TIMEOUT_S = 300
+DEFAULT_CALLBACK_FOLDERS = ("~/.ansible/plugins/callback", "/usr/share/ansible/plugins/callback")
 # Outside the seal, Ansible must leave no log, cache or compiled code among the user's files.
 WRITES_NOTHING = {
     "ANSIBLE_LOG_PATH": os.devnull,
@@ -63,6 +64,11 @@ class UsersAnsible:
         """The settings that differ from Ansible's defaults, by their names in `ansible-config dump`."""
         return parse_settings(self.output([self.beside("ansible-config"), "dump", "--only-changed"]))
 
+    @property
+    def callback_folders(self) -> list[str]:
+        """The folders in which this Ansible looks for callback plugins."""
+        return list(self.settings.get("DEFAULT_CALLBACK_PLUGIN_PATH", DEFAULT_CALLBACK_FOLDERS))
+
     def beside(self, name: str) -> str:
         """Return the path of another program of this installation, such as ansible-inventory."""
         return str(self.program.with_name(name))
@@ -94,7 +100,7 @@ class UsersAnsible:
                     errors="surrogateescape",
                     timeout=TIMEOUT_S,
                     check=False,
-                    **self._identity(),
+                    **self.identity(),
                 )
             except OSError as error:
                 raise InputError([f"{command[0]} cannot be run: {error.strerror}"]) from None
@@ -120,7 +126,8 @@ class UsersAnsible:
                 os.chown(folder, self.owner.pw_uid, self.owner.pw_gid)
             yield Path(folder)
 
-    def _identity(self) -> dict[str, Any]:
+    def identity(self) -> dict[str, Any]:
+        """Return the arguments with which `subprocess` runs a command as the `owner`."""
         if self.owner is None:
             return {}
         groups = os.getgrouplist(self.owner.pw_name, self.owner.pw_gid)
