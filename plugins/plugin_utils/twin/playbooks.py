@@ -104,6 +104,14 @@ class Deployment:
             return status, self._tasks(seal)
 
     @contextlib.contextmanager
+    def opened_for_program(
+        self, show: Callable[[str], None]
+    ) -> Iterator[tuple[Seal, list[Path], dict[str, str]]]:
+        """Yield the seal, the inventories and the environment for a program that starts Ansible itself."""
+        with self._opened(show, []) as seal:
+            yield seal, self._place_inventories(seal), self._environment(seal)
+
+    @contextlib.contextmanager
     def _opened(self, show: Callable[[str], None], blocked: list[str]) -> Iterator[Seal]:
         """Yield the seal while its logins and downloads are served; refused hosts are added to `blocked`."""
 
