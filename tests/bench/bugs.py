@@ -29,6 +29,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_rec
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import title_of
 from pydantic import Field
 
+from . import operators
+
 FOLDER = GALLERY_DIR.with_name(".cache") / "bench-bugs"
 """Has a folder for each row, with its result, its log, its campaigns and their findings."""
 BUDGET, BUDGET_TO_CERTIFY = "20m", "40m"
@@ -43,6 +45,8 @@ class Row(Strict):
     link: str = ""
     version: str
     cluster: str = ""
+    site: str = ""
+    """Instead of a cluster: the site in `sites/` that is deployed with this row's id as its mistake."""
     alone: bool = False
     """Whether the system has only one server."""
     scenario: dict[str, Any] = Field(default={})
@@ -57,9 +61,14 @@ class Row(Strict):
         return {"name": self.id, "system": self.cluster, **self.scenario}
 
     @property
+    def folder(self) -> Path:
+        """Where the row's commands run."""
+        return FOLDER / self.id
+
+    @property
     def result_file(self) -> Path:
         """The file that exists once the row is measured."""
-        return FOLDER / self.id / "result.json"
+        return self.folder / "result.json"
 
     def sightings(self, summary: Summary) -> list[Certificate]:
         """Return the findings that count as this bug."""
@@ -115,16 +124,16 @@ def write_inputs(row: Row, number: int) -> tuple[Path, Path]:
     if row.alone:
         server = {"name": "n1", "applications": cluster.pop("applications")}
         cluster |= {"node_count": 2, "partition_tolerance": 1, "nodes": [server]}
-    folder = FOLDER / row.id
+    folder = row.folder
     folder.mkdir(parents=True, exist_ok=True)
     write_text(folder / "cluster.yml", yaml.safe_dump(cluster))
     write_text(folder / "bug.yml", yaml.safe_dump(row.whole_scenario))
     return folder / "cluster.yml", folder / "bug.yml"
 
 
-def search(row: Row, cluster: Path, scenario: Path, arguments: Sequence[str]) -> Summary | None:
+def search(row: Row, cluster: Path, scenario: Path | str, arguments: Sequence[str]) -> Summary | None:
     """Search until the row has enough or the budget ends; return None if the search ended otherwise."""
-    folder = cluster.parent
+    folder = row.folder
     earlier = _campaigns(folder)
 
     def so_far() -> Summary | None:
@@ -150,18 +159,22 @@ def _campaigns(folder: Path) -> set[Path]:
 
 def measure(row: Row, number: int, arguments: Sequence[str]) -> None:
     """Search in a lab that is removed afterwards, and store the result if there is one."""
-    cluster, scenario = write_inputs(row, number)
+    scenario: Path | str = operators.SYSTEM
+    if row.site:
+        cluster = operators.write_twin(row.folder, row.site, row.id)
+    else:
+        cluster, scenario = write_inputs(row, number)
     row.result_file.unlink(missing_ok=True)
-    print(f"{row.id}: searching; see {cluster.with_name('log')}", file=sys.stderr, flush=True)
+    print(f"{row.id}: searching; see {row.folder / 'log'}", file=sys.stderr, flush=True)
     try:
-        if not _testbed(cluster, "up") and (summary := search(row, cluster, scenario, arguments)):
+        if not _testbed(row, cluster, "up") and (summary := search(row, cluster, scenario, arguments)):
             write_text(row.result_file, result_of(row, summary).model_dump_json(indent=1) + "\n")
     finally:
-        _testbed(cluster, "down")
+        _testbed(row, cluster, "down")
 
 
-def _testbed(cluster: Path, verb: str) -> int:
-    with started(cluster.parent, cluster, verb) as child:
+def _testbed(row: Row, cluster: Path, verb: str) -> int:
+    with started(row.folder, cluster, verb) as child:
         return child.wait()
 
 

@@ -199,3 +199,69 @@
   link: https://issues.apache.org/jira/browse/ZOOKEEPER-4744
   version: "3.7.1"
   needs: torn writes
+
+# Mistakes that operators have reported, rebuilt in sites/.
+
+- id: weight-with-nopreempt
+  link: https://github.com/acassen/keepalived/issues/2599
+  version: Debian 12
+  site: balancers
+  kinds: [outage]
+  note: A failed check only lowers the priority, and `nopreempt` forbids the takeover.
+
+- id: not-enabled
+  link: https://github.com/vmware-archive/photon-controller/issues/98
+  version: Debian 12
+  site: balancers
+  kinds: [server down]
+  note: HAProxy is started, but not enabled.
+
+- id: advertisements-blocked
+  link: https://github.com/acassen/keepalived/issues/205
+  version: Debian 12
+  site: balancers
+  kinds: [two holders]
+  note: The firewall lets no VRRP out.
+
+- id: route-without-check
+  link: https://github.com/pulibrary/princeton_ansible/issues/5326
+  version: Debian 12
+  site: backends
+  kinds: [outage]
+  note: One of two routes has no health check.
+
+- id: requires-database
+  link: https://github.com/svsticky/sadserver/issues/129
+  version: Debian 12
+  site: backends
+  kinds: [server down, not restarted]
+  note: The application stops with its database, and nothing starts it again.
+
+- id: no-restart
+  link: https://github.com/pulibrary/princeton_ansible/issues/5480
+  version: Debian 12
+  site: backends
+  kinds: [not restarted]
+  note: The unit has no restart policy.
+
+- id: exits-with-database
+  link: https://github.com/jvxis/brln-os-light/issues/27
+  version: Debian 12
+  site: backends
+  kinds: [server down]
+  note: The application exits with 0 when its database shuts down.
+
+- id: gives-up-on-names
+  link: https://github.com/mariadb-corporation/galera/issues/665
+  version: Debian 12
+  site: backends
+  kinds: [server down, crashed]
+  note: The application gives up if names do not resolve at its start.
+
+- id: control-balancers
+  version: Debian 12
+  site: balancers
+
+- id: control-backends
+  version: Debian 12
+  site: backends

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -14,10 +15,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
     LOG_ERROR,
     SERVER_DOWN,
 )
+from ansible_collections.foundation.testbed.tests.bench import operators
 from ansible_collections.foundation.testbed.tests.bench.bugs import Result, Row, all_rows, cells
 
 each_runnable = pytest.mark.parametrize(
-    "row", [row for row in all_rows() if not row.needs], ids=lambda row: row.id
+    "row", [row for row in all_rows() if row.cluster and not row.needs], ids=lambda row: row.id
 )
 
 
@@ -37,6 +39,15 @@ def test_a_row_names_a_workload_a_promise_and_kinds_that_exist(project, row):
     in_logs = (f"{LOG_ERROR} {each}" for each in read_system(row.cluster).log_errors)
     assert set(row.kinds) <= {*KINDS, SERVER_DOWN, *in_logs}
     assert bool(row.kinds) != row.id.startswith("control-")
+
+
+def test_each_operators_mistake_is_switched_on_by_a_role_of_the_sites():
+    roles = Path(operators.__file__).with_name("sites") / "roles"
+    text = "".join(path.read_text() for path in roles.glob("*/*/*.*"))
+    for row in all_rows():
+        if row.site:
+            assert row.site in operators.OWNERS_LINES
+            assert (row.id in text) == bool(row.kinds)
 
 
 @pytest.mark.parametrize(
