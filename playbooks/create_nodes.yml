@@ -18,6 +18,7 @@
     - name: Create the nodes with this inventory's provider
       ansible.builtin.include_role:
         name: "foundation.testbed.lab_{{ testbed_provider }}"
+      when: not testbed_attached | default(false)
 
 - name: Enrol the bare-metal hosts
   ansible.builtin.import_playbook: enrol.yml

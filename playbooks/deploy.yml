@@ -1,6 +1,6 @@
 ---
 - name: Deploy the systems under test
-  hosts: "{{ [] if testbed_deployed | default(false) else 'nodes' }}"
+  hosts: "{{ [] if 'testbed_attached_hosts' in groups or testbed_deployed | default(false) else 'nodes' }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

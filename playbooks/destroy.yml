@@ -13,6 +13,7 @@
       ansible.builtin.include_role:
         name: "foundation.testbed.lab_{{ testbed_provider }}"
         tasks_from: absent.yml
+      when: not testbed_attached | default(false)
 
     - name: Remove a pipeline's record of them, or it would remove the next cluster of this name
       ansible.builtin.file:

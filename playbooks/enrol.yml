@@ -7,4 +7,4 @@
     - name: Show what will be installed, ask for confirmation, and install it
       ansible.builtin.include_role:
         name: foundation.testbed.lab_baremetal
-        tasks_from: enrol.yml
+        tasks_from: "{{ 'attach.yml' if testbed_attached | default(false) else 'enrol.yml' }}"

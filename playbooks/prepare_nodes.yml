@@ -1,6 +1,6 @@
 ---
 - name: Prepare the nodes
-  hosts: "{{ [] if testbed_prepared | default(false) else 'nodes:observers' }}"
+  hosts: "{{ [] if 'testbed_attached_hosts' in groups or testbed_prepared | default(false) else 'nodes:observers' }}"
   gather_facts: false
   any_errors_fatal: true
   roles:
@@ -13,7 +13,7 @@
         state: provisioned
 
 - name: Prepare the observers
-  hosts: "{{ [] if testbed_prepared | default(false) else 'observers' }}"
+  hosts: "{{ [] if 'testbed_attached_hosts' in groups or testbed_prepared | default(false) else 'observers' }}"
   gather_facts: false
   any_errors_fatal: true
   roles:

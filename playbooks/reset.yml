@@ -11,6 +11,14 @@
     - name: Check that the host is enrolled in this testbed
       foundation.testbed.fault_info:
         testbed_id: "{{ testbed_id }}"
+      register: testbed_host
+
+    - name: Refuse attached hosts
+      ansible.builtin.fail:
+        msg: This host is attached, so the testbed never resets or erases there.
+      when: testbed_host.attached | default(false)
+      vars:
+        testbed_exit: 12 # ExitStatus.BAD_INPUT
 
     - name: Ask before data is erased on existing hosts
       foundation.testbed.confirm_erasing:

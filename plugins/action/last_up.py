@@ -26,6 +26,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         result, given = super().run(tmp, task_vars), checked_arguments(self, task_vars)
+        if task_vars.get("testbed_attached"):  # such a host gets nothing but the agent
+            return {**result, "inputs": "", "prepared": True, "deployed": True}
         variables = task_vars["hostvars"][task_vars["inventory_hostname"]]
         systems = list(variables.get("testbed_applications", ()))
         inputs = given.get("record") or _inputs(variables, systems)

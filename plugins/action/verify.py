@@ -43,13 +43,15 @@ class ActionModule(ActionBase):
         junit = Path(options["junit_dir"]) / "verify.xml"
         junit.unlink(missing_ok=True)
         environment = checks_environment(options["inventory"])
-        if not task_vars.get("testbed_is_twin"):
-            complaint = complaint_of(verify_command([ROLES / "network/tests", *folders], junit), environment)
-        elif folders:
+        if not (task_vars.get("testbed_is_twin") or task_vars.get("testbed_attached")):
+            folders.insert(0, ROLES / "network/tests")
+        if not folders:
+            return {**result, "changed": False, "msg": "no system of the site has checks"}
+        if task_vars.get("testbed_is_twin"):
             command_for = partial(verify_command, folders)
             complaint = _shown_complaint(run_sealed(command_for, junit, environment, task_vars, TIMEOUT_S))
         else:
-            return {**result, "changed": False, "msg": "no system of the twin has checks"}
+            complaint = complaint_of(verify_command(folders, junit), environment)
         if complaint:
             names = ", ".join(options["systems"])
             return {

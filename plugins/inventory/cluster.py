@@ -45,8 +45,16 @@ options:
         C(interfaces) and C(aliases).
     type: dict
     version_added: 0.17.0
+  attach:
+    description:
+      - Makes the cluster the running hosts of your own inventory, on which the testbed never deploys, resets
+        or erases. C(testbed new) with C(--attach) writes it.
+      - Has C(folder), C(inventories), C(arguments), C(ansible_playbook), C(load_from), C(floating_addresses),
+        C(also_faults), C(also_hit) and C(allow_writes).
+    type: dict
+    version_added: 0.18.0
   node_count:
-    description: Number of nodes, at least 2. Required, except in a twin or with a Compose file.
+    description: Number of nodes, at least 2. Required, except with O(twin), O(attach) or a Compose file.
     type: int
   topology:
     description:
@@ -196,6 +204,7 @@ from ansible import constants, context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
+from ..plugin_utils.attached.site import attach_hosts, system_problems
 from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
 from ..plugin_utils.cluster.description import parse_cluster
@@ -278,6 +287,9 @@ class InventoryModule(BaseInventoryPlugin):
         lab["testbed_monitored"] = LAB_COPY not in os.environ
         lab["testbed_has_images"] = any(system.containers for system in systems.values())
         lab["testbed_has_fixed_addresses"] = any(fixed.values())
+        if cluster.attach:
+            system = None if is_stopping(data) else next(iter(systems.values()))
+            lab |= attach_hosts(hosts, cluster, system, folder, source)
         add_checksums(hosts, lab, cluster, folder)
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
@@ -302,7 +314,7 @@ class InventoryModule(BaseInventoryPlugin):
 
 def read_cluster(data, source, roles, folder):
     """Return a cluster with a node for each Compose service, its systems, and the fixed addresses."""
-    stopping = is_stopping(isinstance(data, dict) and data.get("provider"))
+    stopping = is_stopping(data)
     read = functools.cache(lambda name: system_of(name, stopping))
     services = {
         name: service_addresses(read(name), roles[name], stopping)
@@ -328,6 +340,8 @@ def check_system(name, system, cluster, role):
     groups = cluster.node_groups()
     problems = list(tier_problems(system, members, groups))
     problems = problems or list(PlacedCommands(system, members, groups).problems())
+    if cluster.attach:
+        problems += system_problems(system, role)
     if problems:
         raise system.source.refused(problems)
     if not cluster.twin:
@@ -340,9 +354,10 @@ def check_system(name, system, cluster, role):
         raise InputError([f"{os.path.relpath(paths[0])}: given in a twin; allowed: {allowed}"])
 
 
-def is_stopping(provider):
+def is_stopping(data):
     """Whether this is a login, the end of faults or the removal of a lab, which no mistake may block."""
-    stopping = {"heal", "lock"} if provider == "baremetal" else {"heal", "lock", "destroy"}
+    restores = isinstance(data, dict) and data.get("provider") == "baremetal" and not data.get("attach")
+    stopping = {"heal", "lock"} if restores else {"heal", "lock", "destroy"}
     return HOSTS_ONLY in os.environ or stopping >= playbook_names()
 
 

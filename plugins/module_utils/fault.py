@@ -64,6 +64,7 @@ class ClusterView:
     - `further_addresses`: by node, those of its other interfaces; `floating_addresses` belong to no node.
     - `site_interfaces`: by node of a twin, the names of its interfaces.
     - `holders`: by floating address, the node that has it now, as far as that is known.
+    - `terms`: the `Terms` on which the hosts are attached; None if they are the testbed's own.
     """
 
     testbed_id: str
@@ -114,6 +115,7 @@ class ClusterView:
     floating_addresses: Sequence[str] = ()
     site_interfaces: Mapping[str, Sequence[str]] = field(default_factory=dict)
     holders: Mapping[str, str] = field(default_factory=dict)
+    terms: Any = None
 
     @property
     def jobs(self) -> set[str]:

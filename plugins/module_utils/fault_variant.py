@@ -81,6 +81,7 @@ class Cell(Variant):
     - `title`: the head of the column, and `place` its number from the left.
     - `hits_unit`: it hits one unit, which the grid adds as the key `unit`.
     - `is_needed`: it is tried early, and a search cannot pass without it.
+    - `is_mild`: attached hosts allow it without a request.
     - `part`: what it also does in the cells with several faults: it hits each host in a `ROUND`, or it
       `BOOTS` a host while another one `ISOLATES` that; with `COLD`, all hosts start at once.
     """
@@ -89,6 +90,7 @@ class Cell(Variant):
     place: int = 0
     hits_unit: bool = False
     is_needed: bool = False
+    is_mild: bool = False
     part: Collection[str] = ()
 
 

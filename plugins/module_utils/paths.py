@@ -16,6 +16,9 @@ AGENT = Path("/usr/local/lib/foundation-testbed/agent")
 CHECKSUM = AGENT / "checksum"
 # The checksum of the agent without the clients and workloads.
 CORE_CHECKSUM = AGENT / "core"
+# On an attached host, a link to the Python that its inventory names.
+OWN_PYTHON = AGENT.with_name("python")
+SYSTEM_PYTHON = "/usr/bin/python3"
 LOCUST = AGENT.with_name("locust")
 STATE = Path("/var/lib/foundation-testbed")
 RUNS = STATE / "runs"
@@ -45,6 +48,11 @@ PROMETHEUS_PORT = 19090
 
 UNIT_PREFIX = "foundation-testbed-run-"
 AD_HOC_PREFIX = "adhoc-"
+
+
+def agent_python() -> str:
+    """Return the Python that runs the agent on this node."""
+    return str(OWN_PYTHON) if OWN_PYTHON.exists() else SYSTEM_PYTHON
 
 
 def run_dir(run: str) -> Path:

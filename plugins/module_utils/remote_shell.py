@@ -7,6 +7,10 @@ from __future__ import annotations
 import re
 import shlex
 
+from .paths import OWN_PYTHON, SYSTEM_PYTHON
+
+PYTHON = f"""/bin/sh -c 'test -x $0 && exec $0 "$@"; exec {SYSTEM_PYTHON} "$@"' {OWN_PYTHON}"""
+"""Starts a host's `agent_python` with the arguments that follow, in any login shell."""
 SSH_FAILED = 255
 BEGIN, END = "[foundation-testbed begin]", "[foundation-testbed end]"
 # With `ssh -tt`, the data would pass through the terminal, and a lost connection would kill the command.
@@ -15,7 +19,7 @@ _ON_TERMINAL = (
     "sys.exit(subprocess.call(sys.argv[1:], start_new_session=True, "
     "preexec_fn=lambda: os.open(terminal, os.O_RDWR)))"
 )
-ON_TERMINAL = shlex.join(["/usr/bin/python3", "-ISc", _ON_TERMINAL])
+ON_TERMINAL = f"{PYTHON} -ISc {shlex.quote(_ON_TERMINAL)}"
 """Runs the command that follows with a controlling terminal; its input and output stay pipes."""
 _CLOSED = re.compile(r"exchange_identification|Connection closed by \S+ port")
 # Errors of a jump host, after which ssh also reports a closed connection.

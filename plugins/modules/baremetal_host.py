@@ -16,6 +16,8 @@ description:
     stays on the host, in C(/var/lib/foundation-testbed/before), until everything is restored.
   - Both can be run again after an interruption, such as a lost connection or a reboot.
   - A host that could not be restored later is refused, with all reasons.
+  - With O(consent), the host is only attached. Nothing is installed, and C(absent) removes only the testbed's
+    own files. An attached host refuses any other enrolment.
 attributes:
   check_mode:
     description: Reports what would be installed or purged, and any obstacles. Changes nothing.
@@ -66,6 +68,14 @@ options:
     type: list
     elements: str
     default: []
+  consent:
+    description: The checksum of the terms on which the host is attached.
+    type: str
+    version_added: 0.18.0
+  address:
+    description: With O(consent), an IPv4 address that the host must have.
+    type: str
+    version_added: 0.18.0
 seealso:
   - module: foundation.testbed.enrolment
 """
@@ -107,8 +117,8 @@ left:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.ansible_module import testbed_module
-from ..module_utils.agent.enrolment import NotEnrolled, enrolled_in
-from ..module_utils.host import enrol, release
+from ..module_utils.agent.enrolment import IS_ATTACHED, NotEnrolled, attached_with, enrolled_in
+from ..module_utils.host import attaching, enrol, release
 from ..module_utils.host.command import HostError
 from ..module_utils.host.record import Record
 from ..module_utils.record_format import UnknownFormat
@@ -116,6 +126,12 @@ from ..module_utils.record_format import UnknownFormat
 
 def present(module: AnsibleModule, record: Record) -> dict:
     """Enrol the host."""
+    if consent := module.params["consent"]:
+        return attaching.attach(
+            module.params["testbed_id"], consent, module.params["address"], module.check_mode
+        )
+    if attached_with():
+        raise HostError(IS_ATTACHED)
     keys = ("testbed_id", "packages", "units", "config_paths", "data_paths", "ports")
     wanted = enrol.Wanted(**{key: module.params[key] for key in keys})
     planned = enrol.plan(wanted, record)
@@ -132,6 +148,13 @@ def present(module: AnsibleModule, record: Record) -> dict:
 
 def absent(module: AnsibleModule, record: Record) -> dict:
     """Release the host."""
+    if attached_with():
+        attaching.detach(module.params["testbed_id"], module.check_mode)
+        return {"changed": True, "packages": [], "left": []}
+    if record and module.params["consent"]:
+        raise HostError(
+            "this host is not attached, and its release would erase data; use its own cluster.yml"
+        )
     if not record:
         if marker():
             module.fail_json(
@@ -174,6 +197,8 @@ def main() -> None:
             "ports": {"type": "dict", "default": {}},
             "update": {"type": "bool", "default": True},
             "keep_packages": texts,
+            "consent": {"type": "str"},
+            "address": {"type": "str"},
         },
     )
     act = {"present": present, "absent": absent}[module.params["state"]]

@@ -10,7 +10,7 @@ short_description: Mark a host as part of a testbed
 version_added: 0.1.0
 description:
   - Faults run only on hosts that carry this marker.
-  - A host that is enrolled in another testbed is refused.
+  - A host that is enrolled in another testbed is refused, and so is an attached one.
 extends_documentation_fragment: foundation.testbed.node_module
 options:
   state:
@@ -36,7 +36,13 @@ before:
 import contextlib
 
 from ..module_utils.agent.ansible_module import testbed_module
-from ..module_utils.agent.enrolment import NotEnrolled, UnknownEnrolment, enrolled_in
+from ..module_utils.agent.enrolment import (
+    IS_ATTACHED,
+    NotEnrolled,
+    UnknownEnrolment,
+    attached_with,
+    enrolled_in,
+)
 from ..module_utils.linux.files import write_json
 from ..module_utils.paths import AGENT, ENROLMENT, STATE
 from ..module_utils.record_format import FORMAT
@@ -61,6 +67,8 @@ def main() -> None:
             msg=f"this host is enrolled in the testbed {before!r}; "
             f"release it there before it joins {wanted!r}"
         )
+    if attached_with():
+        module.fail_json(msg=IS_ATTACHED)
     present = module.params["state"] == "present"
     missing = [
         folder for folder in (ENROLMENT.parent, STATE, AGENT.parent) if present and not folder.is_dir()

@@ -41,4 +41,9 @@ lock:
   description: Who locked the host (C(by)), when (C(since)) and why (C(reason)); null if it is not locked.
   returned: when the node answers
   type: dict
+attached:
+  description: Whether the host is attached, so that the testbed never deploys, resets or erases there.
+  returned: when the node answers
+  type: bool
+  version_added: 0.18.0
 """

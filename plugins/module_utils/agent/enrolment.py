@@ -10,6 +10,10 @@ from pathlib import Path
 from ..paths import ENROLMENT
 from ..record_format import UnknownFormat, require_known_format
 
+IS_ATTACHED = (
+    "this host is attached, so the testbed never deploys, resets or erases here; `testbed down` detaches it"
+)
+
 
 class NotEnrolled(Exception):
     """This host does not belong to the testbed that made the request."""
@@ -34,6 +38,20 @@ def enrolled_in(marker: Path = ENROLMENT) -> str:
         ) from None
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise NotEnrolled(f"this host's enrolment cannot be read: {marker}: {error}") from None
+
+
+def attached_with(marker: Path = ENROLMENT) -> str:
+    """Return the checksum of the terms on which this host was attached; empty if it is not attached."""
+    try:
+        return str(json.loads(marker.read_text(encoding="utf-8")).get("attached", ""))
+    except (FileNotFoundError, ValueError, AttributeError):  # `require` refuses such a host
+        return ""
+
+
+def require_own_host() -> None:
+    """Raise NotEnrolled on an attached host, whose services and data are not the testbed's."""
+    if attached_with():
+        raise NotEnrolled(IS_ATTACHED)
 
 
 def require(testbed_id: str, marker: Path = ENROLMENT) -> None:

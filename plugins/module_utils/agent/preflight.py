@@ -15,6 +15,7 @@ from ..management import cuts_management, ssh_connection
 from ..paths import STATE, run_of_unit
 from ..words import listed
 from . import heal, lock, system
+from .enrolment import IS_ATTACHED, attached_with
 
 MINIMUM_FREE_BYTES = 64 * 2**20
 
@@ -46,6 +47,15 @@ def preflight(
     }
 
 
+def missing_consent(wanted: str) -> str:
+    """Return why a run on the `wanted` terms must not start here; only attached hosts have any terms."""
+    if wanted == attached_with():
+        return ""
+    if not wanted:
+        return IS_ATTACHED
+    return "the hosts, the faults or the load differ from those that were agreed to; run `testbed up`"
+
+
 def missing_for_load(packages: list[str]) -> list[str]:
     """Return why this node cannot generate load: it may have been kept from a release without the client."""
     installed = installed_packages(Path("/", STATUS).read_text(encoding="utf-8")) if packages else frozenset()
@@ -57,6 +67,8 @@ def missing_for_load(packages: list[str]) -> list[str]:
 def objections(kind: str, program: dict[str, Any]) -> list[str]:
     """Return why this node cannot apply a fault, or must not because it would cut off the controller."""
     fault = fault_class(kind)
+    if attached_with() and fault.corrupts_data(program):
+        return [IS_ATTACHED]
     return [*cuts_management(fault.cuts_off(program), ssh_connection()), *fault.capable(program)]
 
 

@@ -32,7 +32,7 @@ from .checking import ask_checks
 from .claim import NodeBusy, claimed
 from .comeback import Comeback, Server, time_for_step_s
 from .cpu_readings import record_cpu
-from .enrolment import NotEnrolled, require
+from .enrolment import NotEnrolled, attached_with, require, require_own_host
 from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
@@ -65,6 +65,8 @@ def preflight(
 
     Only an episode comes without `with_traces`, and needs no monitoring.
     """
+    if refusal := checks.missing_consent(wanted.get("consent", "")):
+        raise TaskFailed(refusal)
     if with_traces:
         monitoring.resume()
     here = deployed.present()
@@ -104,6 +106,8 @@ def deployment(
     own_parts: Optional[dict[str, tiers.OwnPart]] = None,
 ) -> Answer:
     """Record a step of the deployment. The record is no change to the node."""
+    if state != "provisioned":
+        require_own_host()
     if check:
         return {}
     tiers.store(own_parts or {})
@@ -118,6 +122,7 @@ def deployment(
 
 def container(check: bool, spec: dict[str, Any], compare_only: bool) -> Answer:
     """Compare this node's container with a spec, or install that."""
+    require_own_host()
     if check or compare_only:
         return life.compare(spec)
     life.install(spec)
@@ -162,6 +167,7 @@ def vacant(check: bool, run: str, previous: Optional[str]) -> Answer:
 
 def reset(check: bool, command: resetting.Step, rest: list[resetting.Step]) -> Answer:
     """Take one step of a reset."""
+    require_own_host()
     resetting.take_step(command, rest)
     return {"changed": True}
 
@@ -186,6 +192,7 @@ def start_site(
     agent: str,
 ) -> Answer:
     """Start the units that this host of a twin lacks, and report how ready it is."""
+    require_own_host()
     tiers.store(own_parts)  # these two may have changed since the deployment
     if values:
         client_variables.store(values)
@@ -200,7 +207,7 @@ def try_load(
     agent: str,
     request: Optional[dict[str, Any]] = None,
 ) -> Answer:
-    """Run the load of a twin's system once."""
+    """Run the load of a system once."""
     if request:
         return {"error": site_start.url_error(request)}
     return {"error": site_start.load_error(name, command, variables, agent)}
@@ -286,7 +293,7 @@ def fault_info(check: bool) -> Answer:
         {"since": iso(entry.pop("since_wall_ns")), "until": iso(entry.pop("until_wall_ns")), **entry}
         for entry in (format_1.ask("active") if format_1.in_charge() else healing.active())
     ]
-    return {"faults": faults, "lock": lock.read_lock()}
+    return {"faults": faults, "lock": lock.read_lock(), "attached": bool(attached_with())}
 
 
 def healthy(check: bool, system: str, timeout_s: float) -> Answer:

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..linux.files import write_json
 from ..management import controller_address, ssh_connection
-from ..paths import AGENT, CONTROLLER_FILE, run_dir, unit_name
+from ..paths import AGENT, CONTROLLER_FILE, agent_python, run_dir, unit_name
 from .problems import TaskFailed
 from .staging import PROGRAM, STAGED
 
@@ -42,7 +42,7 @@ def plan_end_s(program: dict[str, Any]) -> float:
 def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = False) -> list[str]:
     """Return the command that starts a run's agent in its own unit, or the unit that a forked one joins."""
     run = program["run"]
-    agent = f"/usr/bin/python3 {AGENT}"
+    agent = f"{agent_python()} {AGENT}"
     ahead_s = program["start_wall_ns"] / 1e9 - time.time() if "start_wall_ns" in program else 0.0
     properties = {
         "ExecStopPost": f"{agent} revert {run}",

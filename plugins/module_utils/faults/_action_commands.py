@@ -15,7 +15,7 @@ from ..checks import executing
 from ..fault import ClusterView
 from ..linux.files import read_all, read_json, sync, write_json
 from ..oci.entering import enter_words
-from ..paths import AGENT, STATE
+from ..paths import AGENT, STATE, agent_python
 
 OWED = STATE / "actions"
 """Has a record for each action that must be undone."""
@@ -32,7 +32,7 @@ def planned(declared: Mapping[str, Any], system: str, node: str, cluster: Cluste
     peers = " ".join(address for name, address in cluster.endpoints(system).items() if name != node)
     variables = {"TESTBED_NODE": node, "TESTBED_ADDRESS": cluster.nodes[node], "TESTBED_PEERS": peers}
     start = enter_words(variables) if declared["in_container"] else ["env", *map("=".join, variables.items())]
-    operation = ["/usr/bin/python3", str(AGENT), "operate", system, declared["operation"]]
+    operation = [agent_python(), str(AGENT), "operate", system, declared["operation"]]
     return {
         "command": operation if declared["operation"] else [*start, *shlex.split(declared["command"])],
         "undo": [*start, *shlex.split(declared["undo"])] if declared["undo"] else [],

@@ -31,6 +31,7 @@ SWITCHES: Mapping[str, Ability] = {
         ("crash", "panic", "reboot"),
         {"off": "it has no management controller to switch it on again"},
     ),
+    "ssh": Ability("a login", ("reboot",)),
     NONE: Ability("none", ()),
 }
 NO_SWITCH = "no power switch configured (key `power` of the node)"

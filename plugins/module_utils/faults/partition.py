@@ -100,12 +100,12 @@ class Partition(Fault):
         Cell(
             "cut-off", "{nodes} cut off, also from clients", [{"shape": "alone", "clients": "cut"}],
             fewest_members=2, is_promised=True, title="cut off", place=10, is_needed=True,
-            part=[ROUND, ISOLATES],
+            is_mild=True, part=[ROUND, ISOLATES],
         ),
         Cell(
             "cut-apart", "{nodes} cut off from each other", [{}], fewest_members=2, count=lambda _members: 2,
             is_pair=True, aim=lambda pair, _rest: {"groups": {"a": pair[:1], "b": pair[1:]}},
-            is_promised=True, title="cut", place=20, is_needed=True,
+            is_promised=True, title="cut", place=20, is_needed=True, is_mild=True,
         ),
     )  # fmt: skip
     catalogue: ClassVar[Sequence[Row]] = (

@@ -99,15 +99,15 @@ class ProcessFault(Fault):
     cells: ClassVar[Sequence[Cell]] = (
         Cell(
             "crashed", "{nodes} crashed", [{"action": "kill"}], hidden_by=[UNIT], is_promised=True,
-            title="crashed", place=1, hits_unit=True, is_needed=True,
+            title="crashed", place=1, hits_unit=True, is_mild=True, is_needed=True,
         ),
         Cell(
             "stopped", "{nodes} stopped", [{"action": "terminate", "hold": True}], shortest_s=2,
-            hidden_by=[UNIT], is_promised=True, title="stopped", place=2, hits_unit=True,
+            hidden_by=[UNIT], is_promised=True, title="stopped", place=2, hits_unit=True, is_mild=True,
         ),
         Cell(
             "paused", "{nodes} paused", [{"action": "pause"}], hidden_by=[UNIT], is_promised=True,
-            title="paused", place=3, hits_unit=True, is_needed=True,
+            title="paused", place=3, hits_unit=True, is_mild=True, is_needed=True,
         ),
         Cell(
             "restarted", "{nodes} restarted", [{"action": "restart"}], shortest_s=2, hidden_by=[UNIT],

@@ -19,14 +19,14 @@ CONTROLLERS = {"redfish": Redfish, "ipmi": Ipmi}
 
 
 class BareMetalSwitch(HostSwitch):
-    """A bare-metal host, with the switch that `cluster.yml` names: `redfish`, `ipmi` or `sysrq`."""
+    """A bare-metal host, with the switch that `cluster.yml` names: `redfish`, `ipmi`, `sysrq` or `ssh`."""
 
     provider: ClassVar[str] = "baremetal"
 
     def __init__(self, lab: LabPaths, name: str, settings: Record):
         super().__init__(lab, name, settings)
         power = settings.get("power") or {}
-        if power.get("switch") == "sysrq":
+        if power.get("switch") in ("ssh", "sysrq"):
             self.controller: Any = None
         elif power.get("switch") in CONTROLLERS:
             self.controller = CONTROLLERS[power["switch"]](power)

@@ -35,7 +35,7 @@ class HostShell:
         self.wait_s = wait_s
         self.address, self.port = str(settings["address"]), int(settings.get("port") or 22)
         options = [str(word) for word in settings.get("options") or ()]
-        self.straight = straight(options)
+        self.straight = straight(options) and not settings.get("may_be_alias")
         self._sudo = ["sudo", "-n"] if settings.get("become") else []
         self._login = [
             "ssh",

@@ -9,6 +9,7 @@ import socket
 import struct
 from collections.abc import Sequence
 
+from ..agent.enrolment import attached_with
 from ..paths import TWIN
 from ..words import listed
 from . import icmp, nft
@@ -20,7 +21,7 @@ _FIREWALL_DROPS: dict[tuple[str, int, str], bool] = {}
 class PeersBack:
     """The peers that must answer pings after a fault.
 
-    Usually that is all of them. In a twin, the user's firewalls may drop pings, so each peer gets one just
+    Usually that is all of them. In a site, the user's firewalls may drop pings, so each peer gets one just
     before the fault. Those that answered must do so again. For the others, the proof is that the fault has
     left no trace, and the evidence says so. Nothing waits for the first answers, so the fault starts on time.
     """
@@ -30,8 +31,8 @@ class PeersBack:
         self._unanswered: dict[str, socket.socket] = {}
 
     def ping_before(self) -> None:
-        """In a twin, ping each peer once; call this just before the fault is applied."""
-        for address in self._addresses if TWIN.exists() else ():
+        """In a site, ping each peer once; call this just before the fault is applied."""
+        for address in self._addresses if _may_have_firewall() else ():
             pinger = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
             pinger.setblocking(False)
             self._unanswered[address] = pinger
@@ -61,15 +62,20 @@ class PeersBack:
 
 
 def firewall_drops(protocol: str, port: int, address: str) -> bool:
-    """Return whether a twin's own firewall keeps such a probe from leaving.
+    """Return whether a site's own firewall keeps such a probe from leaving.
 
     While any fault has rules, these could be the cause, so the last answer holds. Ask at the start of a run.
     """
     question = (protocol, port, address)
-    if TWIN.exists() and not nft.tables("inet"):
+    if _may_have_firewall() and not nft.tables("inet"):
         with contextlib.closing(Probe(protocol, port)) as probe:
             _FIREWALL_DROPS[question] = not probe.passes(address)
     return _FIREWALL_DROPS.get(question, False)
+
+
+def _may_have_firewall() -> bool:
+    """Return whether this is a host of the user's site: one of a twin, or an attached one."""
+    return TWIN.exists() or bool(attached_with())
 
 
 def _has_answer(pinger: socket.socket) -> bool:

@@ -21,8 +21,8 @@ BUDGET_S = 600.0
 
 
 def require_reset(system: str, cluster: ClusterView) -> None:
-    """Raise InputError unless a system says how to start it again without data, or is a twin's."""
-    if not (cluster.restores or read_system(system).reset):
+    """Raise InputError unless a system says how to start it again without data, or is a user's site."""
+    if not (cluster.restores or cluster.terms or read_system(system).reset):
         raise InputError(
             [
                 f"system.yml of {system}: reset: is required but missing, as episodes must start without "

@@ -50,6 +50,7 @@ from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
 from ..twin.holders import with_present_holders
 from .chain import Chain, can_be_chained, extended
 from .earlier_keys import sample
+from .recovery_guard import RecoveryGuard
 from .twin_reset import TwinReset
 
 ScenarioData = Mapping[str, Any]
@@ -96,6 +97,8 @@ class Lab:
     """Deploys all roles, with role variables for one system; raises LabUnusable."""
     twin: TwinReset | None = None
     """Takes the place of the reset steps, in a twin that has none."""
+    guard: RecoveryGuard | None = None
+    """Only attached hosts have one."""
     _last: Run | None = None
     _is_outdated: bool = False
     _chain: Chain | None = None
@@ -128,6 +131,9 @@ class Lab:
 
         If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
         """
+        if self.guard and (objection := self.guard.objection()):
+            reason = f"The attached site is not healthy, so it gets no further fault: {objection}"
+            raise LabUnusable(printable(reason, 1000), ExitStatus.CLUSTER_NOT_HEALTHY)
         outcome, folder = self._run(name, scenario, plant, most)
         if self.twin:
             if self.twin.is_only_restored and self._was_not_ready():
@@ -159,12 +165,15 @@ class Lab:
             _follow(run, chain := None)
             problems = self._deploy_and_reset(run)
         outcome = Outcome(void=UNHEALTHY, reason=printable(problems[0])) if problems else unstarted(run.state)
+        results = None
         if outcome is None:
             results, records = _judge(run, plant)
             outcome = outcome_of(results, records)
             self._chain = extended(chain, most, outcome, results, records)
         elif chain:
             outcome.reason = f"After {chain.last.scenario.name}, without a reset: {outcome.reason}"
+        if self.guard:
+            self.guard.note(outcome, results)
         outcome.follows = run.state.follows
         self._hung = (run, outcome) if outcome.hung else None
         if not outcome.hung:
@@ -191,7 +200,10 @@ class Lab:
         self._hung = None
         if problem := ask_again(run, self.hosts, self.user, first.reason):
             return still_hung(first, f"It could not be asked again: {problem}"), run.folder
-        second = outcome_of(*_judge(run, plant=False))
+        results, records = _judge(run, plant=False)
+        second = outcome_of(results, records)
+        if self.guard:
+            self.guard.note(second, results)
         run_folder.remove_parts(run.folder)
         return after_second_wait(first, second), run.folder
 

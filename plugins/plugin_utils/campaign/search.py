@@ -88,7 +88,8 @@ class Search:
         summary.promised = promised_variants(space)
         summary.runs_commands = space.subject.parsed.workload.runs_commands
         self._save()
-        start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. This erases the data."
+        effect = "It stops if the site does not recover" if space.cluster.terms else "This erases the data"
+        start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. {effect}."
         self._live.say("\n".join([start, *words.notes(summary), minimum_words(space, summary)]))
 
     def _spent_s(self) -> float:

@@ -84,9 +84,9 @@ class Ssh(HandWritten):
 
 
 class Power(HandWritten):
-    """The power switch of a host: its management controller, or its own kernel (sysrq)."""
+    """The power switch of a host: its management controller, its own kernel (sysrq), or a login (ssh)."""
 
-    switch: Literal["redfish", "ipmi", "sysrq"]
+    switch: Literal["redfish", "ipmi", "sysrq", "ssh"]
     address: Address | None = None
     port: Port | None = None
     user: str | None = None
@@ -101,7 +101,7 @@ class Power(HandWritten):
 
     @model_validator(mode="after")
     def _whole(self) -> Power:
-        needed = () if self.switch == "sysrq" else ("address", "user", "password")
+        needed = () if self.switch in ("ssh", "sysrq") else ("address", "user", "password")
         missing = [name for name in needed if getattr(self, name) is None]
         if missing:
             raise ValueError(f"{missing[0]}: is required but missing for the switch {self.switch}")
@@ -184,7 +184,7 @@ def _of_hosts(cluster: Any) -> Iterator[str]:
             "bare-metal host needs an entry with its address"
         )
     observers = cluster.baremetal.observers if cluster.baremetal else []
-    if len(observers) != cluster.observer_count:
+    if len(observers) != cluster.observer_count and not cluster.attach:
         yield (
             f"baremetal.observers: given {len(observers)} observers; allowed: observer_count "
             f"({cluster.observer_count}), each with its address"

@@ -26,6 +26,7 @@ from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
+from .attach import Attach, attach_problems
 from .image import Image
 from .link_spec import Kind, LinkOrPair, NetworkLatency
 from .site import Site, keys_without_twin, lay_out_site
@@ -124,6 +125,7 @@ class Cluster(HandWritten):
     vm: cluster_vm.Vm | None = None
     baremetal: cluster_baremetal.BareMetal | None = None
     twin: Twin | None = None
+    attach: Attach | None = None
     node_count: Annotated[int, Field(ge=2, le=250)]
     topology: Kind = "mesh"
     links: list[LinkOrPair] | None = None
@@ -145,15 +147,20 @@ class Cluster(HandWritten):
 
     @model_validator(mode="before")
     @classmethod
-    def _count_nodes_of_twin(cls, given: Any) -> Any:
-        """Let a twin's list of nodes stand for `node_count`."""
-        if isinstance(given, dict) and given.get("twin") is not None:
-            nodes = given.get("nodes")
-            return {"node_count": max(2, len(nodes)) if isinstance(nodes, list) else 2, **given}
-        return given
+    def _with_defaults_of_site(cls, given: Any) -> Any:
+        """Let the list of nodes of a twin or of attached hosts stand for `node_count`."""
+        if not isinstance(given, dict) or (given.get("twin") is None and given.get("attach") is None):
+            return given
+        nodes = given.get("nodes")
+        defaults: dict[str, Any] = {"node_count": max(2, len(nodes)) if isinstance(nodes, list) else 2}
+        if given.get("attach") is not None:
+            defaults |= {"provider": "baremetal", "partition_tolerance": 1}
+        return defaults | given
 
     @model_validator(mode="after")
     def _consistent(self) -> Cluster:
+        if self.attach and (problems := list(attach_problems(self))):
+            raise Mistakes(problems)
         if not self.site and (problems := list(keys_without_twin(self))):
             raise Mistakes(problems)
         cluster_baremetal.check(self)
@@ -199,9 +206,9 @@ class Cluster(HandWritten):
         return self
 
     def _group_clashes(self) -> Iterator[str]:
-        """Yield a line for each group whose name is taken. Those of a twin stay out of the inventory."""
+        """Yield a line for each group whose name is taken. The user's own stay out of the inventory."""
         taken = {"all": "which has every node"}
-        if not self.twin:
+        if not self.has_users_groups:
             own = (*RESERVED_NAMES, "hypervisor", "testbed_hypervisors")
             taken = dict.fromkeys(own, "a name that the testbed uses") | taken
             taken |= dict.fromkeys(map(short_name, self.system_names()), "the name of a system")
@@ -210,10 +217,15 @@ class Cluster(HandWritten):
         for place, node in enumerate(self.nodes):
             for group in node.groups:
                 meaning = taken.get(group)
-                if not self.twin and group.startswith(OWN_GROUP_PREFIXES):
+                if not self.has_users_groups and group.startswith(OWN_GROUP_PREFIXES):
                     meaning = "which starts like the testbed's own groups"
                 if meaning:
                     yield f"nodes[{place}].groups: given {group!r}, {meaning}; allowed: another name"
+
+    @property
+    def has_users_groups(self) -> bool:
+        """Whether the groups of the nodes are those of the user's own inventory."""
+        return bool(self.twin or self.attach)
 
     def node_groups(self) -> dict[str, list[str]]:
         """Return the nodes of each group that `nodes` names."""
@@ -236,7 +248,9 @@ class Cluster(HandWritten):
 
     @property
     def observer_names(self) -> list[str]:
-        """Names of the observers: observer1, observer2, …."""
+        """Names of the observers: observer1, observer2, …. Among attached hosts, a node does their work."""
+        if self.attach:
+            return []
         return [f"observer{i}" for i in range(1, self.observer_count + 1)]
 
     @property
@@ -247,6 +261,8 @@ class Cluster(HandWritten):
 
     def existing_hosts(self) -> dict[str, cluster_baremetal.ExistingHost]:
         """Return the bare-metal nodes and observers by name; empty for other providers."""
+        if self.attach:
+            return {node.name: node for node in self.nodes}
         if self.provider != "baremetal" or self.baremetal is None:
             return {}
         observers = zip(self.observer_names, self.baremetal.observers, strict=True)

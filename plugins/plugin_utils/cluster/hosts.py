@@ -99,7 +99,7 @@ def expand(
         host["vars"] |= _unit_vars(node.name, own, layouts)
         if node.groups:
             host["vars"]["testbed_node_groups"] = list(dict.fromkeys(node.groups))
-            host["groups"] += [] if cluster.twin else node.groups
+            host["groups"] += [] if cluster.has_users_groups else node.groups
         host["groups"] += [group for group, ends in linked.items() if node.name in ends]
         host["groups"] += [] if linked else [kind_group(topology)]
         host["vars"].update({**host_vars(topology, node.name), **node.config_overrides})

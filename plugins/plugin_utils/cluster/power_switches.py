@@ -82,6 +82,8 @@ def ssh_settings(variables: Mapping[str, Any], ways: Iterable[str] = SSH_ARGUMEN
         "key": str(Path(str(key)).expanduser()) if key else None,
         "become": bool(variables.get("ansible_become", False)),
         "options": shlex.split(" ".join(words)),
+        # The user's own settings of ssh may give the name another address, or a jump host.
+        **({"may_be_alias": True} if variables.get("testbed_attached") else {}),
     }
 
 

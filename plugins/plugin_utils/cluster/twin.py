@@ -55,22 +55,16 @@ class Network(HandWritten):
     gateway: Address | None = None
 
 
-class Twin(HandWritten):
-    """How the user deploys the site.
+class Repository(HandWritten):
+    """How the user runs Ansible.
 
     `folder` is where they run Ansible, from the folder of `cluster.yml`. The other paths start there.
     """
 
     folder: FilePath = "../.."
     inventories: Annotated[list[FilePath], Field(min_length=1)]
-    playbooks: Annotated[list[FilePath], Field(min_length=1)]
     arguments: list[str] = Field(default=[])
     ansible_playbook: FilePath | None = None
-    users: list[UserName] = Field(default=[])
-    networks: Annotated[list[Network], Field(min_length=1, max_length=MAX_NETWORKS)]
-    floating_addresses: list[Address] = Field(default=[])
-    reserved_addresses: list[Address] = Field(default=[])
-    downloads: list[DownloadHost] = Field(default=[])
 
     @model_validator(mode="before")
     @classmethod
@@ -95,6 +89,17 @@ class Twin(HandWritten):
             else:
                 split.append(argument)
         return split
+
+
+class Twin(Repository):
+    """How the user deploys the site, and its networks."""
+
+    playbooks: Annotated[list[FilePath], Field(min_length=1)]
+    users: list[UserName] = Field(default=[])
+    networks: Annotated[list[Network], Field(min_length=1, max_length=MAX_NETWORKS)]
+    floating_addresses: list[Address] = Field(default=[])
+    reserved_addresses: list[Address] = Field(default=[])
+    downloads: list[DownloadHost] = Field(default=[])
 
 
 def argument_problems(arguments: list[str]) -> Iterator[str]:

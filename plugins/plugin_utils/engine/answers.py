@@ -38,7 +38,7 @@ RETURNED = {
     "fetch": ("piece",),
     "collected": (),
     "fault": ("run", "until", "evidence"),
-    "fault_info": ("faults", "lock"),
+    "fault_info": ("faults", "lock", "attached"),
     "healthy": ("health",),
     "ledger": ("entries",),
     "clock": ("wall_ns",),

@@ -36,6 +36,8 @@ class Settings:
     client_values: dict[str, str] = field(default_factory=dict, repr=False)
     system_units: dict[str, list[str]] = field(default_factory=dict)
     tiers: dict[str, dict[str, Any]] = field(default_factory=dict)
+    consent: str = ""
+    """On an attached host, the checksum of the terms."""
 
     @classmethod
     def of(cls, variables: Mapping[str, Any]) -> Settings:
@@ -52,6 +54,7 @@ class Settings:
             client_values(client_names(variables), variables),
             {name: list(units) for name, units in (variables.get("testbed_system_units") or {}).items()},
             {name: dict(part) for name, part in (variables.get("testbed_tiers") or {}).items()},
+            str(variables.get("testbed_terms_checksum") or ""),
         )
 
     def roles(self, checksums: Mapping[str, str]) -> dict[str, str]:

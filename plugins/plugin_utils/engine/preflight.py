@@ -76,6 +76,7 @@ def _deployment(run: Run, host: Host) -> dict[str, Any]:
         "system": plan.scenario.system,
         "options": plan.role_variables if host.name in plan.members else {},
         **({"tiers": host.settings.tiers} if host.settings.tiers else {}),
+        **({"consent": host.settings.consent, "roles": {}} if host.settings.consent else {}),
     }
 
 

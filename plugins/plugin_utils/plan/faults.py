@@ -14,6 +14,7 @@ from typing import Any
 from ...module_utils.fault import ClusterView, Targets, fault_class
 from ...module_utils.node_names import node_label
 from ...module_utils.values import not_allowed
+from ..attached.limits import require_allowed
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import joined, reasons_of
 from ..scenario.conditions import Condition, FaultClass, StateCondition
@@ -58,6 +59,8 @@ def _compile_conditions(
         try:
             repeated = _repeated(i, times, scenario, cluster, faults)
             _once(i, repeated, first)
+            if cluster.terms:
+                require_allowed([*faults, *repeated], cluster.terms)
         except ValueError as error:
             errors[i] = error
         else:

@@ -184,6 +184,8 @@ def testbed() -> None:
     "--playbook", "playbooks", multiple=True, type=click.Path(readable=False),
     help="Deploy the twin with this playbook. Default: site.yml.",
 )  # fmt: skip
+@click.option("--attach", is_flag=True, help="Use the inventory's own running hosts, instead of a twin.")
+@click.option("--load-from", metavar="HOST", help="The attached host that sends the load, and gets no fault.")
 @click.option("--project", type=click.Path(), help="The folder in which you run Ansible. Default: this one.")
 @click.option("--ansible-playbook", type=click.Path(), help="The program that runs your playbooks.")
 @click.option("--hosts-per-group", type=click.IntRange(1), metavar="N", help="Take N hosts of each group.")
@@ -200,11 +202,13 @@ def testbed() -> None:
 @click.option("--load", metavar="URL|COMMAND", help="Use this as the load, instead of a client.")
 @with_build
 @as_playbook
-def new(load: str | None, **given: Any) -> None:
+def new(load: str | None, attach: bool, load_from: str | None, **given: Any) -> None:
     """Write a small working system into this folder, or a twin of the site that your playbooks deploy."""
     twin = {key: given.pop(key) for key in TWIN_OPTIONS}
     arguments = given.pop("arguments")
-    if all(value in (None, ()) for value in twin.values()):
+    if load_from is not None and not attach:
+        raise click.ClickException("--load-from: given without --attach; allowed: only with it")
+    if not attach and all(value in (None, ()) for value in twin.values()):
         if arguments:
             raise click.UsageError(f"Got unexpected extra argument ({arguments[0]}); a twin needs --playbook")
         play("new_system", load=load and as_text(load), **given)
@@ -219,9 +223,11 @@ def new(load: str | None, **given: Any) -> None:
             f"given {arguments[0]!r} without an option; allowed: --playbook or --inventory before each path"
         )
     from ..twin.survey.request import TwinRequest  # slow imports, only needed here
+    from .new_attached import new_attached
     from .new_twin import new_twin
 
-    finish(lambda: new_twin(system, TwinRequest(arguments=[*variables, *arguments], load=load, **twin)))
+    request = TwinRequest(arguments=[*variables, *arguments], load=load, **twin)
+    finish(lambda: new_attached(system, request, load_from) if attach else new_twin(system, request))
 
 
 @testbed.command("try")
@@ -241,6 +247,10 @@ def try_client(**given: Any) -> None:
 
 @testbed.command()
 @click.option("--force", is_flag=True, help="Take every step, even if nothing has changed.")
+@click.option(
+    "-y", "--yes", "testbed_consent", is_flag=True, default=None,
+    help="Agree to the faults and the load on attached hosts without being asked.",
+)  # fmt: skip
 @with_build
 @with_inventory
 @as_playbook
@@ -442,7 +452,7 @@ def unlock(**given: Any) -> None:
 @with_inventory
 @as_playbook
 def down(**given: Any) -> None:
-    """Remove the nodes, or release existing hosts."""
+    """Remove the nodes, or release existing or attached hosts."""
     play("destroy", **given)
 
 

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import getpass
 import os
 import sys
 from collections.abc import Callable, Mapping, Sequence
@@ -18,7 +17,6 @@ import yaml
 
 from ...module_utils.words import counted, printable
 from ..cluster.description import parse_cluster
-from ..inputs.secrets import text_without_secrets
 from ..inputs.validation import InputError
 from ..twin.inventory import SiteInventory, read_inventory
 from ..twin.logins import ASKING_OPTIONS
@@ -41,9 +39,10 @@ from ..twin.survey.request import (
     project_folder,
 )
 from ..twin.users_ansible import UsersAnsible, find_ansible
-from ..twin.vault import VaultPassword, split_vault_arguments, unlock, vault_environment
+from ..twin.vault import VaultPassword, ask_at_terminal, split_vault_arguments, unlock, vault_environment
 from .location import CLUSTERS
 from .naming import check_name, lab_identity
+from .new_files import place_cluster, refuse_existing, write_files
 
 NEXT = """
 Check {cluster}, and search for FILL IN. Next, as root:
@@ -68,7 +67,7 @@ def new_twin(name: str, request: TwinRequest, say: Callable[[str], object] = pri
     twin = plan_twin(name, request, here)
     cluster = next(iter(twin.files))
     has_other_clusters = any(here.glob(CLUSTERS))
-    _write(here, twin.files)
+    write_files(here, twin.files)
     for line in (*twin.summary, *(f"wrote {path}" for path in twin.files)):
         say(line)
     for warning in twin.warnings:
@@ -82,7 +81,7 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
     """Read a repository, and return its twin with `cluster.yml` first; raises InputError."""
     check_name(name)
     folder = project_folder(request, here)
-    _refuse_existing(name, here)
+    refuse_existing(name, here)
     program = program_path(request.ansible_playbook, folder, here)
     ansible = find_ansible(folder, program)
     files = Files(folder)
@@ -93,15 +92,8 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
     _refuse_taken_name(name, survey, ansible)
     proposal = propose(survey, request.hosts_per_group)
 
-    cluster = f"inventories/{name}/cluster.yml"
-    sources = [*inventories, *ansible.settings.get("DEFAULT_HOST_LIST", ())]
-    if any((here / cluster).resolve().is_relative_to((folder / source).resolve()) for source in sources):
-        cluster = f"inventories/.{name}/cluster.yml"
-        warnings.append(
-            f"{Path(cluster).parent} is hidden, so that your Ansible does not read it as an inventory."
-        )
-    if any(text_without_secrets(argument) != argument for argument in request.arguments):
-        warnings.append(f"An argument seems to be a secret, and is now in {cluster}. Use -e @FILE instead.")
+    cluster, about_file = place_cluster(name, here, ansible, inventories, request.arguments)
+    warnings += about_file
     how_to_run = {
         "folder": os.path.relpath(folder.resolve(), (here / cluster).resolve().parent),
         "inventories": inventories,
@@ -137,7 +129,7 @@ def _survey(
     folder = ansible.folder
     asking.refuse_encrypted_hosts(folder, inventories)
     vaults, others = split_vault_arguments(arguments, ansible.settings)
-    passwords = unlock(vaults, ansible, _ask_password)
+    passwords = unlock(vaults, ansible, ask_at_terminal)
     checked = [
         *(f"--inventory={source}" for source in inventories),
         *(argument for argument in others if argument not in ASKING_OPTIONS),
@@ -230,29 +222,6 @@ def _routes() -> list[IPv4Network]:
     return []
 
 
-def _ask_password(question: str) -> str:
-    with contextlib.suppress(EOFError):
-        if sys.stdin.isatty() and (answer := getpass.getpass(f"{question} ")):
-            return answer
-    raise InputError(
-        ["vault: given no password; allowed: one at a terminal, or -- --vault-password-file FILE"]
-    )
-
-
-def _refuse_existing(name: str, here: Path) -> None:
-    """Raise InputError unless the twin's folders are new: in a user's own, its files would change them."""
-    for path in (
-        f"inventories/{name}",
-        f"inventories/.{name}",
-        f"roles/{name}",
-        f"scenarios/{name}_killed.yml",
-    ):
-        if os.path.lexists(here / path):
-            raise InputError(
-                [f"name: given {name!r}, but {path} exists; allowed: a new name, such as {name}_twin"]
-            )
-
-
 def _refuse_taken_name(name: str, survey: Survey, ansible: UsersAnsible) -> None:
     """Raise InputError if the twin's role would hide one of the user's, or has the name of a host."""
     is_role = any(name in play.roles for play in survey.plays) or any(
@@ -263,24 +232,3 @@ def _refuse_taken_name(name: str, survey: Survey, ansible: UsersAnsible) -> None
         raise InputError(
             [f"name: given {name!r}, as a {what} of yours; allowed: a new name, such as {name}_twin"]
         )
-
-
-def _write(here: Path, files: Mapping[str, str]) -> None:
-    """Write all files or none; raises InputError."""
-    created: list[Path] = []
-    try:
-        for name, text in files.items():
-            path = here / name
-            for folder in reversed([folder for folder in path.parents if not folder.is_dir()]):
-                folder.mkdir()
-                created.append(folder)
-            with path.open("x", encoding="utf-8") as file:
-                created.append(path)
-                file.write(text)
-    except OSError as error:
-        for path in reversed(created):
-            if path.is_dir():
-                path.rmdir()
-            else:
-                path.unlink()
-        raise InputError([f"{error.filename or here} cannot be written: {error.strerror}"]) from None

@@ -24,11 +24,12 @@ from .location import enter_project
 from .settings import HOSTS_ONLY, default_environment, inventory_plugins, twin_environment
 
 LOGS_S = 60
-_TWIN_KEY = re.compile(r"""^[^#\n]*\btwin["']?\s*:""", re.MULTILINE)
 
 
 def require_root(inventory: Path) -> None:
     """Say what to type if a lab's keys and containers are out of this user's reach."""
+    if _has_key(inventory, "attach"):
+        return
     text = _cluster_text(inventory)
     if os.geteuid() != 0 and text and not re.search(r"^[^#\n]*(baremetal|hypervisor)", text, re.M):
         again = os.environ.get("TESTBED_COMMAND") or shlex.join(sys.argv)
@@ -48,15 +49,20 @@ def _cluster_text(inventory: Path | None) -> str:
 
 
 def is_twin(inventory: Path | None) -> bool:
-    """Return whether an inventory describes a twin, without the time that checking its description takes."""
+    """Return whether an inventory describes a twin."""
+    return _has_key(inventory, "twin")
+
+
+def _has_key(inventory: Path | None, key: str) -> bool:
+    """Return whether a `cluster.yml` has a key, without the time that checking its description takes."""
     text = _cluster_text(inventory)
-    if not _TWIN_KEY.search(text):
+    if not re.search(rf"""^[^#\n]*\b{key}["']?\s*:""", text, re.MULTILINE):
         return False
     try:
         description = yaml.load(text, yaml.BaseLoader)
     except (yaml.YAMLError, RecursionError):  # the inventory plugin reports it
         return True
-    return isinstance(description, dict) and "twin" in description
+    return isinstance(description, dict) and key in description
 
 
 def environment(inventory: Path | None = None) -> dict[str, str]:
@@ -64,7 +70,7 @@ def environment(inventory: Path | None = None) -> dict[str, str]:
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", os.defpath)])
     quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # ansible-core 2.19 with a newer cryptography
     own = {"PATH": path, "PWD": str(Path.cwd())}
-    if is_twin(inventory):
+    if is_twin(inventory) or _has_key(inventory, "attach"):
         return {**quiet, **twin_environment(), **own}
     return {**default_environment(), **quiet, **os.environ, **inventory_plugins(), **own}
 
@@ -117,6 +123,8 @@ def show_logs(inventory: Path, node: str | None, ansible_log: Path) -> NoReturn:
         script = shlex.join(["journalctl", "--no-pager", "--lines=200", *units])
         for path in map(shlex.quote, variables.get("testbed_log_paths", ())):
             script += f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +"
+        if variables.get("testbed_attached") and variables["ansible_become"]:
+            script = shlex.join(["sudo", "-n", "/bin/sh", "-c", script])
         command.append(shlex.join(["/bin/sh", "-c", framed(f"exec 2>&1; {script}")]))
     try:
         done = subprocess.run(command, capture_output=True, errors="replace", check=False, timeout=LOGS_S)

@@ -393,8 +393,8 @@ class Plan(Strict):
 
     @property
     def hosts(self) -> list[str]:
-        """Names of all nodes and observers."""
-        return [host.name for host in (*self.nodes, *self.observers)]
+        """Names of all nodes and observers; an attached host can be both."""
+        return list(dict.fromkeys(host.name for host in (*self.nodes, *self.observers)))
 
     @property
     def members(self) -> list[str]:

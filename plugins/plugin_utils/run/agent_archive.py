@@ -13,6 +13,7 @@ from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
 from ...module_utils.paths import CORE_CHECKSUM
+from ...module_utils.remote_shell import PYTHON
 from ...module_utils.workload import ADDED_ROLES, role_folders, workload_class
 from ..cluster.checksums import role_checksum
 from ..cluster.client_source import client_source
@@ -35,7 +36,9 @@ PACKAGES = (
     "workloads",
 )
 # Installs the archive from standard input.
-INSTALL = 'file=$(mktemp) && cat > "$file" && python3 "$file" install; status=$?; rm -f "$file"; exit $status'
+INSTALL = (
+    f'file=$(mktemp) && cat > "$file" && {PYTHON} "$file" install; status=$?; rm -f "$file"; exit $status'
+)
 IMPORTS_CONTROLLER = re.compile(rb"^(?:from|import) \S*\.plugin_utils\b", re.MULTILINE)
 NAMES_ROLE = re.compile(rb"\.(\w+)\.(?:files|workloads)\b")
 POWER_PACKAGES = ("agent", "lab", "linux", "oci")

@@ -29,6 +29,7 @@ from ...module_utils.lab import copies
 from ...module_utils.lab.command import LabError
 from ..campaign.activity import RUNNING, deploying
 from ..campaign.episode import Lab, LabUnusable, ScenarioData
+from ..campaign.recovery_guard import RecoveryGuard
 from ..campaign.twin_reset import TwinReset
 from ..cluster.hosts import LAB_COPY
 from ..cluster.placed_commands import PlacedCommands
@@ -101,6 +102,8 @@ def opened_lab(
         if cluster.restores:
             repair = partial(_deploy, play, cluster, is_repair=True)
             lab.twin = TwinReset(restorer_of(variables, cluster, hosts), repair, user.interrupted)
+        if cluster.terms:
+            lab.guard = RecoveryGuard(cluster, hosts, user.interrupted)
         yield lab
         if number == 1:
             lab.restore()

@@ -17,6 +17,7 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import become_loader, connection_loader
 
 from ...module_utils.paths import AGENT
+from ...module_utils.remote_shell import PYTHON
 from ..engine.contained import ContainedHost
 from ..engine.hosts import Host, Hosts, Settings
 from ..engine.logins import Logins
@@ -29,7 +30,7 @@ from .node_command import prepared_sudo, terminal_choices
 from .provider import InventoryProvider
 from .task_host import TaskHost
 
-SERVE = f"{GREET}; exec /usr/bin/python3 {AGENT} serve"
+SERVE = f"{GREET}; exec {PYTHON} {AGENT} serve"
 OPEN_FILES = 8192
 
 
@@ -43,7 +44,10 @@ def connected(
     """Yield these hosts, with the options of the command line and of an action plugin's task."""
     _allow_open_files()
     logins = Logins(task_vars["ansible_forks"])
-    hosts = {name: _host(action, name, task_vars["hostvars"][name], logins, interrupted) for name in names}
+    hosts = {
+        name: _host(action, name, task_vars["hostvars"][name], logins, interrupted)
+        for name in dict.fromkeys(names)
+    }
     try:
         yield Hosts(hosts, InventoryProvider(task_vars), agent_archive, UsersPlaybooks(task_vars))
     finally:

@@ -29,7 +29,7 @@ def confirm_erasing(hosts: Iterable[str], hostvars: Mapping[str, Any], display: 
     guarded = {name: hostvars[name] for name in hosts if _is_guarded(name, hostvars[name])}
     if not guarded:
         return
-    answer = _ask(f"{_statement(guarded)} Type yes to go on:", display)
+    answer = ask_person(f"{_statement(guarded)} Type yes to go on:", display)
     if answer is None:
         display.warning(f"{_statement(guarded)} To allow that without this warning: {HOW_TO_ALLOW}.")
     elif answer.lower() not in ("y", "yes"):
@@ -57,7 +57,7 @@ def _statement(hosts: Mapping[str, Mapping[str, Any]]) -> str:
     return f"This erases all data of {listed(list(systems))} on {listed(named)}."
 
 
-def _ask(question: str, display: Display) -> str | None:
+def ask_person(question: str, display: Display) -> str | None:
     """Return the answer, which is empty after Ctrl-C or a timeout; None without a terminal."""
     if any(map(os.environ.get, _UNATTENDED)):
         return None

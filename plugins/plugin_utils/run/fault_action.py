@@ -17,6 +17,7 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.fault import ClusterView, Fault, Targets, fault_class, fault_id
 from ...module_utils.values import Parser, choice, not_allowed, parse_testbed_id, whole
+from ..attached.limits import require_allowed
 from ..cluster.view import loose_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.seeds import sub_seed
@@ -98,6 +99,9 @@ def own_program(
         programs = condition.kind.plan(condition.params, Targets(chosen, cluster, draw))
         if condition.kind.takes_down(condition.params):
             at_most(cluster.max_down if common.max_down is None else common.max_down, programs, "hosts")
+        if cluster.terms:
+            fault = {"type": kind, "params": condition.params, "targets": list(programs), "nodes": programs}
+            require_allowed([{**fault, "start_s": 0, "end_s": 1}], cluster.terms)
     except ValueError as error:
         raise InputError([f"{source}: {joined('', problem)}" for problem in reasons_of(error)]) from None
     if host not in programs:

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...module_utils.clock_reading import compare_clock
-from ...module_utils.remote_shell import BEGIN
+from ...module_utils.remote_shell import BEGIN, PYTHON
 from ..inputs.printable import printable
 from .node_command import run_command
 
@@ -37,7 +37,7 @@ def measure_clock(action: Any) -> dict[str, float]:
         # Only Ansible can log in to such a host, and Ansible offers one exchange per command.
         return compare_clock(lambda: _parse_ns(_run_date(action)))
     ssh, host = connection.get_option("ssh_executable"), connection.get_option("host")
-    remote = shlex.join(["/usr/bin/python3", "-ISc", PROGRAM])
+    remote = f"{PYTHON} -ISc {shlex.quote(PROGRAM)}"
     return measure_clock_through(connection._build_command(ssh, "ssh", "-T", host, remote))
 
 

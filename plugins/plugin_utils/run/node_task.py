@@ -15,16 +15,17 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.paths import AGENT, ENROLMENT
+from ...module_utils.remote_shell import PYTHON
 from ..engine.answers import RETURNED, agent_failed, allowed
 from .agent_archive import rescue_archive
 from .node_command import run_command
 
-TASK = f"/usr/bin/python3 {AGENT} task"
+TASK = f"{PYTHON} {AGENT} task"
 RESCUED = ("heal", "fault_info", "collect", "deployment")
 # Runs the agent from standard input, on enrolled hosts only. /run is in memory: the disk may be full.
 RESCUE = (
     f"test -e {ENROLMENT} && file=$(mktemp -p /run) || exit; "
-    'cat > "$file" && printf %s {task} | /usr/bin/python3 "$file" task; rm -f "$file"'
+    f'cat > "$file" && printf %s {{task}} | {PYTHON} "$file" task; rm -f "$file"'
 )
 MODULES = f"{__name__.partition('.plugins.')[0]}.plugins.modules"
 SPECIFIED = ("type", "elements", "required", "default", "choices")

@@ -36,6 +36,7 @@ class Services:
         except ValueError as error:
             raise subject.source.refused([str(error)]) from None
         spared += load_hosts(system, cluster) if scenario.workload.runs_commands else ()
+        spared += cluster.terms.spared if cluster.terms else ()
         if not set(layout.running) - set(spared):
             given = "given only nodes that run the load or are in no_faults_on"
             raise subject.source.refused([f"search: {given}; allowed: at least one other"])

@@ -41,9 +41,9 @@ def cell_detail(episode: Episode, recheck: Episode | None, space: Space) -> str:
         sentences.append(f"Longest outage: {outcome.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
     if outcome.failures and recheck is None:
-        sentences.append("It was not tried again after a reset.")
+        sentences.append("It was not tried again.")
     elif recheck and not recheck.outcome.failures:
-        sentences.append("After a reset, it held.")
+        sentences.append("The second time, it held." if space.cluster.terms else "After a reset, it held.")
     return " ".join(filter(None, sentences))
 
 

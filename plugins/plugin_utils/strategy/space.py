@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property, lru_cache
 from itertools import permutations
@@ -23,7 +23,7 @@ from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
 from .application import Services
 from .choices import Choice, cell_choices, choices_for
-from .fault_plan import LEADER, USUAL, DrawnFault, FaultPlan, Load
+from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan, Load
 from .loads import workload_of
 from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, MAX_PATIENCE_S, Pace, fixed_pace, measured_pace
@@ -81,6 +81,8 @@ class Space:
         self._running = [str(name) for name in cluster.members(self._system) if name not in cluster.jobs]
         self.members = [name for name in self._running if name not in self.services.spared]
         """The nodes that faults may hit."""
+        if cluster.terms:  # samples take the first ones
+            self.members.sort(key=lambda name: name in cluster.terms.single_points)
         self.providers = {cluster.provider[name] for name in self.members}
         may_hit_every_server = self.services.spared.isdisjoint(cluster.endpoints(self._system))
         self.has_leader = "leader" in cluster.states[self._system] and may_hit_every_server
@@ -103,6 +105,8 @@ class Space:
             self.columns = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
         if self._system in cluster.tiers:
             self.choices = {name: self._among_fit_nodes(name) for name in self.choices}
+        if cluster.terms:
+            self.choices = {name: self._among_allowed_nodes(name) for name in self.choices}
         self.left_out: dict[str, str] = {}
         self.leave_out({name: reason for name in self.choices if (reason := self._why_not_drawn(name))})
 
@@ -162,6 +166,14 @@ class Space:
         if not fit or fit == self.nodes_for(name):
             return choice
         return replace(choice, variant=replace(choice.variant, among=fit))
+
+    def _among_allowed_nodes(self, name: str) -> Choice:
+        """Return a choice of one node without the attached hosts that it must not hit, unless that is all."""
+        choice = self.choices[name]
+        if choice.variant.count(len(self.members)) != 1:
+            return choice
+        allowed = [node for node in self.nodes_for(name) if not self.problem(self._sample_on(name, node))]
+        return replace(choice, variant=replace(choice.variant, among=allowed)) if allowed else choice
 
     def _why_not_drawn(self, name: str) -> str:
         """Return why not even one fault of a variant fits; empty if it does."""
@@ -241,17 +253,24 @@ class Space:
         """Return a plan with one short fault of a variant."""
         return self.ended(FaultPlan(0, (self._sample_fault(name),)))
 
-    def _sample_fault(self, name: str) -> DrawnFault:
+    def _sample_on(self, name: str, node: str) -> FaultPlan:
+        fault = self._sample_fault(name, [node])
+        return FaultPlan(fault.end_ms + SHORT_MS, (fault,))
+
+    def _sample_fault(self, name: str, among: Sequence[str] = ()) -> DrawnFault:
         variant = self.choices[name].variant
-        acts_at_a_point = variant.in_sweep not in ("", LISTS)
+        nodes = tuple((among or self.nodes_for(name))[: variant.count(len(self.members))])
+        extra: ExtraParameters = () if variant.in_sweep in ("", LISTS) else ANY_POINT
+        if self.cluster.terms and isinstance(variant, Cell) and variant.hits_unit:
+            extra = tuple(("unit", unit) for unit in self.cluster.terms.free_units(nodes[0])[:1])
         return DrawnFault(
             at_ms=BEFORE_MS,
             for_ms=self.shortest_ms(name),
             variant=name,
             level=0,
-            nodes=tuple(self.nodes_for(name)[: variant.count(len(self.members))]),
+            nodes=nodes,
             number=1,
-            extra_parameters=ANY_POINT if acts_at_a_point else (),
+            extra_parameters=extra,
         )
 
     def _read_params(self, name: str) -> dict[str, Any]:

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask the hosts of a twin which of them has each floating address."""
+"""Ask the hosts of a site which of them has each floating address."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def with_present_holders(cluster: ClusterView, hosts: Hosts, addresses: Collecti
     nodes = [hosts.by_name[name] for name in cluster.nodes]
     deadline_s = time.monotonic() + PATIENCE_S
     while True:
-        holders = _ask_holders(nodes, addresses)
+        holders = ask_holders(nodes, addresses)
         if all(len(own) == 1 for own in holders.values()) or time.monotonic() >= deadline_s:
             return replace(cluster, holders={address: own[0] for address, own in holders.items() if own})
         time.sleep(POLL_S)
@@ -34,15 +34,16 @@ def await_settled_holders(nodes: Sequence[Host], addresses: Collection[str]) -> 
     """Wait until no address has moved for a while. After a boot, the first holder is often not the last."""
     began_s = time.monotonic()
     changed_s = began_s
-    known = _ask_holders(nodes, addresses)
+    known = ask_holders(nodes, addresses)
     while (now_s := time.monotonic()) < min(changed_s + SETTLED_S, began_s + PATIENCE_S):
         time.sleep(POLL_S)
-        if (holders := _ask_holders(nodes, addresses)) != known:
+        if (holders := ask_holders(nodes, addresses)) != known:
             known = holders
             changed_s = now_s
 
 
-def _ask_holders(nodes: Sequence[Host], addresses: Collection[str]) -> dict[str, list[str]]:
+def ask_holders(nodes: Sequence[Host], addresses: Collection[str]) -> dict[str, list[str]]:
+    """Return the nodes that have each address now."""
     holders: dict[str, list[str]] = {address: [] for address in addresses}
     for node, answer in ask_all(nodes, lambda host: host.ask("addresses", {})).items():
         held = answer.get("addresses")

@@ -4,14 +4,12 @@
 
 from __future__ import annotations
 
-import secrets
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from hashlib import sha256
 from pathlib import Path
-from typing import Any
 
 from pydantic import ValidationError
 
@@ -21,6 +19,7 @@ from ...module_utils.lab.deployed_disks import DeployedDisks
 from ...module_utils.paths import EXPORTER_PORT
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
+from ..engine.trying_load import LoadTry, try_loads
 from ..inputs.printable import printable
 from .deployed_state import FILE, DeployedHost, DeployedState, Readiness, reason_against_disks, shortfalls
 from .holders import await_settled_holders
@@ -33,22 +32,8 @@ HEALTH_AFTER_PLAYBOOKS_S = 90.0
 FLOATING_S = 5.0
 """How long a deployed site may take to choose who has a floating address; VRRP needs 3.6 s by default."""
 POLL_S = 0.3
-# The load must succeed so many times in a row, as a balancer may not use all backends yet; or for so long.
-LOAD_TRIES = 4
-LOAD_TRIES_S = 3.0
 UNFINISHED = "restoring"
 """The file that marks a lab whose hosts may have booted, but lack their units."""
-
-
-@dataclass(frozen=True)
-class LoadTry:
-    """One run of a system's own load, as a sign that the site as a whole works."""
-
-    host: str
-    system: str
-    command: Sequence[str]
-    variables: Mapping[str, str]
-    request: Mapping[str, Any] | None = None
 
 
 @dataclass
@@ -150,7 +135,9 @@ class Restorer:
     def _await(self, state: DeployedState, patience_s: float, interrupted: Callable[[], bool]) -> str:
         deadline_s = time.monotonic() + patience_s
         while True:
-            problem = self._ask_readiness(state, stopping=False) or self._try_loads()
+            problem = self._ask_readiness(state, stopping=False) or try_loads(
+                self.loads, self.hosts, self._agent
+            )
             if not problem and state.floating_addresses:
                 await_settled_holders(self._site_hosts(), state.floating_addresses)
             if not problem or interrupted() or time.monotonic() >= deadline_s:
@@ -183,25 +170,6 @@ class Restorer:
             except ValidationError:
                 return f"{name}: its answer has an unexpected form"
         return next(shortfalls(state, reports), "")
-
-    def _try_loads(self) -> str:
-        for load in self.loads:
-            enough_s = time.monotonic() + LOAD_TRIES_S
-            for _ in range(LOAD_TRIES):
-                variables = {**load.variables, "TESTBED_ID": f"{secrets.token_hex(4)}-0"}
-                task = {
-                    "name": load.system,
-                    "command": list(load.command),
-                    "variables": variables,
-                    "request": load.request,
-                    "agent": self._agent,
-                }
-                answer = self.hosts.by_name[load.host].ask("try_load", task)
-                if problem := problem_of(answer) or answer.get("error"):
-                    return f"its load fails: {printable(problem, 200)}"
-                if time.monotonic() >= enough_s:
-                    break
-        return ""
 
     @cached_property
     def _agent(self) -> str:

@@ -146,10 +146,10 @@ def parse_settings(dump: str) -> dict[str, Any]:
     return settings
 
 
-def find_ansible(folder: Path, given: str | None = None) -> UsersAnsible:
+def find_ansible(folder: Path, given: str | None = None, key: str = "twin") -> UsersAnsible:
     """Return the `given` ansible-playbook, or else the user's, or else the testbed's; raises InputError."""
     if not folder.is_dir():
-        raise InputError([f"twin.folder: given {folder}; allowed: the folder in which you run Ansible"])
+        raise InputError([f"{key}.folder: given {folder}; allowed: the folder in which you run Ansible"])
     owner = _owner_under_sudo(folder)
     environment = users_environment()
     if owner:
@@ -164,7 +164,7 @@ def find_ansible(folder: Path, given: str | None = None) -> UsersAnsible:
         program = home / given[2:] if given.startswith("~/") else folder / given
         if not (program.is_file() and os.access(program, os.X_OK)):
             raise InputError(
-                [f"twin.ansible_playbook: given {quoted(given)}; allowed: the path of {PROGRAM}"]
+                [f"{key}.ansible_playbook: given {quoted(given)}; allowed: the path of {PROGRAM}"]
             )
         return installation(program)
     ours = Path(sys.executable).with_name(PROGRAM)

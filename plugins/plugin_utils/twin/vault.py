@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import contextlib
+import getpass
 import os
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -66,6 +69,16 @@ def split_vault_arguments(
     if asks:
         sources.append(VaultSource(default, PROMPT))
     return list(dict.fromkeys(sources)), others
+
+
+def ask_at_terminal(question: str) -> str:
+    """Ask for a password outside a playbook; raises InputError."""
+    with contextlib.suppress(EOFError):
+        if sys.stdin.isatty() and (answer := getpass.getpass(f"{question} ")):
+            return answer
+    raise InputError(
+        ["vault: given no password; allowed: one at a terminal, or -- --vault-password-file FILE"]
+    )
 
 
 def unlock(sources: Sequence[VaultSource], ansible: UsersAnsible, ask: Ask) -> list[VaultPassword]:

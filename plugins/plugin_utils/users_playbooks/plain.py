@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..twin.users_ansible import UsersAnsible
+from ..twin.vault import VaultPassword, vault_environment
 from . import guard, task_events
 from .outcome import Playbook, TaskResult, parse_tasks
 from .output import follow_output
@@ -29,6 +30,7 @@ class PlainLauncher:
 
     ansible: UsersAnsible
     arguments: Sequence[str]
+    passwords: Sequence[VaultPassword] = ()
 
     def launch(
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]
@@ -39,10 +41,11 @@ class PlainLauncher:
         terms = {"parent": os.getpid(), "limit_s": limit_s, "identity": ansible.identity()}
         with ansible.private_folder() as private:
             callbacks = os.pathsep.join([*ansible.callback_folders, str(_add_callback(private))])
+            vaults = vault_environment(self.passwords, private, private) if self.passwords else {}
             with subprocess.Popen(
                 [sys.executable, "-I", guard.__file__, json.dumps(terms), *command],
                 cwd=ansible.folder,
-                env={**ansible.environment, **ENVIRONMENT, "ANSIBLE_CALLBACK_PLUGINS": callbacks},
+                env={**ansible.environment, **ENVIRONMENT, **vaults, "ANSIBLE_CALLBACK_PLUGINS": callbacks},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 from ansible import context
 
 from ...module_utils.lab.command import LabError
+from ..attached.site import ATTACHED_SITES
 from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
@@ -40,6 +41,8 @@ def choose_launcher(variables: Mapping[str, Any]) -> Launcher:
     """Return how playbooks reach the cluster in a task's variables; raises InputError or LabError."""
     if variables.get("testbed_id") in TWIN_LABS:
         return running_twin(variables)
+    if site := ATTACHED_SITES.get(variables.get("testbed_id", "")):
+        return PlainLauncher(site.inventory.ansible, site.playbook_arguments, site.inventory.passwords)
     return PlainLauncher(
         lab_ansible(), lab_arguments(variables["ansible_inventory_sources"], context.CLIARGS)
     )

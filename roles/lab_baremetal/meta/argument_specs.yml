@@ -15,6 +15,13 @@ argument_specs:
         type: bool
         default: true
         description: Whether to run apt-get update on each host first.
+  attach:
+    short_description: On running hosts, ask for consent and install only the agent
+    description: The host's marker then forbids every deployment and reset.
+    options:
+      testbed_consent:
+        type: bool
+        description: The consent, for unattended use.
   release:
     short_description: On the hosts, restore everything
     description: Removes what enrolment and the systems have added.

@@ -10,16 +10,7 @@
   throttle: 8 # the first logins, of which a jump host takes only ten at once
 
 - name: Install the agent
-  foundation.testbed.install_agent:
-  register: node_agent
-
-- name: Revert faults at every boot
-  foundation.testbed.services:
-    testbed_id: "{{ testbed_id }}"
-    files:
-      /etc/systemd/system/foundation-testbed-recover.service: >-
-        {{ lookup('ansible.builtin.file', 'foundation-testbed-recover.service', rstrip=false) }}
-    enabled: [foundation-testbed-recover.service]
+  ansible.builtin.import_tasks: agent.yml
 
 - name: Set the clock of a virtual machine
   ansible.builtin.import_tasks: clock.yml

@@ -81,7 +81,7 @@ def test_only_what_is_documented_comes_back_from_a_node():
     text = {"changed": True, "stopped": ["a"], "ansible_facts": {"x": 1}, "add_host": {"host_name": "x"}}
     returned, ((command, task),) = controller("heal", json.dumps(text), testbed_id="t")
     assert returned == {"changed": True, "stopped": ["a"]}
-    assert "/usr/bin/python3 /usr/local/lib/foundation-testbed/agent task" in command
+    assert " /usr/local/lib/foundation-testbed/agent task" in command
     assert task == {"module": "heal", "check": False, "arguments": {"testbed_id": "t"}}
 
 

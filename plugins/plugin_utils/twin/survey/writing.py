@@ -96,7 +96,8 @@ def scalar(value: object) -> str:
     return yaml.safe_dump(text, default_style='"', width=10**6, allow_unicode=True).rstrip("\n")
 
 
-def _list(values: Iterable[object]) -> str:
+def flow_list(values: Iterable[object]) -> str:
+    """Return texts as a YAML list on one line."""
     return f"[{', '.join(map(scalar, values))}]"
 
 
@@ -104,14 +105,14 @@ def _twin_lines(how_to_run: Mapping[str, Any], proposal: Proposal) -> Iterator[s
     layout = proposal.layout
     for key, value in how_to_run.items():
         if value:
-            yield f"{key}: {scalar(value) if isinstance(value, str) else _list(value)}"
-    yield f"users: {_list(proposal.users)} # who must exist before the playbooks run; they may use sudo"
+            yield f"{key}: {scalar(value) if isinstance(value, str) else flow_list(value)}"
+    yield f"users: {flow_list(proposal.users)} # who must exist before the playbooks run; they may use sudo"
     yield "networks:"
     for network, gateway in layout.networks.items():
         yield f"  - {{subnet: {network}, gateway: {gateway}}}" if gateway else f"  - {{subnet: {network}}}"
-    yield f"floating_addresses: {_list(layout.floating)} # those that move between hosts"
+    yield f"floating_addresses: {flow_list(layout.floating)} # those that move between hosts"
     if layout.reserved:
-        yield f"reserved_addresses: {_list(layout.reserved)} # not for the observer, which sends the load"
+        yield f"reserved_addresses: {flow_list(layout.reserved)} # not for the observer, which sends the load"
     if proposal.downloads:
         yield from DOWNLOADS
         yield from (
@@ -124,9 +125,9 @@ def _node_line(host: Host, proposal: Proposal) -> str:
     addresses = ", ".join(f"{scalar(name)}: {address}" for name, address in interfaces.items())
     keys = [f"name: {scalar(host.name)}", f"interfaces: {{{addresses}}}"]
     if host.groups:
-        keys.append(f"groups: {_list(host.groups)}")
+        keys.append(f"groups: {flow_list(host.groups)}")
     if aliases := proposal.aliases[host.name]:
-        keys.append(f"aliases: {_list(aliases)}")
+        keys.append(f"aliases: {flow_list(aliases)}")
     invented = [name for name, address in interfaces.items() if address in proposal.layout.invented]
     comment = f" # made up: {', '.join(invented)}" if invented else ""
     return f"  - {{{', '.join(keys)}}}{comment}"

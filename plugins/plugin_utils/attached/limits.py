@@ -1,0 +1,121 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Hold a plan to the terms on which its hosts are attached. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.fault_variant import Cell
+from ...module_utils.words import counted, listed
+from .terms import Terms
+
+Entry = Mapping[str, Any]
+"""A part of `plan.json`."""
+
+
+def require_allowed(faults: Sequence[Entry], terms: Terms) -> None:
+    """Raise ValueError for the first fault that the terms do not cover."""
+    hit = [_hit_hosts(fault, terms) for fault in faults]
+    for fault, hosts in zip(faults, hit, strict=True):
+        _require_type(fault, terms)
+        for host in fault["targets"] if "where" in fault else sorted(hosts):
+            if reason := _protection(host, _units(fault, host), terms):
+                raise ValueError(f"nodes: given {host}, {reason}")
+        active = [other["start_s"] <= fault["start_s"] < other["end_s"] for other in faults]
+        together = sorted({host for own, is_on in zip(hit, active, strict=True) if is_on for host in own})
+        if len(together) > terms.hosts_at_once:
+            raise ValueError(
+                f"nodes: given {listed(together)} at once; allowed: "
+                f"{counted(terms.hosts_at_once, 'attached host')}, as partition_tolerance in cluster.yml says"
+            )
+
+
+def plan_problems(plan: Entry, cluster: ClusterView) -> Iterator[str]:
+    """Yield what a whole plan asks of attached hosts beyond their terms; nothing for other hosts."""
+    terms: Terms | None = cluster.terms
+    if terms is None:
+        return
+    try:
+        require_allowed(plan["faults"], terms)
+    except ValueError as error:
+        yield str(error)
+    yield from dict.fromkeys(_load_problems(plan, cluster, terms))
+    keys = [f"success_criteria.{entry['name']}" for entry in plan["criteria"] if entry.get("query")]
+    keys += [f"steady_state[{i}]" for i, entry in enumerate(plan["steady_state"]) if entry.get("promql")]
+    for key in keys:
+        yield f"{key}: given, but attached hosts export no metrics; allowed: what the load or a check shows"
+
+
+def _load_problems(plan: Entry, cluster: ClusterView, terms: Terms) -> Iterator[str]:
+    own = cluster.own_tests[plan["scenario"]["system"]].load
+    for part in plan["load"]:
+        if part.get("command") is None or own is None:
+            if not terms.allow_writes:
+                yield "workload: given one that writes to attached hosts; allowed: with attach.allow_writes"
+            continue
+        agreed = own.rate if own.url else own.users * part["generators"]
+        if (peak := max(level for _at_s, level in part["levels"])) > agreed:
+            key = "rate" if own.url else "users"
+            yield f"workload.{key}: given {peak:g} for attached hosts; allowed: {agreed:g}, as in system.yml"
+
+
+def _require_type(fault: Entry, terms: Terms) -> None:
+    kind = fault_class(fault["type"])
+    if kind.corrupts_data(fault["params"]):
+        raise ValueError(f"type: given {fault['type']}, which damages data; allowed: never on attached hosts")
+    cells = [cell for cell in kind.cells if _is_like(cell, fault)]
+    names = [*(cell.name for cell in cells), fault["type"]]
+    if not (any(cell.is_mild for cell in cells) or set(names) & set(terms.also_faults)):
+        hint = ", or one `unit`" if any(len(_units(fault, host)) > 1 for host in fault["targets"]) else ""
+        allowed = f"with {names[0]} in attach.also_faults{hint}"
+        raise ValueError(f"type: given {fault['type']} on attached hosts; allowed: {allowed}")
+
+
+def _is_like(cell: Cell, fault: Entry) -> bool:
+    """Return whether a fault is what a column of the grid does, which the first key of that column says."""
+    if cell.hits_unit and any(len(_units(fault, host)) != 1 for host in fault["targets"]):
+        return False
+    return all(fault["params"].get(key) == value for key, value in list(cell.levels[0].items())[:1])
+
+
+def _units(fault: Entry, host: str) -> list[str]:
+    """Return the units at which a fault is aimed on a host; none if it may hit anything there."""
+    program = fault["nodes"].get(host, {})
+    if not any(cell.hits_unit for cell in fault_class(fault["type"]).cells):
+        return []
+    return [program["unit"]] if program.get("unit") else list(program.get("units") or ())
+
+
+def _protection(host: str, units: Sequence[str], terms: Terms) -> str:
+    """Return why some units of a host, or else all of it, must not be hit; empty if they may."""
+    if host in terms.spared:
+        return "which sends the load or is kept from faults; allowed: other attached hosts"
+    if unlisted := [unit for unit in units if unit not in terms.units[host]]:
+        return f"with {unlisted[0]}; allowed: the units that system.yml lists for this attached host"
+    if set(units or terms.units[host]) & set(terms.single_points.get(host, ())):
+        return "a single point of failure; allowed: with its tier in attach.also_hit"
+    return ""
+
+
+def _hit_hosts(fault: Entry, terms: Terms) -> set[str]:
+    """Return the hosts that a fault hits. A cut has rules on both sides, but hits only the smaller one."""
+    if fault.get("where", {}).get("is"):
+        return {f"the leader at {fault['start_s']:g} s"}
+    cut = {
+        frozenset((host, peer))
+        for host, program in fault["nodes"].items()
+        for peer in program.get("blocked", ())
+    }
+    if not cut:
+        return set(fault["targets"])
+    hosts = set()
+    while cut:
+        ends = Counter(host for pair in cut for host in pair if host in fault["nodes"])
+        host = max(sorted(ends), key=lambda name: (ends[name], not _protection(name, [], terms)))
+        hosts.add(host)
+        cut = {pair for pair in cut if host not in pair}
+    return hosts

@@ -1,0 +1,84 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn the hosts of a cluster into attached ones, and tell this process's plugins about them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ..cluster.attach import Attach
+from ..cluster.baremetal import Power
+from ..cluster.description import Cluster
+from ..cluster.system_model import System
+from ..inputs.validation import Source
+from ..twin.users_ansible import find_ansible
+from .logins import UsersInventory, login_variables
+from .terms import Terms, terms_of
+
+DEPLOYING_KEYS = (
+    "container", "compose", "packages", "client_packages", "options", "reset", "recovery_step", "metrics",
+)  # fmt: skip
+
+
+@dataclass(frozen=True)
+class AttachedSite:
+    """The user's way to their hosts, and what they allow there."""
+
+    inventory: UsersInventory
+    terms: Terms
+
+    @property
+    def playbook_arguments(self) -> list[str]:
+        """The arguments of the user's playbooks, which keep them from hosts that are not attached."""
+        return [*self.inventory.arguments, f"--limit={','.join(self.terms.addresses)},localhost"]
+
+
+ATTACHED_SITES: dict[str, AttachedSite] = {}
+"""The attached sites that this process has read, by `testbed_id`."""
+
+
+def system_problems(system: System, role: Path) -> Iterator[str]:
+    """Yield a problem for each part of a system that would install, deploy or erase something."""
+    keys = [key for key in DEPLOYING_KEYS if getattr(system, key)]
+    keys += [f"{path.name}/ of its role" for path in role.glob("tasks")]
+    for key in keys:
+        yield f"{key}: given for attached hosts; allowed: none, as nothing is deployed or reset there"
+
+
+def attach_hosts(
+    hosts: list[dict[str, Any]], cluster: Cluster, system: System | None, folder: Path, source: Source
+) -> dict[str, Any]:
+    """Give the hosts their logins, and return the variables that they share; raises InputError.
+
+    `folder` is that of `cluster.yml`. A command that only heals or detaches needs no `system`.
+    """
+    attach: Attach = cluster.attach  # type: ignore[assignment]
+    try:
+        terms = terms_of(cluster, attach, system) if system else None
+    except ValueError as error:
+        file = system.source if system and not str(error).startswith("attach.") else source
+        raise file.refused([str(error)]) from None
+    home = (folder / Path(attach.folder).expanduser()).resolve()
+    inventory = UsersInventory.unlocked(find_ansible(home, attach.ansible_playbook, "attach"), attach)
+    logins = inventory.logins([host["name"] for host in hosts])
+    for place, host in enumerate(hosts):
+        login = logins.get(host["name"])
+        if login is None or login.transport != "ssh":
+            allowed = f"a host that {attach.inventories[0]} reaches by ssh"
+            raise source.refused([f"nodes[{place}].name: given {host['name']!r}; allowed: {allowed}"])
+        own = login_variables(login, inventory.ansible, folder / "known_hosts")
+        host["vars"] = Power(switch="ssh").variables() | host["vars"] | own
+        host["groups"].append("testbed_attached_hosts")
+        if host["name"] == attach.load_from:
+            host["groups"].append("observers")
+    if terms:
+        ATTACHED_SITES[cluster.testbed_id] = AttachedSite(inventory, terms)
+    return {
+        "testbed_attached": True,
+        "testbed_terms_checksum": terms.checksum if terms else "unknown",
+        "testbed_floating_addresses": attach.floating_addresses,
+        "testbed_monitored": False,
+    }

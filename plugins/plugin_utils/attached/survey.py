@@ -1,0 +1,110 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Propose addresses, tiers and a load from what running hosts report. The hosts are not trusted. Pure."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from ipaddress import IPv4Interface
+
+from ...module_utils.checks.floating import floating_among
+from ...module_utils.remote_shell import framed, unframed
+from ..inputs.validation import InputError
+from ..twin.running import Unit, short_unit
+from ..twin.survey.load import WEB_PORTS
+from ..twin.tier_proposal import propose_tiers
+
+LOOK = (
+    "PATH=$PATH:/usr/sbin:/sbin; grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6; "
+    "ip -o -4 address show scope global | cat && "
+    "systemctl list-units --type=service --state=running --full --plain --no-legend | cat"
+)
+COMMANDS = ((framed('echo "$SSH_CONNECTION"'), False), (framed(LOOK), True))
+"""What each host is asked, and whether as root. Neither command changes anything."""
+# What looks after a host, or carries the way to it. On a twin, only the playbooks' own services are proposed.
+HOUSEKEEPING = (
+    "chronyd", "ntpd", "crond", "tuned", "sssd*", "gssproxy", "rpcbind", "rngd", "multipathd", "udisks2",
+    "snapd", "ModemManager", "accounts-daemon", "networkd-dispatcher", "fwupd", "upower", "smartmontools",
+    "smartd", "mdmonitor", "iscsid", "lvm2-*", "open-vm-tools", "vmtoolsd", "vgauth*", "*ssm-agent",
+    "google-*", "wa*agent", "fail2ban", "tailscaled", "openvpn*", "zerotier-one", "wpa_supplicant", "dhcpcd",
+    "*node?exporter", "zabbix-agent*", "telegraf", "puppet", "salt-minion", "run-*",
+)  # fmt: skip
+
+
+@dataclass(frozen=True)
+class RunningHost:
+    """One host. `fixed` has the first address of each interface, starting with the one that ssh reached."""
+
+    groups: Sequence[str]
+    fixed: Sequence[str]
+    floating: Sequence[str]
+    services: Sequence[str]
+    ports: frozenset[int]
+
+
+def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
+    """Return a host from the outputs of `COMMANDS`; any other line is ignored."""
+    connection, text = map(unframed, outputs)
+    first: dict[str, str] = {}
+    addresses = []
+    for interface, given in re.findall(r"^\d+: (\S+) +inet ([\d./]+)", text, re.MULTILINE):
+        with contextlib.suppress(ValueError):
+            addresses.append(IPv4Interface(given))
+            first.setdefault(interface, str(addresses[-1].ip))
+    units = re.findall(r"^ *([A-Za-z0-9][A-Za-z0-9:_.@\\-]{0,200}\.service) +loaded ", text, re.MULTILINE)
+    services = [short_unit(unit) for unit in units if not Unit(name=unit).is_base]
+    ports = re.findall(r"^ *\d+: [0-9A-F]+:([0-9A-F]{4}) \S+ 0A ", text, re.MULTILINE)
+    return RunningHost(
+        groups=[group for group in groups if group != "ungrouped"],
+        fixed=sorted(first.values(), key=lambda address: address not in connection.split()[2:3]),
+        floating=floating_among(addresses, first.values(), ()),
+        services=[name for name in services if not any(fnmatchcase(name, own) for own in HOUSEKEEPING)],
+        ports=frozenset(int(port, 16) for port in ports),
+    )
+
+
+def own_addresses(hosts: Mapping[str, RunningHost]) -> dict[str, str]:
+    """Return for each host an address that no other has, unlike Vagrant's or Docker's; raises InputError."""
+    holders = Counter(address for host in hosts.values() for address in set(host.fixed))
+    addresses = {}
+    for name, host in hosts.items():
+        own = [address for address in host.fixed if holders[address] == 1]
+        if not own:
+            raise InputError([f"{name}: `ip` shows no IPv4 address of its own; leave it out with -- --limit"])
+        addresses[name] = own[0]
+    return addresses
+
+
+def tiers_of(hosts: Mapping[str, RunningHost]) -> dict[str, list[str]]:
+    """Return the running services by group."""
+    groups: dict[str, list[str]] = {}
+    for name, host in hosts.items():
+        for group in host.groups:
+            groups.setdefault(group, []).append(name)
+    return propose_tiers({name: host.services for name, host in hosts.items()}, groups)
+
+
+def choose_sender(hosts: Mapping[str, RunningHost]) -> str:
+    """Return the host whose faults are missed least: an idle one, a single one, or one of a large tier."""
+    replicas = Counter(frozenset(host.services) for host in hosts.values())
+    with_floating = {frozenset(host.services) for host in hosts.values() if host.floating}
+
+    def cost(name: str) -> tuple[bool, bool, bool, int]:
+        services = frozenset(hosts[name].services)
+        return bool(services), services in with_floating, replicas[services] > 1, -replicas[services]
+
+    return min(reversed(list(hosts)), key=cost)
+
+
+def guess_url(hosts: Mapping[str, RunningHost]) -> str:
+    """Return a request to a floating address that has a web server; empty if there is none."""
+    for host in hosts.values():
+        for port in WEB_PORTS:
+            if host.floating and port in host.ports:
+                return f"{'https' if port == 443 else 'http'}://{host.floating[0]}/"
+    return ""

@@ -1,0 +1,122 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the user agrees to before hosts are attached. Pure."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from hashlib import sha256
+
+from ...module_utils.services import Layout, short_name
+from ...module_utils.words import counted, listed
+from ..cluster.attach import Attach
+from ..cluster.description import Cluster
+from ..cluster.system_model import System
+from ..cluster.tiers import layout_of
+from ..inputs.printable import printable
+from ..inputs.secrets import text_without_secrets
+
+DEFAULT_FAULTS = "crashes, stops and pauses of single units, and cuts"
+
+
+@dataclass(frozen=True)
+class Terms:
+    """The hosts, the faults and the load. Each host's marker has the `checksum`, so a change asks again.
+
+    `single_points` are the units, by host, that need a request which the user has not made. No fault at all
+    hits the hosts that are `spared`: those that send the load, and those in `no_faults_on`.
+    """
+
+    addresses: Mapping[str, str]
+    units: Mapping[str, Sequence[str]]
+    single_points: Mapping[str, Sequence[str]]
+    spared: Sequence[str]
+    also_faults: Sequence[str]
+    hosts_at_once: int
+    load: str
+    allow_writes: bool
+
+    @property
+    def lines(self) -> list[str]:
+        """The terms as the user reads them."""
+        hosts = [f"  {name} ({address}): {self._hit_words(name)}" for name, address in self.addresses.items()]
+        further = f"; also {listed(list(self.also_faults))}" if self.also_faults else ""
+        lines = [
+            "Hosts, and the units that faults may hit:",
+            *hosts,
+            f"Faults: {DEFAULT_FAULTS}{further}; on {counted(self.hosts_at_once, 'host')} at a time.",
+            f"Load: {self.load}.",
+        ]
+        if self.allow_writes:
+            lines.append("The testbed's own workloads may write data, and leave it there.")
+        return lines
+
+    @property
+    def checksum(self) -> str:
+        """What stands for the terms on the hosts."""
+        return sha256("\n".join(self.lines).encode()).hexdigest()
+
+    def free_units(self, host: str) -> list[str]:
+        """Return the units of a host that are no single points of failure, or were requested."""
+        return [unit for unit in self.units[host] if unit not in self.single_points.get(host, ())]
+
+    def _hit_words(self, host: str) -> str:
+        if host in self.spared:
+            return "kept from faults"
+        kept = self.single_points.get(host, ())
+        words = ", ".join(map(short_name, self.free_units(host))) or "none"
+        if kept:
+            return f"{words} (not {', '.join(map(short_name, kept))}, a single point of failure)"
+        return words
+
+
+def terms_of(cluster: Cluster, attach: Attach, system: System) -> Terms:
+    """Return the terms of a cluster with its only system; raises ValueError for an unknown name."""
+    layout = layout_of(system, cluster.members(cluster.system_names()[0]), cluster.node_groups())
+    senders = layout.nodes_named("load.in", system.load.in_ if system.load else ()) or [attach.load_from]
+    names = [node.name for node in cluster.nodes]
+    units = {name: layout.units_on(name) if name in layout.members else [] for name in names}
+    idle = [name for name in names if not units[name]]
+    spared = {attach.load_from, *senders, *idle, *layout.nodes_named("no_faults_on", system.no_faults_on)}
+    requested = layout.units_named("attach.also_hit", attach.also_hit)
+    if contradicted := sorted(spared & requested.keys()):
+        raise ValueError(
+            f"attach.also_hit: given {contradicted[0]}, which sends the load or is kept from faults; "
+            "allowed: other hosts"
+        )
+    single_points: dict[str, list[str]] = {}
+    for host, unit in sorted(set(_single_points(layout, system))):
+        if unit not in requested.get(host, ()):
+            single_points.setdefault(host, []).append(unit)
+    return Terms(
+        addresses={node.name: str(node.address) for node in cluster.nodes},
+        units=units,
+        single_points=single_points,
+        spared=sorted(spared),
+        also_faults=sorted(set(attach.also_faults)),
+        hosts_at_once=len(names) if cluster.allow_outages else cluster.tolerated_nodes,
+        load=f"{_load_words(system)}, from {listed(senders)}",
+        allow_writes=attach.allow_writes,
+    )
+
+
+def _single_points(layout: Layout, system: System) -> Iterator[tuple[str, str]]:
+    """Yield each host with each of its units that is exempt, or is in a tier of one host."""
+    alone = [tier for tier in layout.services if len(tier.nodes) == 1]
+    if layout.tiers is not None or len(layout.members) == 1:
+        yield from ((tier.nodes[0], unit) for tier in alone for unit in tier.units)
+    for host, units in layout.units_named("outage.exempt", system.outage.exempt).items():
+        yield from ((host, unit) for unit in units)
+
+
+def _load_words(system: System) -> str:
+    load = system.load
+    if load is None:
+        return "that of each scenario"
+    if load.url:
+        words = f"{load.method} {load.url}, up to {load.rate:g} times a second"
+    else:
+        words = f"{shlex.join(load.arguments)}, up to {counted(load.users, 'time')} at once"
+    return printable(text_without_secrets(words), 2000)

@@ -1,0 +1,67 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The key `attach` of `cluster.yml`: hosts that already run, and what the testbed may do to them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, Any
+
+from pydantic import AfterValidator, Field
+
+from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.values import not_allowed, quoted
+from .baremetal import Address
+from .twin import Repository, argument_problems
+
+FOR_OWN_HOSTS = (
+    "baremetal", "twin", "topology", "network_latency", "observer_count", "observer_resource_limits",
+)  # fmt: skip
+FOR_OWN_NODES = ("ssh", "host_key", "config_overrides")
+ASKING_OPTIONS = ("-k", "--ask-pass", "-K", "--ask-become-pass")
+"""The options with which ansible-playbook asks for the passwords of a login."""
+
+
+def _fault_name(given: str) -> str:
+    names = [*fault_kinds(), *(cell.name for kind in fault_kinds() for cell in fault_class(kind).cells)]
+    if given not in names:
+        raise ValueError(not_allowed(given, names))
+    return given
+
+
+class Attach(Repository):
+    """The user's inventory, the host that sends the load, and the requests beyond the default faults."""
+
+    load_from: str
+    floating_addresses: list[Address] = Field(default=[])
+    also_faults: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
+    also_hit: list[str] = Field(default=[])
+    allow_writes: bool = False
+
+
+def attach_problems(cluster: Any) -> Iterator[str]:
+    """Yield a problem for each setting of a `Cluster` that does not fit attached hosts."""
+    if cluster.provider != "baremetal":
+        yield f"provider: given {cluster.provider} with attach; allowed: baremetal, or none"
+    keys = [key for key in FOR_OWN_HOSTS if key in cluster.model_fields_set]
+    for place, node in enumerate(cluster.nodes):
+        keys += [f"nodes[{place}].{key}" for key in FOR_OWN_NODES if key in node.model_fields_set]
+    for key in keys:
+        yield f"{key}: given with attach; allowed: none, as the hosts and their logins are your inventory's"
+    if len(cluster.system_names()) != 1:
+        yield f"applications: given {len(cluster.system_names())} with attach; allowed: one system"
+    names = [node.name for node in cluster.nodes]
+    if cluster.attach.load_from not in names:
+        yield f"attach.load_from: {not_allowed(cluster.attach.load_from, names)}"
+    for problem in login_argument_problems(cluster.attach.arguments):
+        yield f"attach.arguments: {problem}"
+
+
+def login_argument_problems(arguments: list[str]) -> Iterator[str]:
+    """Yield a problem for each option of ansible-playbook with which the logins cannot be read."""
+    for problem in argument_problems(arguments):
+        yield problem.replace("twin.", "attach.")
+    for argument in arguments:
+        if argument in ASKING_OPTIONS:
+            allowed = "a variable in a vault, --become-password-file or --connection-password-file"
+            yield f"given {quoted(argument)}; allowed: {allowed}"

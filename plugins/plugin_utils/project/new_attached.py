@@ -1,0 +1,150 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Write the files that attach the testbed to the running hosts of a user's inventory."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+
+import yaml
+
+from ...module_utils.values import not_allowed
+from ...module_utils.words import counted
+from ..attached import survey
+from ..attached.logins import UsersInventory
+from ..attached.survey import RunningHost
+from ..cluster.attach import login_argument_problems
+from ..cluster.description import parse_cluster
+from ..cluster.twin import Repository
+from ..inputs.validation import InputError
+from ..twin.survey.asking import roles_path
+from ..twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
+from ..twin.survey.writing import flow_list, scalar
+from ..twin.users_ansible import find_ansible
+from .location import CLUSTERS
+from .naming import check_name, lab_identity
+from .new_files import place_cluster, refuse_existing, write_files
+
+CLUSTER = """---
+# Your running hosts. The testbed never deploys, resets or erases there. All keys: docs/attach.md.
+plugin: foundation.testbed.cluster
+testbed_id: {testbed_id}
+applications: [{name}]
+attach:
+{repository}
+  load_from: {sender} # it sends the load, and no fault hits it
+  floating_addresses: {floating} # those that move between hosts
+  also_faults: [] # besides crashes, stops, pauses and cuts, such as [restarted, rebooted]
+  also_hit: [] # the tiers of one host, and exempt units, that faults may hit
+nodes: # each with the address at which the others reach it
+{nodes}
+"""
+SYSTEM = """---
+# What your site runs, and what must be true of it. All keys: docs/outages.md and docs/applications.md.
+title: {name}
+units: # FILL IN: what runs now, by tier; remove what no fault may hit
+{tiers}
+{load}
+longest_outage: 5s # FILL IN: what one crash or cut may cost
+"""
+NEXT = """
+Nothing has changed on the hosts. Check both files, and search for FILL IN. Next:
+  testbed up{option}
+  testbed search{option} {name}
+  testbed down{option}"""
+
+
+def new_attached(
+    name: str, request: TwinRequest, load_from: str | None, say: Callable[[str], object] = print
+) -> dict[str, object]:
+    """Look at the hosts, and write their cluster and system into the current folder; raises InputError."""
+    here = Path.cwd()
+    check_name(name)
+    if problems := list(_option_problems(request)):
+        raise InputError(problems)
+    folder = project_folder(request, here)
+    refuse_existing(name, here)
+    program = program_path(request.ansible_playbook, folder, here)
+    ansible = find_ansible(folder, program)
+    if any(os.path.lexists(roles / name) for roles in roles_path(ansible)):
+        raise InputError([f"name: given {name!r}, as a role of yours; allowed: a new name"])
+    inventories = inventory_paths(request.inventories, ansible, here)
+    cluster, warnings = place_cluster(name, here, ansible, inventories, request.arguments)
+    repository = Repository(
+        folder=os.path.relpath(folder.resolve(), (here / cluster).resolve().parent),
+        inventories=inventories,
+        arguments=list(request.arguments),
+        ansible_playbook=program,
+    )
+
+    hosts = {}
+    for host, login in UsersInventory.unlocked(ansible, repository).logins(["all"], survey.COMMANDS).items():
+        if login.transport == "ssh":
+            hosts[host] = survey.read_host(login.groups, login.outputs)
+        else:
+            warnings.append(f"{host} is left out, as its connection is {login.transport} and not ssh.")
+    if len(hosts) < 2:
+        given = f"{counted(len(hosts), 'host')} with ssh"
+        raise InputError([f"--inventory: given {given}; allowed: two or more, as one sends the load"])
+    if load_from is not None and load_from not in hosts:
+        raise InputError([f"--load-from: {not_allowed(load_from, hosts)}"])
+
+    sender = load_from or survey.choose_sender(hosts)
+    texts = {
+        cluster: _cluster_text(name, lab_identity(name, here)[0], repository, hosts, sender),
+        f"roles/{name}/system.yml": _system_text(name, hosts, request.load),
+    }
+    parse_cluster(yaml.safe_load(texts[cluster]), f"the proposed {cluster}", {name}, here)
+    option = f" -i {Path(cluster).parent}" if any(here.glob(CLUSTERS)) else ""
+    write_files(here, texts)
+    say(f"site      {counted(len(hosts), 'running host')} of {', '.join(inventories)}")
+    for line in (*(f"wrote {path}" for path in texts), *(f"warning: {warning}" for warning in warnings)):
+        say(line)
+    say(NEXT.format(name=name, option=option))
+    return {}
+
+
+def _option_problems(request: TwinRequest) -> Iterator[str]:
+    if not request.inventories:  # the default of ansible.cfg may be production
+        yield "--inventory: is required but missing with --attach"
+    if request.playbooks:
+        yield "--playbook: given with --attach; allowed: none, as nothing is deployed on attached hosts"
+    if request.hosts_per_group:
+        yield "--hosts-per-group: given with --attach; allowed: `-- --limit HOSTS`"
+    for problem in login_argument_problems(list(request.arguments)):
+        yield f"arguments after --: {problem}"
+
+
+def _cluster_text(
+    name: str, testbed_id: str, repository: Repository, hosts: Mapping[str, RunningHost], sender: str
+) -> str:
+    keys = [
+        f"  {key}: {scalar(value) if isinstance(value, str) else flow_list(value)}"
+        for key, value in repository.model_dump().items()
+        if value
+    ]
+    nodes = [
+        f"  - {{name: {scalar(host)}, address: {address}, groups: {flow_list(hosts[host].groups)}}}"
+        for host, address in survey.own_addresses(hosts).items()
+    ]
+    return CLUSTER.format(
+        name=scalar(name),
+        testbed_id=testbed_id,
+        repository="\n".join(keys),
+        sender=scalar(sender),
+        floating=flow_list(dict.fromkeys(address for host in hosts.values() for address in host.floating)),
+        nodes="\n".join(nodes),
+    )
+
+
+def _system_text(name: str, hosts: Mapping[str, RunningHost], load: str | None) -> str:
+    tiers = [f"  {scalar(tier)}: {flow_list(units)}" for tier, units in survey.tiers_of(hosts).items()]
+    if load:
+        line = f"load: {scalar(load)}"
+    elif url := survey.guess_url(hosts):
+        line = f"load: {url} # FILL IN: a guess; any URL or command that uses the site will do"
+    else:
+        line = "# FILL IN: a URL or a command that fails if the site does\n# load: http://ADDRESS/"
+    return SYSTEM.format(name=scalar(name), tiers="\n".join(tiers) or "  {}", load=line)

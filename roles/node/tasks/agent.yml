@@ -1,0 +1,12 @@
+---
+- name: Install the agent
+  foundation.testbed.install_agent:
+  register: node_agent
+
+- name: Revert faults at every boot
+  foundation.testbed.services:
+    testbed_id: "{{ testbed_id }}"
+    files:
+      /etc/systemd/system/foundation-testbed-recover.service: >-
+        {{ lookup('ansible.builtin.template', 'foundation-testbed-recover.service.j2') }}
+    enabled: [foundation-testbed-recover.service]
