@@ -223,7 +223,9 @@ class ProviderFault(Generic[AnySwitch]):
             entry.update(note=self._note(switch), **self._prepare(switch))
         except LabError as error:
             reasons.append(str(error))
-        self.write("check", able=not reasons, reasons=reasons, feels=False, lapses=False)
+        self.write(
+            "check", able=not reasons, reasons=reasons, feels=False, lapses=False, action=entry["action"]
+        )
         if reasons:
             return None
         entry["format"] = FORMAT

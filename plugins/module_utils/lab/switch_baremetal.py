@@ -15,6 +15,8 @@ from .switch_host import LATER, NO_SYSRQ, SYSRQ, HostSwitch
 
 # Seconds for a machine to carry out an order to its controller or its kernel.
 POWER_S = 20.0
+LOGINS_AHEAD_S = 12.0
+"""With the switch `ssh`, the check starts so early: each of its logins may lead through a jump host."""
 CONTROLLERS = {"redfish": Redfish, "ipmi": Ipmi}
 
 
@@ -26,6 +28,8 @@ class BareMetalSwitch(HostSwitch):
     def __init__(self, lab: LabPaths, name: str, settings: Record):
         super().__init__(lab, name, settings)
         power = settings.get("power") or {}
+        if power.get("switch") == "ssh":
+            self.check_ahead_s = LOGINS_AHEAD_S
         if power.get("switch") in ("ssh", "sysrq"):
             self.controller: Any = None
         elif power.get("switch") in CONTROLLERS:

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 
 from ...module_utils.lab.command import LabError
+from ...module_utils.lab.switch_baremetal import LOGINS_AHEAD_S
 from ..inputs.printable import printable
 from ..plan.programs import after_outage, as_episode, program_of, provider_faults
 from ..records.plan import Plan
@@ -50,7 +51,8 @@ def _ping(run: Run, host: Host) -> Answer:
 def ahead_s(plan: Plan, arming_s: float, episode: bool = False) -> float:
     """Return the seconds from now to the start instant, if arming the hosts may take `arming_s`."""
     if provider_faults(plan) or any(part.locustfile for part in plan.load):
-        return SLOW_AHEAD_S + arming_s
+        by_login = [fault["start_s"] for fault in provider_faults(plan) if fault.get("switch") == "ssh"]
+        return float(max([SLOW_AHEAD_S, *(LOGINS_AHEAD_S - start_s for start_s in by_login)])) + arming_s
     if episode and arming_s < SLOW_ARMING_S:  # a late start costs only this episode
         return AHEAD_S + arming_s / 2
     spare_s = min(AHEAD_SHARE * plan.duration_s, SLOW_AHEAD_S)

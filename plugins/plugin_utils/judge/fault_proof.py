@@ -91,6 +91,8 @@ def _lacks_end(node: NodeActs) -> list[str]:
 
 def lacks_hold(node: NodeActs) -> list[str]:
     """Return what is missing in the evidence that a fault held on a node."""
+    if _has_rebooted(node):
+        return []
     held = node.held()
     if not held:
         return ["no evidence was recorded while the fault was active"]
@@ -104,6 +106,20 @@ def lacks_hold(node: NodeActs) -> list[str]:
     if node.only_receives:
         return lacks
     return lacks + (_lacks_blocked if node.blocked else _lacks_effect)(node, held)
+
+
+def _has_rebooted(node: NodeActs) -> bool:
+    """Return whether a node went down in time for a reboot, and came back with another boot id.
+
+    That needs no evidence in between: a login to a host that is down can hang for longer than `GAP_S`.
+    """
+    start = start_of(node)
+    record = node.first("record") or {}
+    if (node.first("check") or {}).get("action") != "reboot" or start is None:
+        return False
+    before = record.get("boot_id_before")
+    after = record.get("boot_id_after")
+    return bool(before and after) and before != after and start.latest_s <= node.end_s
 
 
 def _lacks_effect(node: NodeActs, held: Sequence[Entry]) -> list[str]:

@@ -127,3 +127,26 @@ def test_only_a_partition_from_the_same_peer_explains_an_end_that_was_not_felt(o
         {"id": "g", "start_s": 5.05, "end_s": other_end_s, "nodes": {"n1": {"blocked": {peer: "a"}}}},
     ]
     assert fault_results(plan(faults=faults), ledger, START_WALL_NS)[0].proved is proved
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_proved"),
+    [
+        ({}, True),
+        ({"record": {"boot_id_after": "old"}}, False),
+        ({"record": {"boot_id_after": None}}, False),
+        ({"apply": felt(14, 9000)}, False),
+        ({"check": {"action": "off"}}, False),
+    ],
+)
+def test_a_new_boot_id_proves_a_reboot_during_which_every_login_hung(changes, is_proved):
+    events = {
+        "check": {"t_s": 4.0, "able": True, "action": "reboot"},
+        "apply": felt(6, 1000),
+        "revert": felt(17),
+        "gone": {"t_s": 30, "traces": [], "probe_passed": True},
+        "record": {"t_s": 30, "boot_id_before": "old", "boot_id_after": "new"},
+    }
+    reboot = {"action": "reboot"}
+    fault = {"type": "power", "params": reboot, "for_s": 8, "power": {"n1": reboot}}
+    assert judged(fault, events, changes).proved == is_proved

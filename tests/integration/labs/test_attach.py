@@ -1,0 +1,139 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The testbed attaches to a running site, breaks only what was agreed to, and leaves it as it was."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+import staging_site
+import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from own_project import call
+from staging_site import HOSTS, KEYS, on
+
+pytestmark = [pytest.mark.lab, pytest.mark.slow, pytest.mark.safety, pytest.mark.timeout(2400)]
+CLUSTER = "inventories/site/cluster.yml"
+SYSTEM = "roles/site/system.yml"
+TRACES = (
+    "find /etc /run /usr/local /var/lib -name '*foundation?testbed*'; nft list tables | grep testbed || true"
+)
+PROCESSES = "systemctl show -p MainPID,InvocationID haproxy keepalived nginx redis-server firewalld ssh"
+
+
+def on_all(script):
+    return {host: on(host, script) for host in HOSTS}
+
+
+def change(file, edit):
+    data = yaml.safe_load(file.read_text())
+    edit(data)
+    file.write_text(yaml.safe_dump(data))
+
+
+def scenario(folder, *conditions):
+    keys = {"name": "own", "system": "site", "duration": "20s", "conditions": conditions}
+    (folder / "own.yml").write_text(json.dumps(keys))
+    return "own.yml"
+
+
+def searched(folder, budget, status):
+    call(folder, "search", "site", "--budget", budget, status=status, timeout_s=1500)
+    return Summary.read(max(folder.glob("runs/*-search-*")))
+
+
+@pytest.fixture(scope="module")
+def repository(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("staging") / "site"
+    try:
+        staging_site.create(folder)
+        yield folder
+    finally:
+        staging_site.remove(folder)
+
+
+@pytest.fixture
+def site(repository, tmp_path):
+    """A project for the running site. Whatever a test does, the files survive and `down` ends no process."""
+    folder = shutil.copytree(repository, tmp_path / "site")
+    traces = on_all(TRACES)
+    on_all("rm -rf /srv/live; mkdir /srv/live; echo before > /srv/live/old")
+    call(folder, "new", "site", "-i", "inventories/staging", "--attach")
+    change(folder / SYSTEM, lambda system: system.update(data_paths=["/srv/live"]))
+    assert "Load: GET http://" in call(folder, "up", status=12)
+    assert on_all(TRACES) == traces
+    call(folder, "up", "--yes")
+    on_all("echo after >> /srv/live/old; echo new > /srv/live/new")
+    yield folder
+    processes = on_all(PROCESSES)
+    call(folder, "down")
+    assert on_all(PROCESSES) == processes
+    assert on_all(TRACES) == traces
+    assert set(on_all("cat /srv/live/old /srv/live/new").values()) == {"before\nafter\nnew\n"}
+
+
+def test_the_grid_of_the_correct_site_holds_with_reboots_on_request(site):
+    change(site / CLUSTER, lambda cluster: cluster["attach"].update(also_faults=["rebooted"]))
+    assert "agreed to" in call(site, "search", "site", status=2)
+    call(site, "up", "--yes")
+    held = {(cell.row, cell.column) for cell in searched(site, "14m", 0).grid.cells if cell.state == "held"}
+    assert held >= {("lb/haproxy", "paused"), ("web", "round"), ("lb", "rebooted")}
+
+
+def test_a_search_stops_when_a_unit_does_not_come_back(site):
+    drop_in = "/etc/systemd/system/nginx.service.d/once.conf"
+    for host in ("web1", "web2"):
+        on(host, f"printf '[Service]\\nExecStartPre=/bin/false\\n' > {drop_in}; systemctl daemon-reload")
+    try:
+        summary = searched(site, "10m", 10)
+        assert "no further fault" in summary.ended_early
+        assert summary.totals.episodes == 1
+    finally:
+        for host in ("web1", "web2"):
+            on(host, f"rm {drop_in}; systemctl daemon-reload; systemctl restart nginx")
+
+
+def test_no_command_deploys_or_erases_after_the_cluster_file_has_claimed_the_hosts(site):
+    def claim(cluster):
+        del cluster["attach"]
+        observer = {"address": cluster["nodes"].pop()["address"]}
+        ssh = {"user": "deploy", "key": str(KEYS / "id_ed25519")}
+        metal = {"ssh": ssh, "known_hosts": str(KEYS / "known_hosts"), "observers": [observer]}
+        cluster.update(provider="baremetal", node_count=4, baremetal=metal)
+
+    assert "is attached" in call(site, "reset", "--yes", status=12)
+    change(site / CLUSTER, claim)
+    change(site / SYSTEM, lambda system: system.update(reset=["rm -r /srv/live"], units={"web": ["nginx"]}))
+    (site / "inventories/site/group_vars").mkdir()
+    (site / "inventories/site/group_vars/provider_baremetal.yml").write_text(
+        "ansible_python_interpreter: /usr/bin/python3.11"
+    )
+    flip = {"type": "storage", "action": "bit_flip", "file": "/srv/live/old", "at": "1s", "for": "2s"}
+    damage = scenario(site, flip | {"nodes": ["web1.staging.example.com"]})
+    for command, status in (
+        (["up"], 2),
+        (["reset", "-y"], 12),
+        (["search", "site", "-y"], 2),
+        (["run", damage], 2),
+    ):
+        assert "is attached" in call(site, *command, status=status)
+
+
+def test_a_password_for_sudo_comes_from_the_users_variables_and_is_not_stored(site):
+    password = "pa{{ss word"
+    (site / "host_vars").mkdir()
+    (site / "host_vars/web1.staging.example.com.yml").write_text(
+        f'ansible_become_password: !unsafe "{password}"'
+    )
+    rules = "deploy ALL=(ALL) ALL, NOPASSWD: /usr/bin/sh -e"
+    on("web1", f"echo 'deploy:{password}' | chpasswd; echo '{rules}' > /etc/sudoers.d/z")
+    try:
+        pause = {"type": "process", "action": "pause", "nodes": ["web1.staging.example.com"]}
+        call(site, "run", scenario(site, pause | {"at": "3s", "for": "5s"}))
+        assert not any(
+            password.encode() in file.read_bytes() for file in site.glob("runs/**/*") if file.is_file()
+        )
+    finally:
+        on("web1", "rm /etc/sudoers.d/z")

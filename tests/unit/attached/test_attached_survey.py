@@ -1,0 +1,69 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `testbed new --attach` learns from the user's Ansible, and from the hosts."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+from ansible.template import Templar, trust_as_template
+from ansible_collections.foundation.testbed.plugins.plugin_utils.attached import survey
+from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins import (
+    UsersInventory,
+    login_variables,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.users_ansible import find_ansible
+from hypothesis import given
+from hypothesis import strategies as st
+
+
+def host(group, addresses, *units, reached="10.0.2.15"):
+    lines = [
+        "   0: 00000000:0050 00000000:0000 0A 00000000:00000000",
+        "2: eth0    inet 10.0.2.15/24 scope global",
+    ]
+    lines += [f"3: eth1    inet {address}/24 scope global eth1" for address in addresses]
+    lines += [f"{unit}.service loaded active running A service" for unit in ("ssh", "tailscaled", *units)]
+    return survey.read_host([group], [f"10.0.2.2 5 {reached} 22", "\r\n".join(lines)])
+
+
+def test_the_proposal_leaves_out_shared_addresses_and_what_carries_the_login():
+    hosts = {
+        "lb1": host("lb", ["10.1.0.1", "10.1.0.100"], "haproxy"),
+        "db1": host("db", ["10.1.0.3"], "postgresql@15-main"),
+        "lb2": host("lb", ["10.1.0.2"], "haproxy"),
+    }
+    assert survey.own_addresses(hosts) == {"lb1": "10.1.0.1", "lb2": "10.1.0.2", "db1": "10.1.0.3"}
+    assert survey.tiers_of(hosts) == {"lb": ["haproxy"], "db": ["postgresql@15-main"]}
+    assert survey.guess_url(hosts) == "http://10.1.0.100/"
+    assert survey.choose_sender(hosts) == "db1"
+    assert survey.choose_sender({"ci": host("ci", ["10.1.0.9"]), **hosts}) == "ci"
+
+
+@given(st.text(), st.text())
+def test_whatever_a_host_prints_gives_only_plain_names(address, unit):
+    read = host("web", [address], unit, reached=address)
+    assert not set("".join([*read.fixed, *read.floating, *read.services])) & set("{}'\" \n#")
+
+
+def test_a_login_is_read_from_settings_variables_and_arguments_without_connecting(tmp_path):
+    (tmp_path / "ansible.cfg").write_text(
+        "[defaults]\nremote_port=2222\n[ssh_connection]\nssh_args=-F ssh.cfg\n"
+    )
+    (tmp_path / "hosts").write_text("web1 ansible_ssh_host=127.0.0.9 ansible_ssh_executable=/bin/false\n")
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/all.yml").write_text(
+        'ansible_private_key_file: "{{ playbook_dir }}/key"\nansible_become_password: !unsafe "a{{ 1 }}"\n'
+    )
+    ansible = find_ansible(tmp_path, str(Path(sys.executable).with_name("ansible-playbook")))
+    login = UsersInventory(ansible, ["hosts"], ["-u", "admin", "--tags", "web"], []).logins(["web1"])["web1"]
+    variables = login_variables(login, ansible, tmp_path / "known_hosts")
+    assert variables.items() >= {
+        "ansible_host": "127.0.0.9", "ansible_port": "2222", "ansible_user": "admin", "ansible_become": True,
+        "ansible_ssh_private_key_file": f"{tmp_path}/key",
+    }.items()  # fmt: skip
+    assert variables["ansible_ssh_common_args"].startswith(
+        f"-o StrictHostKeyChecking=yes -F {tmp_path}/ssh.cfg"
+    )
+    assert Templar().template(trust_as_template(variables["ansible_become_password"])) == "a{{ 1 }}"
