@@ -167,14 +167,20 @@ def _cost(results: Results) -> FaultCost | None:
 
 
 def _connections(records: RunRecords) -> list[tuple[str, str]]:
+    """Return the pairs of members that talked to each other.
+
+    Packets to a host of the load do not count. If that host has sent none to the other's own address, they
+    are the answers of a floating address, and cutting them would only take the load away.
+    """
     members = records.plan.members if records.plan else []
+    senders = {part.host for part in records.plan.load} if records.plan else set()
     pairs = (
         (each.get("node"), each.get("to")) for each in records.ledger if each.get("event") == "connection"
     )
     known = [
         (str(one), str(other)) for one, other in pairs if one in members and other in members and one != other
     ]
-    return sorted({(min(pair), max(pair)) for pair in known})
+    return sorted({(min(pair), max(pair)) for pair in known if pair[1] not in senders})
 
 
 def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[str, Judgement]]]:

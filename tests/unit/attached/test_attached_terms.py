@@ -21,7 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved impo
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome, _connections
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
@@ -151,7 +151,10 @@ def test_a_scenario_cannot_raise_the_rate_or_ask_for_metrics():
 def test_the_testbeds_own_workloads_need_a_request():
     client = {
         "type": "redis",
-        "operations": {"read": {"command": "GET {key}"}, "write": {"command": "SET {key} {value}"}},
+        "operations": {
+            "read": {"command": ["GET", "{key}"]},
+            "write": {"command": ["SET", "{key}", "{value}"]},
+        },
     }
     store = {"client": client, "ports": {"client": 6379}, "workloads": ["register"]}
     workload = {"type": "register", "rate": 10, "mix": {"read": 1, "write": 1}}
@@ -194,3 +197,10 @@ def test_a_search_fills_the_allowed_cells_and_draws_only_plans_that_compile():
         "round",
     }
     assert {cell.row for cell in held if "db" in cell.row} == {"db and web"}
+
+
+def test_the_answers_of_a_floating_address_to_the_load_are_no_connection_of_the_site():
+    plan = SimpleNamespace(members=HOSTS, load=[SimpleNamespace(host="db1")])
+    sent = [("lb1", "db1"), ("web1", "db1"), ("db1", "web1")]
+    ledger = [{"event": "connection", "node": node, "to": to} for node, to in sent]
+    assert _connections(SimpleNamespace(plan=plan, ledger=ledger)) == [("db1", "web1")]
