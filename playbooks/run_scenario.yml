@@ -2,7 +2,6 @@
 # Run one scenario. With --check, only compile the plan and show it.
 - name: Compile the scenario
   hosts: localhost
-  connection: local
   gather_facts: false
   any_errors_fatal: true
   tasks:
