@@ -21,7 +21,7 @@ class ActionModule(Step):
 
     def take(self):
         run, answers = self.the_run, self.take_answers()
-        if run.plan.has_checks:
+        if run.plan.has_checks or run.plan.checks.verify.paths:
             return {
                 "failed": True,
                 "msg": "given a system with named checks; allowed: with the module carry_out",

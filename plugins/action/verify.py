@@ -119,7 +119,7 @@ def verify_command(folders: list[Path], junit: Path) -> list[str]:
         "-c",
         "/dev/null",
         "--rootdir",
-        str(folders[0].parent),
+        os.path.commonpath([folder.parent for folder in folders]),
         f"--junit-xml={junit}",
         *map(str, folders),
     ]

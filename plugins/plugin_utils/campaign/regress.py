@@ -74,9 +74,9 @@ def choose(
 def missing_check(kind: str, plan: Plan) -> str:
     """Return the check or the pattern that a finding needs, if a plan does not have it; else nothing. Pure.
 
-    Only runs can tell whether an assertion or a test command of an image is still there.
+    Only runs can tell whether an assertion, a test command or a test of the user's is still there.
     """
-    if kind.startswith(CHECK) and not plan.checks.assertions:
+    if kind.startswith(CHECK) and not (plan.checks.assertions or plan.checks.verify.paths):
         names = [CHECK + check.name for check in plan.checks.named if check.rule != SOMETIMES]
         return "" if kind in names else f'the check "{title_of(kind)}"'
     if kind.startswith(LOG_ERROR) and kind not in (log_error_kind(pattern) for pattern in plan.logs.errors):

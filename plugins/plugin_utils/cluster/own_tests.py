@@ -149,6 +149,38 @@ def _load_in_long_form(given: Any) -> Any:
     return long_form(given)
 
 
+def is_playbook(path: str) -> bool:
+    """Return whether a path under `verify` is a playbook; pytest gets all others."""
+    return path.endswith((".yml", ".yaml"))
+
+
+Argument = Annotated[
+    str, BeforeValidator(text(r"[^\x00-\x1f]{1,300}", "one line of text, of at most 300 characters"))
+]
+
+
+class Verify(HandWritten):
+    """The user's testinfra tests and playbooks, which run before the faults and after the recovery."""
+
+    paths: Annotated[list[Argument], Field(min_length=1, max_length=MOST_CHECKS)]
+    arguments: list[Argument] = Field(default=[])
+    python: Argument | None = None
+    allow_failing: bool = False
+    within: Time = 30.0
+    timeout: Time = 120.0
+
+    @model_validator(mode="after")
+    def _has_tests_for_pytest(self) -> Verify:
+        for key in ("arguments", "python"):
+            if getattr(self, key) and all(map(is_playbook, self.paths)):
+                raise ValueError(f"{key}: given with only playbooks; allowed: with tests for pytest")
+        return self
+
+
+def _verify_in_long_form(given: Any) -> Any:
+    return {"paths": given} if isinstance(given, (str, list)) else given
+
+
 Checks = Annotated[
     dict[CheckName, Annotated[Check, BeforeValidator(long_form)]], Field(max_length=MOST_CHECKS)
 ]
@@ -161,6 +193,7 @@ class OwnTests(HandWritten):
     always: Checks = Field(default={})
     eventually: Checks = Field(default={})
     sometimes: Checks = Field(default={})
+    verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
     antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
     no_faults_on: list[str] = Field(default=[])
     longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import time
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from pydantic import BaseModel, ValidationError
 
@@ -18,7 +18,6 @@ from ...module_utils.linux.files import Lines
 from ...module_utils.words import listed
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..judge.machine import BUSY_SHARE
 from ..judge.rules.named_checks import is_stuck
 from ..plan.programs import checks_part
 from ..plan.timeline import Placed, draw_timeline, having
@@ -30,11 +29,11 @@ from .answers import Answer, problem_of
 from .hosts import Host, Hosts
 from .run import Run
 from .user import User
+from .verifying import verify_health, verify_recovery
+from .waiting import LOOK_S, interrupted_within, usable_time
 
-# Seconds for which a check may be unable to ask before the load, and between two looks at what is due.
-PATIENCE_S, LOOK_S = 10.0, 0.1
-# Checks get so many times as long while this machine is busy, as with the other labs of a search.
-BUSY_FACTOR = 2
+# Seconds for which a check may be unable to ask before the load.
+PATIENCE_S = 10.0
 # An `eventually` check gets up to so many times as long while it finds less and less.
 SETTLING_FACTOR = 10
 ANSWERS, ENDS = "the host answers", "every test command ends"
@@ -47,6 +46,23 @@ class _Answer(BaseModel):
 
 
 def open_checks(run: Run, hosts: Hosts, user: User) -> bool:
+    """Refuse the run unless the user's tests pass and the named checks hold; returns whether it goes on."""
+    return _open_tests(run, hosts, user) and _open_named_checks(run, hosts, user)
+
+
+def _open_tests(run: Run, hosts: Hosts, user: User) -> bool:
+    if not run.plan.checks.verify.paths:
+        return True
+    refused = verify_health(run, hosts.verifier, user)
+    if user.interrupted():
+        refused = Refused(reasons=[BEFORE_THE_START], status=int(ExitStatus.VERDICT_UNKNOWN))
+    if refused:
+        with run.editing() as state:
+            state.refused = refused
+    return not refused
+
+
+def _open_named_checks(run: Run, hosts: Hosts, user: User) -> bool:
     """Run the `first_` test command, and refuse the run unless every check holds; returns whether it goes on.
 
     In a chain, the checks have held after its reset: whatever they find now is a failure.
@@ -98,9 +114,9 @@ def _objections(sightings: Collection[Seen]) -> Iterator[str]:
 
 
 def close_checks(run: Run, hosts: Hosts, user: User) -> None:
-    """Once the servers are healthy, ask what must hold `eventually`, and then all other checks once more."""
+    """Once the servers are healthy, ask what must hold `eventually`, the tests, and all other checks."""
     plan, asking = run.plan, _Asking(run, hosts, user, AFTER)
-    if not plan.has_checks:
+    if not (plan.has_checks or plan.checks.verify.paths):
         return
     wait_s = min(plan.recovery_wait_s, LONGEST_WAIT_S)
     if (
@@ -112,6 +128,8 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
     has_recovered = _await_health(run, hosts, user, wait_s)
     if has_recovered:
         asking.until_decided([each for each in plan.checks.named if each.rule == EVENTUALLY], 0.0)
+        if plan.checks.verify.paths and hosts.verifier:
+            verify_recovery(run, hosts.verifier, user)
     asking.until_decided([each for each in plan.checks.named if each.rule == ALWAYS], wait_s * has_recovered)
     last = having(run.state.test_commands, templates.EVENTUALLY, templates.FINALLY) * has_recovered
     asking.ask([each for each in plan.checks.named if each.rule == SOMETIMES and not each.log])
@@ -144,9 +162,9 @@ class _Asking:
         self.ask(waiting := [each for each in checks if not each.log])
         began_s, spent_s, before = time.monotonic(), 0.0, machine_cpu()
         while waiting := [each for each in waiting if self._is_open(each, spent_s, patience_s)]:
-            if _interrupted_within(min(each.every_s for each in waiting), self._user.interrupted):
+            if interrupted_within(min(each.every_s for each in waiting), self._user.interrupted):
                 return
-            spent_s = (time.monotonic() - began_s) / (BUSY_FACTOR if _was_busy(before) else 1)
+            spent_s = usable_time(time.monotonic() - began_s, before)
             self.ask(waiting)
 
     def _is_open(self, check: PlannedCheck, spent_s: float, patience_s: float) -> bool:
@@ -210,15 +228,3 @@ class _Asking:
             self.latest[key] = seen
             self._of_check[seen.name].append(seen)
             self._lines.append({"event": EVENT, **seen.model_dump()})
-
-
-def _was_busy(before: Mapping[str, float]) -> bool:
-    spent = {name: seconds - before[name] for name, seconds in machine_cpu().items()}
-    return spent["busy_s"] + spent["steal_s"] > BUSY_SHARE * spent["total_s"]
-
-
-def _interrupted_within(seconds: float, interrupted: Callable[[], bool]) -> bool:
-    deadline_s = time.monotonic() + seconds
-    while time.monotonic() < deadline_s and not interrupted():
-        time.sleep(LOOK_S)
-    return interrupted()

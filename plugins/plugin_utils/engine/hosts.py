@@ -13,6 +13,7 @@ from typing import Any, Protocol
 
 from ..cluster.client_values import client_names, client_values
 from ..users_playbooks.outcome import PlaybookRunner
+from ..users_tests.results import Verifier
 from .admission import Admission
 from .answers import Answer
 from .run import Run
@@ -115,6 +116,7 @@ class Hosts:
     agent: Callable[[], bytes]
     """Returns the archive of the agent that the hosts should have."""
     playbooks: PlaybookRunner | None = None
+    verifier: Verifier | None = None
 
     def each(
         self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None

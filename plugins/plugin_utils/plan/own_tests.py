@@ -78,7 +78,7 @@ def exempt_units(system: str, cluster: ClusterView) -> dict[str, list[str]]:
 def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
     """Return the `checks` of a plan; None if its hosts have nothing to ask or to watch. Raises ValueError."""
     tests = tests_of(system, cluster)
-    has_own = tests.checks or tests.load or tests.antithesis is not None
+    has_own = tests.checks or tests.verify or tests.load or tests.antithesis is not None
     if not (has_own or cluster.floating_addresses or is_application(system, cluster)):
         return None
     nodes = list(cluster.layout(system).service_names())
@@ -91,6 +91,9 @@ def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
         checks["further_addresses"] = further
     if cluster.floating_addresses:
         checks["floating_addresses"] = list(cluster.floating_addresses)
+    if verify := tests.verify:
+        given = verify.model_dump(exclude={"within", "timeout"}, exclude_defaults=True)
+        checks["verify"] = {**given, "within_s": verify.within, "timeout_s": verify.timeout}
     return checks
 
 

@@ -154,7 +154,8 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
     if misnamed := list(naming_problems(system, cluster)):
         raise tests_of(system, cluster).source.refused(misnamed)
     checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})
-    if plan.checks != checks and (plan.checks != PlannedChecks() or checks.named or checks.assertions):
+    has_judges = checks.named or checks.assertions or checks.verify.paths
+    if plan.checks != checks and (plan.checks != PlannedChecks() or has_judges):
         yield "checks: given others than those of system.yml; allowed: as compiled. Run the scenario instead"
     for i, part in enumerate(plan.load):
         yield from _unknown(f"load[{i}].host", [part.host], hosts)

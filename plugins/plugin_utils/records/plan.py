@@ -317,6 +317,17 @@ class PlannedCheck(Strict):
     within_s: Seconds
 
 
+class PlannedVerify(Strict):
+    """The user's tests and playbooks, which the controller runs; without `paths`, there are none."""
+
+    paths: list[str] = Field(default=[])
+    arguments: list[str] = Field(default=[])
+    python: str = ""
+    allow_failing: bool = False
+    within_s: Seconds = 0.0
+    timeout_s: Seconds = 0.0
+
+
 class PlannedChecks(Strict):
     """The named checks, and the `nodes` that note their connections and read `assertions`."""
 
@@ -326,6 +337,7 @@ class PlannedChecks(Strict):
     further_addresses: dict[str, Name] = Field(default={})
     """The node that has each address, besides its first one."""
     floating_addresses: list[str] = Field(default=[])
+    verify: PlannedVerify = PlannedVerify()
 
 
 class Plan(Strict):

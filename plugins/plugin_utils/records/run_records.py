@@ -24,6 +24,7 @@ from .log_errors import UnreadLog, search_logs
 from .plan import Plan
 from .sightings import CHECKS, Seen, read_sightings
 from .uncollected import uncollected
+from .verifications import VERIFICATIONS, Attempt, parse_attempts
 
 Entry = dict[str, Any]
 
@@ -74,6 +75,7 @@ class RunRecords:
     """The end of the logs of each node whose server did not come back."""
     exits: dict[str, NodeExits] = field(default_factory=dict)
     sightings: list[Seen] = field(default_factory=list)
+    verifications: list[Attempt] = field(default_factory=list)
     cpu: list[Entry] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
@@ -127,6 +129,9 @@ def read_run(folder: Path) -> RunRecords:
         if records.plan.has_checks:
             entries = [*records.ledger, *_lines(folder / CHECKS, [])]
             records.sightings = read_sightings(folder, records.plan, entries, records.problems)
+        if records.plan.checks.verify.paths:
+            attempts = _lines(folder / VERIFICATIONS, records.problems)
+            records.verifications = parse_attempts(attempts, records.problems)
         down = [entry.get("node") for entry in records.ledger if entry.get("event") == "unhealthy"]
         records.last_lines = {
             node: last_lines(folder / "logs" / node) for node in records.plan.hosts if node in down

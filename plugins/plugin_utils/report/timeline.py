@@ -118,6 +118,8 @@ def _promises(plan: Plan) -> Iterator[str]:
         yield f"criterion {criterion.name} {criterion.comparison} {criterion.threshold:g}"
     for check in plan.checks.named:
         yield f"check     {check.rule}: {printable(check.name)}"
+    for path in plan.checks.verify.paths:
+        yield f"verify    {printable(path)}, before the faults and after them"
     for state in plan.steady_state:
         yield (f"steady    {printable(state.words)}, again at most {plan.recovery_wait_s:g} s after the end")
     for item in plan.abort_conditions:

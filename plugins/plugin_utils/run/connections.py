@@ -24,6 +24,7 @@ from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
 from ..users_playbooks.running import UsersPlaybooks
+from ..users_tests.running import UsersTests
 from . import main_process
 from .agent_archive import agent_archive
 from .node_command import prepared_sudo, terminal_choices
@@ -48,8 +49,11 @@ def connected(
         name: _host(action, name, task_vars["hostvars"][name], logins, interrupted)
         for name in dict.fromkeys(names)
     }
+    playbooks = UsersPlaybooks(task_vars)
     try:
-        yield Hosts(hosts, InventoryProvider(task_vars), agent_archive, UsersPlaybooks(task_vars))
+        yield Hosts(
+            hosts, InventoryProvider(task_vars), agent_archive, playbooks, UsersTests(task_vars, playbooks)
+        )
     finally:
         for host in hosts.values():
             if isinstance(host, SessionHost):

@@ -12,6 +12,7 @@ from typing import Any
 
 from ...module_utils.checks.sighting import ALWAYS, EVENTUALLY
 from ...module_utils.words import counted, listed
+from ..records import verifications
 from ..records.judgement import CHECK, Verdict
 from ..scenario.scenario import Scenario
 from .hangs import Hang
@@ -119,7 +120,7 @@ class Regression:
 
     def _is_its_check(self, seen: str) -> bool:
         """Return whether a key of `Outcome.seen` is the check that the finding violated."""
-        return seen in (f"{rule}: {title_of(self.kind)}" for rule in (ALWAYS, EVENTUALLY))
+        return seen in (f"{rule}: {title_of(self.kind)}" for rule in (ALWAYS, EVENTUALLY, verifications.RULE))
 
     @property
     def planned_words(self) -> str:

@@ -8,7 +8,7 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -38,14 +38,32 @@ class PlainLauncher:
         """Run a playbook, and return its exit status and its tasks; raises InputError or OSError."""
         ansible = self.ansible
         command = [str(ansible.program), *self.arguments, *playbook.arguments, "--", *playbook.files]
-        terms = {"parent": os.getpid(), "limit_s": limit_s, "identity": ansible.identity()}
         with ansible.private_folder() as private:
             callbacks = os.pathsep.join([*ansible.callback_folders, str(_add_callback(private))])
+            status = self.run_guarded(
+                command, {"ANSIBLE_CALLBACK_PLUGINS": callbacks}, limit_s, must_stop, show
+            )
+            events = private / task_events.FILE
+            text = events.read_text(encoding="utf-8", errors="replace") if events.exists() else ""
+        return status, parse_tasks(text, ansible.folder)
+
+    def run_guarded(
+        self,
+        command: Sequence[str],
+        settings: Mapping[str, str],
+        limit_s: float,
+        must_stop: Callable[[], bool],
+        show: Callable[[str], None],
+    ) -> int:
+        """Run any command as this Ansible would run, with further `settings`; returns its exit status."""
+        ansible = self.ansible
+        terms = {"parent": os.getpid(), "limit_s": limit_s, "identity": ansible.identity()}
+        with ansible.private_folder() as private:
             vaults = vault_environment(self.passwords, private, private) if self.passwords else {}
             with subprocess.Popen(
                 [sys.executable, "-I", guard.__file__, json.dumps(terms), *command],
                 cwd=ansible.folder,
-                env={**ansible.environment, **ENVIRONMENT, **vaults, "ANSIBLE_CALLBACK_PLUGINS": callbacks},
+                env={**ansible.environment, **ENVIRONMENT, **settings, **vaults},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
@@ -56,9 +74,7 @@ class PlainLauncher:
                 finally:
                     child.terminate()
                     child.wait()
-            events = private / task_events.FILE
-            text = events.read_text(encoding="utf-8", errors="replace") if events.exists() else ""
-        return child.returncode, parse_tasks(text, ansible.folder)
+        return child.returncode
 
 
 def _add_callback(private: Path) -> Path:

@@ -37,6 +37,7 @@ from . import (
     restarts,
     second_wait,
     steady_state,
+    users_tests,
     visible_losses,
 )
 
@@ -52,6 +53,7 @@ RULES = (
     crashes,
     history,
     named_checks,
+    users_tests,
     log_errors,
     recovery_step,
     recovery,
