@@ -10,6 +10,9 @@ from typing import Any
 
 from ..linux import processes, service_units
 
+_SEEN_UP: dict[str, set[Any]] = {}
+"""By unit, the processes with which systemd has reported it as up. Asking systemd is slow."""
+
 
 def adapter(units: Sequence[str]) -> dict[str, Any]:
     """Return the members of a `client.py`."""
@@ -22,7 +25,7 @@ def adapter(units: Sequence[str]) -> dict[str, Any]:
 
 
 def stopped_unit(units: Sequence[str]) -> str:
-    """Return an error about the first unit that has no process, or only paused ones; empty if all run."""
+    """Return an error about the first unit that is down, paused or not yet started; empty if all run."""
     for unit in units:
         if not (_runs(unit) or _runs(_real_name(unit))):
             return f"{unit} is not running"
@@ -30,7 +33,13 @@ def stopped_unit(units: Sequence[str]) -> str:
 
 
 def _runs(unit: str) -> bool:
-    return not all(process.stopped for process in processes.of_units([unit]))
+    """Return whether a unit has a process that is not paused, and has got beyond its `ExecStartPre`."""
+    running = {process.key for process in processes.of_units([unit]) if not process.stopped}
+    if running and running.isdisjoint(_SEEN_UP.get(unit, ())):
+        if not all(state.up for state in service_units.show([unit])):
+            return False
+        _SEEN_UP[unit] = running
+    return bool(running)
 
 
 @functools.cache

@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 import re
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -244,6 +245,16 @@ def test_only_the_logs_and_the_exits_of_a_nodes_own_units_can_be_missing(tmp_pat
     problems = []
     read_exits(tmp_path, plan, [], problems)
     assert problems == [f"{WEB} has no record of its servers' exits."]
+
+
+@pytest.mark.parametrize(("state", "error"), [("active", ""), ("activating", "a.service is not running")])
+def test_a_unit_whose_only_process_prepares_its_start_is_not_running(state, error, monkeypatch):
+    shown = no_client.service_units.parse_show(f"Id=a.service\nActiveState={state}\nMainPID=0")
+    monkeypatch.setattr(no_client.service_units, "show", lambda _names: shown)
+    monkeypatch.setattr(
+        no_client.processes, "of_units", lambda _names: [SimpleNamespace(key=state, stopped=False)]
+    )
+    assert no_client.stopped_unit(["a.service"]) == error
 
 
 def test_a_client_talks_to_the_nodes_with_units_or_to_the_tiers_that_it_uses():
