@@ -13,6 +13,7 @@ OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
 FAILOVER, RESTART = "failover", "restart"
 LISTS, ACTS, BEFORE_POWER_CUT = "lists", "acts", "before a power cut"
 ROUND, BOOTS, ISOLATES, COLD = "round", "boots", "isolates", "cold"
+REDEPLOYS = "redeploys"
 
 
 @dataclass(frozen=True)
@@ -84,6 +85,7 @@ class Cell(Variant):
     - `is_mild`: attached hosts allow it without a request.
     - `part`: what it also does in the cells with several faults: it hits each host in a `ROUND`, or it
       `BOOTS` a host while another one `ISOLATES` that; with `COLD`, all hosts start at once.
+      One that `REDEPLOYS` runs the playbooks of a twin, alone and after other faults.
     """
 
     title: str = ""

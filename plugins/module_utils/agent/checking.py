@@ -19,6 +19,7 @@ from ..checks.lost_assertions import lost_assertions
 from ..checks.sighting import EVENT, EVENTUALLY, FOUND, UNABLE, Sighting
 from ..checks.traffic import Traffic
 from ..linux.files import sync
+from ..load.early_end import until_or_early_end
 from ..oci.installed import ASSERTIONS, WITHOUT_SDK
 from ..packets.addresses import announced_addresses
 from .ledger import Ledger
@@ -63,7 +64,7 @@ async def watch(part: Part, ledger: Ledger, duration_s: float) -> None:
     if ledger.node in part["nodes"].values():
         work.append(loop.run_in_executor(None, _note_floating_addresses, part, ledger, over))
     try:
-        await ledger.clock.until(duration_s)
+        await until_or_early_end(ledger.clock, duration_s, ledger.path.parent)
     finally:
         over.set()
     for error in filter(None, await asyncio.gather(*work, return_exceptions=True)):

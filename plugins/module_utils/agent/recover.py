@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ..linux.files import Lines, read_json
+from ..load.early_end import EarlyEnd
 from ..paths import RUNS, run_dir
 from ..run_clock import RunClock
 from .exits import MAIN_EXITS, MARKS
@@ -25,7 +26,9 @@ BOOT_S = 60.0
 
 def read_program(folder: Path) -> dict[str, Any]:
     """Return this node's part of the plan from a run's folder; raises OSError or ValueError."""
-    return dict(json.loads((folder / "program.json").read_text(encoding="utf-8")))
+    program = dict(json.loads((folder / "program.json").read_text(encoding="utf-8")))
+    EarlyEnd.read(folder).shorten(program)
+    return program
 
 
 def ledger_of(folder: Path, program: dict[str, Any]) -> Ledger:

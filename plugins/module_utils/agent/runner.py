@@ -17,6 +17,7 @@ from typing import Any, Optional
 
 from ..linux import service_units
 from ..linux.files import Lines, sync, write_json
+from ..load.early_end import until_or_early_end
 from ..run_clock import TOO_LATE, RunClock
 from . import checking, enrolment, exits, system
 from .comeback import recover_from_outage
@@ -146,7 +147,7 @@ class Agent:
             self._mark_start(),
             self._sample(),
             self._sample_cpu(),
-            self.clock.until(self.program["duration_s"]),
+            self._until(self.program["duration_s"]),
             self._disturb(faults),
             *(self._generate(load) for load in self.program["load"] if not self.resumed),
         ]
@@ -172,11 +173,16 @@ class Agent:
         noting.cancel()
         return stop.is_set()
 
+    async def _until(self, at_s: float) -> float:
+        return await until_or_early_end(self.clock, at_s, self.folder)
+
     async def _disturb(self, faults: list[FaultRun]) -> None:
         """Carry out the faults, then help the server if they included an outage."""
         await asyncio.gather(*map(self._live_fault, faults))
         if "after_outage" in self.program:
-            await recover_from_outage(self.ledger, **self.program["after_outage"])
+            recovery = self.program["after_outage"]
+            recovery["from_s"] = await self._until(recovery["from_s"])
+            await recover_from_outage(self.ledger, **recovery)
 
     async def _live_fault(self, fault: FaultRun) -> None:
         """Carry out a fault; a power cut soon after it must not lose its proof."""
@@ -202,7 +208,8 @@ class Agent:
         loop, name = asyncio.get_running_loop(), self.program["systems"][0]
         at_s = max(0, self.clock.now_s() // self.sample_every_s) * self.sample_every_s + SAMPLE_OFFSET_S
         while at_s < self.program["duration_s"]:
-            await self.clock.until(at_s)
+            if await self._until(at_s) < at_s:
+                return
             answer = await loop.run_in_executor(None, system.status, name, "episode" in self.program)
             self.samples.append({"node": self.program["node"], "t_s": at_s, **answer})
             at_s = round(at_s + self.sample_every_s, 3)
@@ -212,14 +219,14 @@ class Agent:
         at_s = max(0.0, self.clock.now_s())
         marks, is_first = Lines(self.folder / exits.MARKS), True
         while True:
-            await self.clock.until(at_s)
+            has_ended_early = await self._until(at_s) < at_s
             with contextlib.suppress(OSError, ValueError):
                 if self.program["systems"]:
                     marks.append(exits.mark(self.clock, with_units=is_first))
                 is_first = False
             with contextlib.suppress(OSError, ValueError):
                 record_cpu(self.folder, self.ledger)
-            if at_s >= self.program["duration_s"]:
+            if has_ended_early or at_s >= self.program["duration_s"]:
                 return
             at_s = min(at_s + CPU_EVERY_S, self.program["duration_s"])
 

@@ -17,6 +17,7 @@ from ..linux.files import Lines, read_json
 from ..linux.kernel_settings import Kernel
 from ..linux.tools import add_system_tools
 from ..load import client_variables, locust
+from ..load.early_end import EarlyEnd
 from ..monitor import prometheus as metrics
 from ..oci import life
 from ..packets.addresses import announced_addresses
@@ -276,6 +277,12 @@ def progress(check: bool, run: str, with_health: bool = False) -> Answer:
     return {"done": done, "generators": "\n".join(lines), **health}
 
 
+def end_load(check: bool, run: str, at_s: float, calm_from_s: float) -> Answer:
+    """Let the load of a run end before its planned end."""
+    EarlyEnd(at_s, calm_from_s).write(run_dir(run))
+    return {"changed": True}
+
+
 def heal(check: bool, run: Optional[str] = None) -> Answer:
     """End runs and revert faults."""
     if run is None and not check:
@@ -411,7 +418,7 @@ AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, mark_second_wait, resume_load)
 OF_A_TWIN = (addresses, survey, start_site, try_load)
 OF_A_RUN = (
-    keep_variables, preflight, update, stage, arm, progress, ask_state, ask_checks,
+    keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, ask_checks,
     recovery_steps, collect, fetch, collected,
 )  # fmt: skip
 TASKS: dict[str, Callable[..., Answer]] = {

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, Callable, NamedTuple, Optional
 
 from ..linux.files import write_json
+from ..load.early_end import EarlyEnd, until_or_early_end
 from ..load.final import NOTHING
 from ..load.recorder import Recorder, Tally, summary
 from ..load.saved_state import discard_state, save_state
@@ -143,6 +144,14 @@ class CommandLoad:
             saved = SavedCommands(self._successes, next(self._numbers), report)
             save_state(self._folder, name, saved if still_fails else None)
 
+    def _heed_early_end(self) -> None:
+        end = EarlyEnd.read(self._folder)
+        if end.at_s < self._end_s:
+            self._stop_s -= self._end_s - end.at_s
+            self._end_s = end.at_s
+            self._load = {**self._load, "duration_s": end.at_s}
+            self._checks = {**self._checks, "calm_from_s": end.calm_from_s}
+
     def _abandon(self) -> None:
         self._phase, self._end_s, self._stop_s = "stopped", 0.0, 0.0
 
@@ -205,7 +214,7 @@ class CommandLoad:
         self._stop_s = self._end_s + templates.LONGEST_S * may_complete
         anytime = self._repeat(having(templates.ANYTIME), self._users, self._end_s, TURN_S)
         await asyncio.gather(anytime, self._drive(*map(having, templates.DRIVERS)))
-        await self._clock.until(self._end_s)
+        await until_or_early_end(self._clock, self._end_s, self._folder)
 
     async def _drive(self, parallel: list[str], serial: list[str], singleton: list[str]) -> None:
         for name in singleton:
@@ -278,6 +287,7 @@ class CommandLoad:
         with contextlib.closing(Traffic(self._checks["nodes"])) as traffic:
             for look in itertools.count(1):
                 await self._clock.until(look * LOOK_S)
+                self._heed_early_end()
                 self._note_traffic(traffic.destinations(), round(self._clock.now_s(), 1))
                 if look % round(1 / LOOK_S) == 0:
                     self._progress()

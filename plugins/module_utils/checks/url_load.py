@@ -36,7 +36,7 @@ class UrlLoad(CommandLoad):
         for due_ns in intended_times(dict(self._load)):
             due_s = due_ns / NS
             await self._clock.until(due_s)
-            if self._phase == "stopped":
+            if self._phase == "stopped" or due_s >= self._end_s:
                 break
             if int(due_s) > second:
                 self._tally.end_second(second)

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import signal
 from collections.abc import Iterable, Mapping, Sequence
+from pathlib import PurePosixPath
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, UNIT, ClusterView, Context, Row, Targets
-from ..fault_variant import RARELY, SOMETIMES, Variant
+from ..fault_variant import RARELY, REDEPLOYS, SOMETIMES, Cell, Variant
 from ..values import Parameter, name, not_allowed
 from . import _action_commands as commands
 from ._with_helper import WithHelper, end_helper
@@ -17,6 +18,13 @@ from .process import ProcessFault
 
 # What the compiler and the judge need to know of a declared action.
 TRAITS = ("stops_node", "changes_members", "rolling")
+REDEPLOY = "redeploy"
+"""The action that runs the playbooks which have deployed the system. A twin has it by default."""
+
+
+def _why_not_in_grid(cluster: ClusterView, _node: str) -> str:
+    is_in_grid = any(actions.get(REDEPLOY, {}).get("in_grid") for actions in cluster.actions.values())
+    return "" if is_in_grid else "a search runs playbooks only on a twin"
 
 
 class Action(WithHelper):
@@ -31,6 +39,13 @@ class Action(WithHelper):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "name": Parameter(name, "one of the actions in system.yml", required=True, phrase="{}"),
     }
+    cells: ClassVar[Sequence[Cell]] = (
+        Cell(
+            "redeployed", "the playbooks run again", [{"name": REDEPLOY}], shortest_s=30,
+            hidden_by=[UNIT, NETWORK], count=lambda members: members, aim=lambda _nodes, _others: {},
+            needs=_why_not_in_grid, is_promised=True, place=3, part=[REDEPLOYS],
+        ),
+    )  # fmt: skip
     survives_reboot: ClassVar[bool] = True
     may_be_refused: ClassVar[bool] = True
     catalogue: ClassVar[Sequence[Row]] = (
@@ -48,9 +63,10 @@ class Action(WithHelper):
 
     @classmethod
     def variants_for(cls, cluster: ClusterView, system: str) -> Sequence[Variant]:
-        """Return one variant for each action of the system."""
+        """Return one variant for each action of the system. A playbook is never drawn."""
         servers = list(cluster.endpoints(system))
-        return [_variant(key, each, servers) for key, each in cluster.actions.get(system, {}).items()]
+        actions = cluster.actions.get(system, {})
+        return [_variant(key, each, servers) for key, each in actions.items() if "playbook" not in each]
 
     @staticmethod
     def resolve(params: dict[str, Any], cluster: ClusterView, system: str = "") -> dict[str, Any]:
@@ -60,6 +76,9 @@ class Action(WithHelper):
         if params["name"] not in owners:
             raise ValueError(f"name: {not_allowed(params['name'], owners)}, the actions in system.yml")
         declared = cluster.actions[owners[params["name"]]][params["name"]]
+        if "playbook" in declared:
+            title = " ".join(PurePosixPath(file).name for file in declared["playbook"])
+            return {**params, "of": owners[params["name"]], "playbook": title}
         return {**params, "of": owners[params["name"]], **{key: True for key in TRAITS if declared[key]}}
 
     @staticmethod
@@ -84,8 +103,13 @@ class Action(WithHelper):
 
     @classmethod
     def needs_reset(cls, params: Mapping[str, Any]) -> bool:
-        """Return whether the action changes members."""
-        return "changes_members" in params
+        """Return whether the action changes members, or is a playbook, which may change anything."""
+        return "changes_members" in params or "playbook" in params
+
+    @staticmethod
+    def acts_throughout(params: Mapping[str, Any]) -> bool:
+        """Return whether the action is a command: nothing is healed at the end of a playbook."""
+        return "playbook" not in params
 
     @staticmethod
     def excuses_exit(program: Mapping[str, Any], unit: str) -> bool:
@@ -100,6 +124,8 @@ class Action(WithHelper):
     @staticmethod
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
         """Describe the action for the report."""
+        if "playbook" in params:
+            return f"the playbook {params['playbook']} ran"
         return f"the action {params['name']} ran on {nodes}"
 
     @staticmethod
@@ -108,6 +134,8 @@ class Action(WithHelper):
         cluster = targets.cluster
         system = Action.resolve(params, cluster, params.get("of", ""))["of"]
         declared, members = cluster.actions[system][params["name"]], cluster.members(system)
+        if "playbook" in declared:
+            raise ValueError(f"name: given {params['name']}, a playbook; allowed: only in a scenario")
         for node in (node for node in targets.chosen if node not in members):
             raise ValueError(f"nodes: {not_allowed(node, members)}, the nodes of {system}")
         for node in targets.chosen:

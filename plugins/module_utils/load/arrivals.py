@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import heapq
+import math
+from itertools import takewhile
 from typing import Any, Optional, cast
 
 from .schedule import NS, intended_times, next_active_s, stream
@@ -25,6 +27,12 @@ class OpenLoop:
     def ended(self, user: Optional[int], now_ns: int) -> None:
         """Ignore the end of an operation."""
 
+    def end_at(self, end_ns: int) -> None:
+        """Let nothing be due from an instant on."""
+        self._times = takewhile(lambda due_ns: due_ns < end_ns, self._times)
+        if self.due_ns is not None and self.due_ns >= end_ns:
+            self.due_ns = None
+
 
 class ClosedLoop:
     """Each user sends an operation, waits for its end, thinks, and sends the next."""
@@ -33,6 +41,7 @@ class ClosedLoop:
         self._levels, self._think_s = program["levels"], program["think_time_s"]
         self._rng = stream(program, "think")
         self._due: list[tuple[int, int]] = []
+        self._end_ns = math.inf
         most = max(level for _at_s, level in self._levels)
         for user in range(program["index"], int(-(-most // 1)), program["generators"]):
             self.ended(user, 0)
@@ -51,8 +60,13 @@ class ClosedLoop:
         number = cast(int, user)
         think_s = self._rng.expovariate(1 / self._think_s) if self._think_s else 0.0
         due_s = next_active_s(self._levels, number, now_ns / NS + think_s)
-        if due_s is not None:
+        if due_s is not None and due_s * NS < self._end_ns:
             heapq.heappush(self._due, (int(due_s * NS), number))
+
+    def end_at(self, end_ns: int) -> None:
+        """Let nothing be due from an instant on."""
+        self._end_ns = end_ns
+        self._due = sorted(due for due in self._due if due[0] < end_ns)
 
 
 def arrivals_of(program: dict[str, Any]) -> OpenLoop | ClosedLoop:

@@ -111,6 +111,11 @@ class Engine:
             self.facts.next_number = self.drawn
             self._alarm.close()
 
+    def end_at(self, end_ns: int) -> None:
+        """End the load before its planned end."""
+        self._arrivals.end_at(end_ns)
+        self._flush_soon()
+
     @property
     def drawn(self) -> int:
         """How many operations were due so far."""

@@ -20,6 +20,7 @@ from ..linux.files import write_json
 from ..workload import Workload, workload_class
 from .aftermath import Aftermath, Outstanding
 from .clients import load_client, numbering
+from .early_end import EarlyEnd
 from .engine import Engine, Facts
 from .filler import with_sized_clients
 from .pacing import wall_to_mono_ns
@@ -178,10 +179,17 @@ class _Run:
                 self.phase = "main"
             if self.phase == "main":
                 self.engine.tally.end_second(round(self.engine.now_ns() / NS) - 1)
+                self._heed_early_end()
             self._progress()
             self.engine.expire()
             now_s = self.engine.now_ns() / NS
             await asyncio.sleep(round(now_s) + 1.002 - now_s)  # a timer may ring a millisecond early
+
+    def _heed_early_end(self) -> None:
+        end = EarlyEnd.read(self.out)
+        if end.at_s < self.program["duration_s"]:
+            end.shorten_load(self.program)
+            self.engine.end_at(round(end.at_s * NS))
 
     def _progress(self) -> None:
         if self.saved:  # the figures are those of the load

@@ -11,9 +11,16 @@ from typing import NamedTuple
 
 from ...module_utils.words import counted, duration, listed
 from ..strategy.grid_results import CellResult, CellState, GridResults
+from ..strategy.redeploying import change_lines
 from .summary import Summary
 
-HEADS = {"units": "unit", "hosts": "host", "connections": "connection", "site": "site"}
+HEADS = {
+    "units": "unit",
+    "hosts": "host",
+    "connections": "connection",
+    "site": "site",
+    "playbook": "run again",
+}
 MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
 NOT_TRIED = "·"
 WIDTH = 110
@@ -65,7 +72,7 @@ def progress(grid: GridResults) -> str:
 
 
 def legend(grid: GridResults) -> Iterator[str]:
-    """Yield how many cells are in each state, what the untried ones would take, and which are impossible."""
+    """Yield how many cells are in each state, what the playbooks have changed, and what is impossible."""
     counts = Counter(cell.state for cell in grid.possible)
     parts = [f"{counts[CellState.HELD]} held", f"{counts[CellState.BROKEN]} broken (✗)"]
     if once := counts[CellState.BROKE_ONCE]:
@@ -74,6 +81,7 @@ def legend(grid: GridResults) -> Iterator[str]:
         minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
         parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
     yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
+    yield from change_lines({cell.column: cell.changes for cell in grid.cells if cell.changes is not None})
     by_reason: dict[str, list[CellResult]] = {}
     for cell in grid.cells:
         if cell.state == CellState.NOT_POSSIBLE:

@@ -23,7 +23,8 @@ MOST_TEXT_BYTES = 4 * 2**20
 """The limit for `campaign.json` and a finding's scenario, which the merge itself reads into memory."""
 # The data of a run. Its reports are not among them: they are rendered again.
 _DATA = re.compile(
-    r"scenario\.yml|(run|plan|results|load|metrics|earlier)\.json|(checks|cpu|ledger|samples|probes)\.jsonl"
+    r"scenario\.yml|(run|plan|results|load|metrics|earlier|ended|playbooks)\.json"
+    r"|(checks|cpu|ledger|samples|probes)\.jsonl"
     r"|history\.jsonl\.gz|(logs|uncollected)/[ -~]+"
 )
 _NEEDED = ("results.json", "run.json", "scenario.yml")

@@ -107,6 +107,7 @@ class CertifiedFault(BaseModel):
     words: str
     at_s: Amount
     for_s: Amount
+    has_length: bool = True
     without: Runs
 
 
@@ -377,7 +378,7 @@ def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certif
     faults = [
         CertifiedFault(
             id=fault.id, words=space.words(fault), at_s=fault.at_ms / 1000, for_s=fault.for_ms / 1000,
-            without=finding.certified(fault.number),
+            has_length=space.has_length(fault), without=finding.certified(fault.number),
         )
         for fault in plan.faults
     ]  # fmt: skip

@@ -214,7 +214,8 @@ def rate_words(tally: Tally) -> str:
 
 def fault_words(fault: CertifiedFault) -> str:
     """Return a fault with its times."""
-    return f"{fault.words} for {fault.for_s:.2f} s, at {fault.at_s:.2f} s"
+    length = f" for {fault.for_s:.2f} s" if fault.has_length else ""
+    return f"{fault.words}{length}, at {fault.at_s:.2f} s"
 
 
 def plan_words(finding: Certificate) -> str:

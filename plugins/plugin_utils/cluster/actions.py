@@ -4,16 +4,23 @@
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar
+from typing import Annotated, Any, ClassVar
 
-from pydantic import BeforeValidator, model_validator
+from pydantic import Field, PlainValidator, ValidationError, field_validator, model_validator
 
 from ...module_utils.values import quoted
 from ..inputs.fields import Duration
-from ..inputs.validation import as_duration
+from ..inputs.hand_written import HandWritten
+from ..inputs.validation import Mistakes, as_duration, problems_of
 from .commands import Command, WordsLine, long_form
+from .twin import FilePath, with_split_arguments
 
 SHORTEST_S, LONGEST_S = 0.5, 600.0
+PLAYBOOK_TIMEOUT_S = 1800.0
+LONGEST_PLAYBOOK_S = 6 * 3600.0
+# The options of ansible-playbook that choose what a playbook does, and neither where nor as whom it logs in.
+VALUE_OPTIONS = ("-e", "--extra-vars", "-t", "--tags", "--skip-tags", "-l", "--limit", "-f", "--forks")
+FLAGS = ("-b", "--become", "--force-handlers")
 
 
 class Action(Command):
@@ -47,4 +54,50 @@ class Action(Command):
         return self
 
 
-AnyAction = Annotated[Action, BeforeValidator(long_form, json_schema_input_type=Action | str | list[str])]
+class PlaybookAction(HandWritten):
+    """Playbooks that the controller runs with one `ansible-playbook`."""
+
+    playbook: Annotated[list[FilePath], Field(min_length=1)]
+    arguments: list[FilePath] = Field(default=[])
+    timeout: Duration = PLAYBOOK_TIMEOUT_S
+
+    @model_validator(mode="before")
+    @classmethod
+    def _split_arguments(cls, given: Any) -> Any:
+        return with_split_arguments(given)
+
+    @field_validator("arguments")
+    @classmethod
+    def _known_options(cls, arguments: list[str]) -> list[str]:
+        remaining = iter(arguments)
+        for argument in remaining:
+            option = argument.partition("=")[0] if argument.startswith("--") else argument[:2]
+            if argument not in FLAGS and option not in VALUE_OPTIONS:
+                raise ValueError(f"given {quoted(argument)}; allowed: {', '.join(VALUE_OPTIONS + FLAGS)}")
+            if argument in VALUE_OPTIONS and next(remaining, None) is None:
+                raise ValueError(f"given {argument} at the end; allowed: with a value")
+        return arguments
+
+    @field_validator("timeout")
+    @classmethod
+    def _bounded(cls, timeout_s: float) -> float:
+        if not 1 <= timeout_s <= LONGEST_PLAYBOOK_S:
+            raise ValueError(f"given {as_duration(timeout_s)}; allowed: from 1s to 6h")
+        return timeout_s
+
+
+def _any_action(given: Any) -> Action | PlaybookAction:
+    """Return a playbook or a command, with only the errors of the one that was meant."""
+    if isinstance(given, (Action, PlaybookAction)):
+        return given
+    model = PlaybookAction if isinstance(given, dict) and "playbook" in given else Action
+    try:
+        return model.model_validate(long_form(given))
+    except ValidationError as error:
+        raise Mistakes(problems_of(model, error)) from None
+
+
+AnyAction = Annotated[
+    Action | PlaybookAction,
+    PlainValidator(_any_action, json_schema_input_type=Action | PlaybookAction | str | list[str]),
+]

@@ -13,7 +13,9 @@ import shlex
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from ...module_utils.faults.action import REDEPLOY
 from ..images.containers import STEPS
+from .actions import PlaybookAction
 from .commands import Command, text_of
 from .reset_steps import KILL, InventoryStep
 from .system_model import System
@@ -58,10 +60,18 @@ class PlacedCommands:
             return ""
         return step.for_inventory(self._is_in_container(step))
 
-    def actions(self) -> dict[str, dict[str, Any]]:
-        """Return the actions for the planner: each command is text, and `nodes` are those of `in`."""
+    def actions(self, deployed_by: Sequence[str] = ()) -> dict[str, dict[str, Any]]:
+        """Return the actions for the planner: each command is text, and `nodes` are those of `in`.
+
+        The playbooks that a twin is `deployed_by` are one further action.
+        """
         actions = {}
+        if deployed_by:
+            actions[REDEPLOY] = PlaybookAction(playbook=list(deployed_by)).model_dump()
         for name, action in self._system.actions.items():
+            if isinstance(action, PlaybookAction):
+                actions[name] = action.model_dump()
+                continue
             declared = action.model_dump(exclude={"shell", "in_"})
             declared["command"] = text_of(action.line)
             declared["undo"] = text_of(action.undo)
@@ -70,6 +80,8 @@ class PlacedCommands:
             if "in_container" not in action.model_fields_set:
                 declared["in_container"] = self._is_in_container(action)
             actions[name] = declared
+        if deployed_by and self._system.redeploy and "playbook" in actions[REDEPLOY]:
+            actions[REDEPLOY]["in_grid"] = True
         return actions
 
     def _is_in_container(self, command: Command) -> bool:

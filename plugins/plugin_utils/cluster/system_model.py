@@ -23,7 +23,7 @@ from ..inputs.fields import RegularExpression, WorkloadName
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 from ..records.exit_rules import AllowedCrash, ExitRules
-from .actions import AnyAction
+from .actions import Action, AnyAction
 from .client_files import files_in, is_in
 from .clients import AnyClient, Client, Operation, Program, parse_client
 from .commands import Command
@@ -94,6 +94,8 @@ class System(OwnTests):
     chain_episodes: bool = False
     recovery_step: AnyRecoveryStep = None
     actions: Annotated[dict[Name, AnyAction], Field(max_length=20)] = Field(default={})
+    redeploy: bool = True
+    """Whether the grid of a twin runs its playbooks again."""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
     workloads: list[WorkloadName]
     promises: dict[WorkloadName, str | None] = Field(default={})
@@ -131,6 +133,11 @@ class System(OwnTests):
         return self._shell_warnings
 
     @property
+    def command_actions(self) -> dict[str, Action]:
+        """The actions that run on a node, unlike playbooks."""
+        return {name: action for name, action in self.actions.items() if isinstance(action, Action)}
+
+    @property
     def operator_commands(self) -> dict[str, Command]:
         """The user's reset steps, actions and `recovery_step`, by their keys."""
         return self._operator_commands
@@ -139,7 +146,9 @@ class System(OwnTests):
     def _note_operator_commands(self) -> System:
         """Note the keys now: a system that is made from images gets further reset steps later."""
         self._operator_commands = {f"reset[{place}]": step for place, step in enumerate(self.reset)}
-        self._operator_commands |= {f"actions.{name}": action for name, action in self.actions.items()}
+        self._operator_commands |= {
+            f"actions.{name}": action for name, action in self.command_actions.items()
+        }
         if self.recovery_step:
             self._operator_commands["recovery_step"] = self.recovery_step
         return self
@@ -213,7 +222,7 @@ class System(OwnTests):
     @model_validator(mode="after")
     def _possible_actions(self) -> System:
         operations = self.client.described if self.client else {}
-        for name, action in self.actions.items():
+        for name, action in self.command_actions.items():
             if action.operation and operations and action.operation not in operations:
                 raise ValueError(f"actions.{name}.operation: {not_allowed(action.operation, operations)}")
             if action.in_container and not (self.container or self.compose):

@@ -46,7 +46,7 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
             yield no_effect(f"options.{name}", f"no file of the role reads {option.variable}")
     if system.client:
         workloads = [workload_class(name, role.name) for name in system.workloads]
-        of_actions = (each.operation for each in system.actions.values() if each.operation)
+        of_actions = (each.operation for each in system.command_actions.values() if each.operation)
         lines = client_warnings(system.client, workloads, [*PROBES, *system.states, *of_actions])
         yield from (f"client.{line}" for line in lines)
         yield from _of_client_options(system, system.client)

@@ -103,7 +103,7 @@ def read_system(name: str) -> System:
         *_deprecated_imports(folder),
         *(system.containers.warnings if system.containers else ()),
     ]
-    operates = any(each.operation for each in system.actions.values())
+    operates = any(each.operation for each in system.command_actions.values())
     needs_client = system.client or system.workloads or system.states or system.clients_use or operates
     needs_client = needs_client or not (system.has_load or is_untested)
     if needs_client and bool(system.client) == (folder / "files/client.py").exists():

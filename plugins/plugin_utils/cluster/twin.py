@@ -48,6 +48,17 @@ DownloadHost = Annotated[
 FilePath = Annotated[str, Field(pattern=r"^[^\x00]+$")]
 
 
+def with_split_arguments(given: Any) -> Any:
+    """Take `arguments` also as one line, which is split as a shell would split it."""
+    line = given.get("arguments") if isinstance(given, dict) else None
+    if not isinstance(line, str):
+        return given
+    try:
+        return {**given, "arguments": shlex.split(line)}
+    except ValueError:
+        raise ValueError(f"arguments: given {quoted(line)}; allowed: closed quotes") from None
+
+
 class Network(HandWritten):
     """One network of the site. By default, its router has the first address that no host has."""
 
@@ -69,14 +80,7 @@ class Repository(HandWritten):
     @model_validator(mode="before")
     @classmethod
     def _split_arguments(cls, given: Any) -> Any:
-        """Take `arguments` also as one line, which is split as a shell would split it."""
-        line = given.get("arguments") if isinstance(given, dict) else None
-        if not isinstance(line, str):
-            return given
-        try:
-            return {**given, "arguments": shlex.split(line)}
-        except ValueError:
-            raise ValueError(f"arguments: given {quoted(line)}; allowed: closed quotes") from None
+        return with_split_arguments(given)
 
     @field_validator("arguments")
     @classmethod

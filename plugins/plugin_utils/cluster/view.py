@@ -22,6 +22,7 @@ from .power_switches import switch_name
 from .system_model import System
 from .systems import read_system
 from .tiers import layout_of, serving_nodes
+from .twin_hosts import TWIN_LABS
 
 
 def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
@@ -46,6 +47,8 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
 
     attached = ATTACHED_SITES[first["testbed_id"]] if first.get("testbed_attached") else None
     restores = bool(first.get("testbed_restores"))
+    twin = TWIN_LABS.get(str(first["testbed_id"])) if "testbed_site" in first else None
+    deployed_by = twin.site.twin.playbooks if twin else []
     return ClusterView(
         testbed_id=str(first["testbed_id"]),
         nodes={name: str(hostvars[name]["testbed_address"]) for name in nodes},
@@ -101,7 +104,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         volatile=[system for system, each in descriptions.items() if not each.durable],
         with_recovery_step=[system for system, each in descriptions.items() if each.recovery_step],
         actions={
-            system: PlacedCommands(description, members[system], node_groups).actions()
+            system: PlacedCommands(description, members[system], node_groups).actions(deployed_by)
             for system, description in descriptions.items()
         },
         own_disks=[name for name in nodes if _has_own_disk(name, hostvars[name])],

@@ -30,6 +30,7 @@ RETURNED = {
     "stage": ("staged", "armed", "ahead_s"),
     "arm": ("armed", "ahead_s"),
     "progress": ("done", "generators", "healthy"),
+    "end_load": (),
     "ask_checks": ("sightings", "test_commands", "unfinished"),
     "heal": ("stopped", "reverted", "swept"),
     "ask_state": ("health", "queries"),

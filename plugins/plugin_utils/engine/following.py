@@ -61,10 +61,12 @@ def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user
     progress, watch = Progress(run.folder), Watch(plan, every_s, user.output, user.terminal_size)
     cpu = HypervisorCpu(run.folder, plan.testbed_id) if leads and provider.runs_machines_here else None
     while True:
+        plan = run.plan  # the load may have got an earlier end
+        watch.plan = plan
         now_s, began_s = time.time() - run.start_wall_ns / 1e9, time.monotonic()
         if cpu and 0 <= now_s <= plan.duration_s:
             cpu.record(now_s)
-        answer = host.ask("progress", {"run": run.name}, LOOK_S)  # the run needs no connection
+        answer = host.ask_in_turn("progress", {"run": run.name}, LOOK_S)  # the run needs no connection
         progress.post(host.name, answer.get("done") is True, read_progress(str(answer.get("generators"))))
         took_s = time.monotonic() - began_s
         finished, generators = progress.read(names if leads else [host.name])
@@ -85,11 +87,13 @@ def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user
 def _follow_health(run: Run, host: Host, user: User) -> Answer:
     """Post a service's health for the live view of a search, until the load ends or its power may be cut."""
     cuts_s = [fault.start_s for fault in run.plan.faults if host.name in fault.power]
-    until_s, progress = run.start_wall_ns / 1e9 + min([run.plan.duration_s, *cuts_s]), Progress(run.folder)
-    while time.time() + 2 * HEALTH_EVERY_S < until_s and not user.interrupted():
+    progress = Progress(run.folder)
+    while run.now_s() + 2 * HEALTH_EVERY_S < min([run.plan.duration_s, *cuts_s]) and not user.interrupted():
         _heed(user, HEALTH_EVERY_S)
-        healthy = host.ask("progress", {"run": run.name, "with_health": True}, LOOK_S).get("healthy")
-        progress.post_health(host.name, "down" if healthy is False else "up")
+        answer = host.ask_in_turn("progress", {"run": run.name, "with_health": True}, LOOK_S)
+        progress.post_health(host.name, "down" if answer.get("healthy") is False else "up")
+        if answer.get("done") is True:  # as after `testbed heal`, which must also end a playbook
+            break
     if cuts_s:
         progress.post_health(host.name, "not watched")
     return {}

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import threading
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -68,10 +69,16 @@ class Host(ABC):
 
     def __init__(self, name: str, settings: Settings):
         self.name, self.settings = name, settings
+        self._turn = threading.Lock()
 
     @abstractmethod
     def ask(self, task: str, arguments: Mapping[str, Any], timeout_s: float = ANSWER_S) -> Answer:
         """Let the agent run one of the tasks in `RETURNED`."""
+
+    def ask_in_turn(self, task: str, arguments: Mapping[str, Any], timeout_s: float = ANSWER_S) -> Answer:
+        """Ask while other threads may do so too: a session takes one request at a time."""
+        with self._turn:
+            return self.ask(task, arguments, timeout_s)
 
     @abstractmethod
     def read_clock(self) -> dict[str, float]:

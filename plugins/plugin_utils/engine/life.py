@@ -9,6 +9,7 @@ from .collecting import collect_all
 from .ending import await_steady_state, end_faults
 from .following import follow_all
 from .hosts import Hosts
+from .playing import admit_playbooks, playing
 from .preflight import admit, preflight
 from .run import Run
 from .starting import start
@@ -29,11 +30,18 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         answers = update(run, hosts, answers)
         if not answers:
             return False
-    if not (admit(run, answers, hosts.provider, user) and open_checks(run, hosts, user)):
+    if not (
+        admit(run, answers, hosts.provider, user)
+        and admit_playbooks(run, hosts)
+        and open_checks(run, hosts, user)
+    ):
         return True
     as_planned = False
     try:
-        as_planned = start(run, hosts, user) and follow_all(run, hosts, user)
+        if start(run, hosts, user):
+            with playing(run, hosts, user):
+                has_finished = follow_all(run, hosts, user)
+            as_planned = has_finished
     finally:
         end_faults(run, hosts, user, early=not as_planned)
     if as_planned:

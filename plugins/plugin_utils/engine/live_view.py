@@ -48,7 +48,10 @@ class Axis:
 
     def spans_s(self) -> list[tuple[float, float]]:
         """Start and end of each column."""
-        column_s = self.plan.duration_s / self.width
+        shown_s = self.plan.duration_s
+        if self.plan.playbooks:  # the duration is only a limit
+            shown_s = min(shown_s, 60 * (max(self.now_s, 0.0) // 60 + 1))
+        column_s = shown_s / self.width
         return [(i * column_s, (i + 1) * column_s) for i in range(self.width)]
 
     def step(self, span_s: tuple[float, float]) -> tuple[Sample, Sample] | None:

@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 import json
+import time
 from contextlib import AbstractContextManager
 from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 from ..records import earlier_keys
+from ..records.early_ends import EarlyEnds
 from ..records.plan import Plan
 from ..records.run_state import RunState, editing
 
@@ -25,6 +27,15 @@ class Run:
     def plan(self) -> Plan:
         """The plan; raises InputError if it is damaged."""
         return Plan.read(self.folder)
+
+    def record_ends(self, ends: EarlyEnds) -> None:
+        """Record what ends before its planned time; `plan` then has these ends."""
+        ends.write(self.folder)
+        self.plan = self.plan.ended(ends)
+
+    def now_s(self) -> float:
+        """Return the seconds since the start instant."""
+        return time.time() - self.start_wall_ns / 1e9
 
     @property
     def state(self) -> RunState:

@@ -10,6 +10,8 @@ from pathlib import Path
 
 USERS_ENVIRONMENT = "TESTBED_USERS_ENVIRONMENT"
 """Set in the environment by commands for a twin: the user's own values of what they replace, as JSON."""
+PLAYBOOK_VARIABLES = "TESTBED_PLAYBOOK_VARIABLES"
+"""Set in the environment by `testbed run`: the values of its option -e, as JSON. No record has them."""
 # Without a folder of playbooks, Ansible reads the `host_vars` of the current one: the original addresses.
 WITHOUT_USERS_FILES = {
     "ANSIBLE_CONFIG": str(Path(__file__).with_name("no_settings.cfg")),
@@ -24,6 +26,11 @@ def users_environment() -> dict[str, str]:
     others = {name: value for name, value in os.environ.items() if not is_setting(name)}
     settings: dict[str, str] = json.loads(others.pop(USERS_ENVIRONMENT))
     return others | settings
+
+
+def playbook_variables() -> list[str]:
+    """Return the arguments that give a run's playbooks the variables of the command line."""
+    return [f"--extra-vars={given}" for given in json.loads(os.environ.get(PLAYBOOK_VARIABLES, "[]"))]
 
 
 def is_setting(variable: str) -> bool:

@@ -29,6 +29,7 @@ from .machine import machine_load
 from .measured import switched_off
 from .outages import Outages, find_outages
 from .parts import final_part
+from .playbooks import playbook_proof
 
 Part = TypeVar("Part")
 
@@ -80,6 +81,10 @@ class RunEvidence:
         if self.refusals:
             return []
         faults = fault_results(self.plan, self.records.ledger, self.records.start_wall_ns)
+        faults = [
+            playbook_proof(planned, self.plan, self.records) if planned.playbook else fault
+            for planned, fault in zip(self.plan.faults, faults, strict=True)
+        ]
         for fault in faults:
             looks = looks_of(fault, self.plan, faults, self.records.ledger)
             fault.stayed_down = {look.node: look.down for look in looks if look.down}

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..records.plan import Plan
+from ..records.playbook_runs import JudgedPlaybook
 from ..records.results import JudgedFault
 from . import measures
 from .client_errors import answered_meanwhile
@@ -14,6 +15,7 @@ from .evidence import RunEvidence
 from .limit import load_steps
 from .load_proof import load_results, may_have_measured_itself
 from .outages import cost_of
+from .playbooks import ending_of, task_costs
 
 Fields = dict[str, Any]
 
@@ -67,9 +69,27 @@ def _of_holdings(evidence: RunEvidence) -> Fields:
     return {"holdings": evidence.holdings}
 
 
+def _of_playbooks(evidence: RunEvidence) -> Fields:
+    playbooks = []
+    for fault, planned in evidence.plan.playbooks:
+        if run := evidence.records.playbooks.get(fault.id):
+            tasks = task_costs(run, evidence.plan, evidence.records, evidence.columns)
+            ending = ending_of(fault, run)
+            playbooks.append(
+                JudgedPlaybook(
+                    fault=fault.id,
+                    title=planned.title,
+                    has_succeeded=run.status == "succeeded",
+                    ending=ending,
+                    tasks=tasks,
+                )
+            )
+    return {"playbooks": playbooks}
+
+
 def _was_active(fault: JudgedFault, plan: Plan, at_s: float) -> bool:
     from_s, to_s = fault.window(plan.fault(fault.id))
     return fault.applied_s is not None and from_s <= at_s <= to_s
 
 
-FIGURES = (_of_run, _of_faults, _of_load, _of_outages, _of_holdings)
+FIGURES = (_of_run, _of_faults, _of_load, _of_outages, _of_holdings, _of_playbooks)

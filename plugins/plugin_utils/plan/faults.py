@@ -22,6 +22,7 @@ from ..scenario.scenario import Scenario
 from ..scenario.schedule import Span, own_id, spans
 from ..scenario.selection import choose
 from .holders import with_all_holders
+from .playbooks import playbook_fault
 
 Entry = dict[str, Any]
 # Seconds after a fault in which its nodes may still boot: they count as down, and are not drawn at random.
@@ -88,6 +89,9 @@ def _repeated(
     planned: list[Entry] = []
     for repeat, span_s in enumerate(times, 1):
         fault_id = name if condition.count is None else f"{name}-{repeat}"
+        if "playbook" in condition.params:
+            planned.append(playbook_fault(fault_id, span_s, condition, cluster, [*earlier, *planned]))
+            continue
         draw = random.Random(sub_seed(scenario.seed, f"fault/{fault_id}"))
         for suffix, own_s, own in _turns(span_s, condition, scenario.system, cluster, draw):
             beside = _down_between([*earlier, *planned], own_s[0], own_s[1] + BOOT_S)

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compile a scenario file, a Chaos Toolkit experiment or a saved plan."""
+"""Compile a scenario file, a Chaos Toolkit experiment, a playbook or a saved plan."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ from ..inputs.validation import InputError, Source, parse_model
 from ..records.plan import Plan
 from ..scenario.scenario import Scenario, load_scenario
 from .compiler import compile_plan, plan_text
+from .playbook_scenario import NamedPlaybook, named_playbook, scenario_of
 from .saved import load_plan
 from .warnings import plan_warnings, scenario_warnings
 
@@ -61,10 +62,19 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
             raise InputError([f"{key}: given {quoted(value)} for a saved plan; allowed: only for a scenario"])
         plan, text = load_plan(path, cluster)
         return Compiled(plan, text, warnings=list(plan_warnings(plan, cluster)))
+    if named := named_playbook(path, cluster):
+        return _of_playbook(path, named, how)
     data, source = read_source(path, path.name)
     if not is_experiment(data):
         return _compiled(path, load_scenario(path, how.overrides), cluster)
     return _imported(path, data, source, cluster, how)
+
+
+def _of_playbook(path: Path, named: NamedPlaybook, how: Importing) -> Compiled:
+    plain = json.loads(json.dumps(scenario_of(named)))  # PyYAML cannot dump Ansible's string types
+    scenario = parse_model(Scenario, {**plain, **how.overrides}, Source(path.name))
+    text = "---\n" + yaml.safe_dump(plain, sort_keys=False, width=100, default_flow_style=None)
+    return replace(_compiled(path, scenario, named.cluster), imported=text)
 
 
 def _imported(path: Path, data: Any, source: Source, cluster: ClusterView, how: Importing) -> Compiled:

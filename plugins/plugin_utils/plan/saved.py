@@ -26,6 +26,7 @@ from ..scenario.promises import AbortCondition, SteadyState, threshold
 from .client_options import wrong_client_options
 from .compiler import plan_text
 from .own_tests import load_hosts, naming_problems, planned_checks, tests_of
+from .playbooks import undeclared_playbooks
 from .value_size import value_size_problems
 
 _HERE = "as in the inventory"
@@ -151,6 +152,7 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
             yield from _unknown(f"faults[{i}].{key}", names, hosts)
         for key in ("when", "where", "until"):
             yield from _state(f"faults[{i}].{key}", getattr(fault, key), cluster)
+    yield from undeclared_playbooks(plan, cluster)
     if misnamed := list(naming_problems(system, cluster)):
         raise tests_of(system, cluster).source.refused(misnamed)
     checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})

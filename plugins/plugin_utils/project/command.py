@@ -17,6 +17,7 @@ import click
 from click.core import ParameterSource
 
 from ...module_utils.values import not_allowed
+from ..inputs.environment import PLAYBOOK_VARIABLES
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from ..version import VERSION
@@ -267,7 +268,12 @@ def up(force: bool, **given: Any) -> None:
 @with_inventory
 @as_playbook
 def run(**given: Any) -> None:
-    """Run a scenario and judge it. SCENARIO is a name, a file, several with commas, or all."""
+    """Run a scenario and judge it. SCENARIO is a name, a file, several with commas, or all.
+
+    It can also be a playbook, or the name of an action that is one. That runs under load, and gets -e.
+    """
+    _paths, variables = with_absolute_paths({}, given["extra"])
+    os.environ[PLAYBOOK_VARIABLES] = json.dumps(variables)
     play("run", **given)
 
 

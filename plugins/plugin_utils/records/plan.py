@@ -17,7 +17,9 @@ from ...module_utils.load.filler import MAX_VALUE_SIZE
 from ...module_utils.load.schedule import total
 from ...module_utils.values import text
 from ..inputs.fields import Figure, Query, Scalar, Strict
+from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
+from .early_ends import EarlyEnds, levels_until
 from .exit_rules import ExitRules
 from .format_1 import converted_plan
 
@@ -109,6 +111,18 @@ class PlannedState(Bounded):
     within_s: float | None = None
 
 
+class PlannedPlaybook(Strict):
+    """What the controller gives `ansible-playbook`."""
+
+    files: Annotated[list[str], Field(min_length=1)]
+    arguments: list[str]
+
+    @property
+    def title(self) -> str:
+        """The names of its files."""
+        return printable(" ".join(Path(file).name for file in self.files), 200)
+
+
 class PlannedFault(Strict):
     """One fault, with each host's part of it."""
 
@@ -125,6 +139,8 @@ class PlannedFault(Strict):
     when: PlannedState | None = None
     where: PlannedState | None = None
     until: PlannedState | None = None
+    playbook: PlannedPlaybook | None = None
+    """If set, no host has a part, and `for_s` is only a limit."""
 
     @property
     def kind(self) -> FaultClass:
@@ -392,16 +408,40 @@ class Plan(Strict):
 
     @classmethod
     def read(cls, folder: Path) -> Plan:
-        """Return the plan of a run, compiled by any version; raises InputError with one sentence."""
+        """Return the plan of a run, compiled by any version; raises InputError with one sentence.
+
+        What has ended early has its real end, so that every reader sees the run as it was carried out.
+        """
         try:
             data = json.loads((folder / "plan.json").read_text(encoding="utf-8"))
-            return cls.model_validate(converted_plan(data), extra="ignore")
+            return cls.model_validate(converted_plan(data), extra="ignore").ended(EarlyEnds.read(folder))
         except FileNotFoundError:
             raise InputError(["plan.json is missing."]) from None
         except ValidationError as error:
             raise InputError([f"plan.json cannot be read: {problems_of(cls, error)[0]}."]) from None
         except (InputError, OSError, ValueError, RecursionError) as error:
             raise InputError([f"plan.json cannot be read: {error}."]) from None
+
+    def ended(self, ends: EarlyEnds) -> Plan:
+        """Return the plan with earlier ends of its playbooks and of its load."""
+        if ends == EarlyEnds():
+            return self
+        plan = self.model_copy(deep=True)
+        for fault, _playbook in plan.playbooks:
+            fault.end_s = min(fault.end_s, ends.faults_s.get(fault.id, fault.end_s))
+            fault.start_s = min(fault.start_s, fault.end_s)  # it was left out
+        if ends.load_s and ends.load_s < plan.duration_s:
+            plan.duration_s = ends.load_s
+            for part in plan.load:
+                part.duration_s = ends.load_s
+                part.levels = levels_until(part.levels, ends.load_s)
+        return plan
+
+    @property
+    def playbooks(self) -> list[tuple[PlannedFault, PlannedPlaybook]]:
+        """The faults that are playbooks, in the order of their starts."""
+        by_start = sorted(self.faults, key=lambda fault: fault.start_s)
+        return [(fault, fault.playbook) for fault in by_start if fault.playbook]
 
     @property
     def hosts(self) -> list[str]:

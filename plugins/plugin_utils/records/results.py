@@ -28,6 +28,7 @@ from .judgement import Judgement
 from .judgement import Verdict as Verdict
 from .outage import FaultCost, Holding, Outage
 from .plan import PlannedFault, PlannedSteadyState
+from .playbook_runs import JudgedPlaybook
 from .run_records import write_json
 
 NAME = "results.json"
@@ -398,6 +399,7 @@ class Results(Part):
     outages: list[Outage] = []
     outages_unknown: str = ""
     """Why outages could not be measured."""
+    playbooks: list[JudgedPlaybook] = []
     holdings: list[Holding] = []
     load: LoadResults = LoadResults()
     overhead_s: float | None = None

@@ -22,6 +22,7 @@ from .history import Operation, read_with_parts
 from .last_lines import last_lines
 from .log_errors import UnreadLog, search_logs
 from .plan import Plan
+from .playbook_runs import PlaybookRun, read_playbook_runs
 from .sightings import CHECKS, Seen, read_sightings
 from .uncollected import uncollected
 from .verifications import VERIFICATIONS, Attempt, parse_attempts
@@ -76,6 +77,7 @@ class RunRecords:
     exits: dict[str, NodeExits] = field(default_factory=dict)
     sightings: list[Seen] = field(default_factory=list)
     verifications: list[Attempt] = field(default_factory=list)
+    playbooks: dict[str, PlaybookRun] = field(default_factory=dict)
     cpu: list[Entry] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
@@ -121,6 +123,7 @@ def read_run(folder: Path) -> RunRecords:
         records.metrics = _json(folder / "metrics.json", records.problems, METRICS) or {}
     if (folder / "probes.jsonl").exists():
         records.probes = _lines(folder / "probes.jsonl", records.problems)
+    records.playbooks = read_playbook_runs(folder, records.problems)
     records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
     if records.plan:
         records.log_errors, records.unread_logs = search_logs(folder, records.plan.logs)

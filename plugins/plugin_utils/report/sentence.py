@@ -50,6 +50,8 @@ def sentence(results: Results, plan: Plan | None) -> str:
     ):
         return f"{system} stopped answering{_in_run(faults)}."
     for failure in results.judgements:
+        if failure.verdict == "fail" and failure.rule == "playbooks" and not results.anomalies:
+            return failure.summary
         if failure.verdict == "fail" and failure.kinds == [NOT_RESTARTED] and not results.anomalies:
             return f"{short_name(failure.subject)} on {failure.nodes[0]} was not restarted{_in_run(faults)}."
         if failure.verdict == "fail" and failure.kinds == [TWO_HOLDERS] and not results.anomalies:

@@ -14,6 +14,7 @@ from ..inputs.printable import printable
 from ..records.results import Results
 from .fault_words import lateness
 from .outage_words import cost_lines, holder_lines
+from .playbook_words import playbook_lines
 from .words import amount, caught, promised
 
 MAX_LINES = 30
@@ -32,7 +33,8 @@ def verdict_table(results: Results) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
-    reasons = [*_costs(results), *_reasons(results.reasons), *_errors(results), *_notes(results)]
+    reasons = [*playbook_lines(results), *_costs(results)]
+    reasons += [*_reasons(results.reasons), *_errors(results), *_notes(results)]
     reasons += _points(results)
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))

@@ -136,7 +136,7 @@ def event_lines(faults: Sequence[PlannedFault]) -> list[str]:
     """Return a line for each start and end of a fault, by time; at the same time, ends come first."""
     events = []
     for fault in faults:
-        ends = "at most until" if fault.when or fault.until else "ends"
+        ends = "at most until" if fault.when or fault.until or fault.playbook else "ends"
         starts = "waits" if fault.when else "starts"
         events.append((fault.end_s, 0, ends, fault.id, ""))
         events.append((fault.start_s, 1, starts, fault.id, detail(fault) + on_state(fault)))

@@ -25,12 +25,12 @@ from ..inputs.validation import InputError
 from ..plan.client_options import used_settings
 from ..plan.importing import Importing, compiled, is_saved_plan
 from ..plan.own_tests import shell_warnings_of
+from ..plan.playbook_scenario import find_runnable
 from ..plan.requests import used_requests
 from ..records import run_folder
 from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
 from ..report.timeline import overview, timeline
-from ..scenario.scenario import find_scenario
 from ..twin.holders import with_present_holders
 from ..version import VERSION
 from .agent_archive import agent_archive, core_checksum, role_checksums
@@ -57,7 +57,8 @@ def create_run(
     It needs to `connect` to the nodes only if the scenario names the holder of a floating address.
     """
     began_wall_ns = time.time_ns()
-    cluster, path = cluster_view(task_vars), find_scenario(scenario)
+    cluster = cluster_view(task_vars)
+    path = find_runnable(scenario, cluster)
     read = compiled(path, cluster, how)
     if read.plan.holders and runs_dir:
         with connect(cluster.nodes) as hosts:

@@ -17,7 +17,8 @@ from ..cluster.systems import all_systems
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..plan.importing import Importing, compiled
-from ..scenario.scenario import ALL, Scenario, find_scenario, load_scenario, own_scenarios
+from ..plan.playbook_scenario import find_runnable
+from ..scenario.scenario import ALL, Scenario, load_scenario, own_scenarios
 from .outcome import Run, report_path, worst
 
 # Seconds that a run may take to prepare, collect and judge, in addition to its scenario; then it has hung.
@@ -70,7 +71,7 @@ def choose(
     how = how or Importing()
     everything = scenarios.strip() == ALL
     home = folder or own_scenarios()
-    paths = _all(home) if everything else _named(scenarios, folder)
+    paths = _all(home) if everything else _named(scenarios, cluster, folder)
     chosen = Choice([], {})
     problems: list[str] = []
     for path in paths:
@@ -114,12 +115,12 @@ def _all(folder: Path) -> list[Path]:
     return paths
 
 
-def _named(scenarios: str, folder: Path | None) -> list[Path]:
+def _named(scenarios: str, cluster: ClusterView, folder: Path | None) -> list[Path]:
     paths: list[Path] = []
     problems: list[str] = []
     for name in scenarios.split(","):
         try:
-            paths.append(find_scenario(name.strip(), folder))
+            paths.append(find_runnable(name.strip(), cluster, folder))
         except InputError as error:
             problems += error.problems
     if problems:

@@ -21,11 +21,16 @@ def cell_text(episode: Episode, space: Space) -> str:
     kind = next(iter(outcome.failures), "")
     if outcome.void and not kind:
         return "void"
+    if outcome.redeployed and outcome.redeployed.has_failed_before:
+        return "broke before it"
     if kind and kind != OUTAGE:
         title = SHORT_TITLES.get(kind, title_of(kind))
         return title if len(title) <= MAX_TITLE else f"{title[: MAX_TITLE - 1]}…"
-    parts = [_seconds(outcome.cost) if outcome.cost else "held"]
-    if outcome.stayed_down:
+    cost = outcome.redeployed.cost if outcome.redeployed else outcome.cost
+    parts = [_seconds(cost) if cost else "held"]
+    if outcome.redeployed and outcome.redeployed.changes:
+        parts.append(f"{len(outcome.redeployed.changes)} changed")
+    if outcome.stayed_down and not outcome.redeployed:
         parts.append(STAYS_DOWN)
     if any(map(space.is_exempt, episode.plan.faults)):
         parts.append("exempt")

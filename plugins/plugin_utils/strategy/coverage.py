@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from ...module_utils.fault import fault_class, fault_kinds
 from ..scenario.search import fault_names
 from .choices import unswept
+from .redeploying import redeploys
 from .space import SWEEP, Space, not_drawn_sentence
 
 MIN_EPISODES = 20
@@ -42,9 +43,13 @@ def not_drawn(space: Space) -> str:
 def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
     if reason := unswept(space.subject.search, space.cluster, space.subject.parsed.system):
         yield SWEEP, reason
+    for name, action in space.cluster.actions.get(space.subject.parsed.system, {}).items():
+        if "playbook" in action and not (action.get("in_grid") and space.columns):
+            yield name, "a playbook; give its name to `testbed run`"
     for kind in fault_kinds():
         variants = fault_class(kind).variants_for(space.cluster, space.subject.parsed.system)
-        if not variants and all(each.type != kind for each in space.choices.values()):
+        chosen = (choice for choice in space.choices.values() if not redeploys(choice.variant))
+        if not variants and all(choice.type != kind for choice in chosen):
             own = "drawn only with your own parameters in search.faults"
             yield kind, "system.yml declares none" if kind in fault_names() else own
         for variant in variants:

@@ -13,8 +13,11 @@ from typing import NamedTuple
 
 from ...module_utils.fault_variant import BOOTS, COLD, ISOLATES, ROUND, Cell
 from ...module_utils.services import short_name
+from ..inputs.printable import printable
+from ..judge.faults import UNSETTLED_S
 from .fault_plan import DrawnFault, ExtraParameters, FaultPlan
 from .grid_results import Table
+from .redeploying import AFTER_FAILOVER, AFTER_REBOOT, UNCHANGED, grid_action, redeploys
 from .space import Space
 
 BEFORE_MS = 1500
@@ -26,6 +29,8 @@ BOOT_DELAY_MS = 1500
 MAX_ROUND_HOSTS = 5
 ROUND_PLACE = 21
 BAD_BOOT_PLACE = 22
+AFTER_FAILOVER_PLACE = 8
+AFTER_REBOOT_PLACE = 9
 
 
 class CellFault(NamedTuple):
@@ -62,7 +67,7 @@ def cells_of(space: Space) -> list[GridCell]:
     """Return the cells in the order in which they are tried; those that a pass needs come first."""
     cells = [GridCell("site", "all hosts", "no fault", 0, is_needed=True, hits=())]
     for column in space.columns:
-        cells += _single_faults(column, space)
+        cells += _playbook_row(column, space) if redeploys(column) else _single_faults(column, space)
     for service in space.services.targets(is_pair=False):
         cells += _combined_faults(service, space)
     return sorted(cells, key=lambda cell: (not cell.is_needed, cell.place))
@@ -79,6 +84,8 @@ def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
     faults: list[DrawnFault] = []
     at_ms = max(BEFORE_MS, space.pace.before_ms)
     for number, hit in enumerate(cell.hits, 1):
+        if faults and redeploys(space.choices[hit.variant].variant):
+            at_ms = max(at_ms, faults[-1].end_ms + round(1000 * UNSETTLED_S))
         length_ms = min(stretch * for_ms, space.longest_ms(hit.variant))
         length_ms = max(length_ms, space.shortest_ms(hit.variant))
         faults.append(
@@ -115,9 +122,36 @@ def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
                 yield cell("units", f"{name}/{short_name(unit)}", aimed, (("unit", unit),))
 
 
+def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
+    """Yield the cells that run a twin's playbooks: at once, and after one host of each service was hit.
+
+    That is the holder of a floating address, or else the first host, which most roles make the primary.
+    """
+    action = grid_action(space.cluster, space.subject.parsed.system)
+    if not action:
+        return
+    first, *further = action["playbook"]
+    row = printable(f"{first} and {len(further)} more" if further else first, 60)
+
+    def cell(title: str, place: int, part: str = "", tiers: Sequence[list[str]] = ()) -> GridCell:
+        hits = [CellFault(_by_part(space)[part], tuple(space.services.aimed(hosts[:1]))) for hosts in tiers]
+        hits.append(CellFault(column.name, tuple(space.members)))
+        return GridCell("playbook", row, title, place, column.is_needed, tuple(hits))
+
+    tiers = [space.services.hosts(service) for service in space.services.targets(is_pair=False)]
+    yield cell(UNCHANGED, column.place)
+    if replicated := [hosts for hosts in tiers if len(hosts) > 1]:
+        yield cell(AFTER_FAILOVER, AFTER_FAILOVER_PLACE, ISOLATES, replicated)
+    yield cell(AFTER_REBOOT, AFTER_REBOOT_PLACE, BOOTS, tiers)
+
+
+def _by_part(space: Space) -> dict[str, str]:
+    return {part: column.name for column in space.columns for part in column.part}
+
+
 def _combined_faults(service: str, space: Space) -> Iterator[GridCell]:
     """Yield the round through a service's hosts, and the boot of one of them while it is cut off."""
-    by_part = {part: column.name for column in space.columns for part in column.part}
+    by_part = _by_part(space)
     hosts = space.services.hosts(service)[:MAX_ROUND_HOSTS]
     if len(hosts) > 1:
         hits = tuple(CellFault(by_part[ROUND], (host,)) for host in [*hosts, hosts[0]])

@@ -12,7 +12,7 @@ from pydantic import BaseModel, Field
 
 from .limits import Amount, Count
 
-Table = Literal["units", "hosts", "connections", "site"]
+Table = Literal["units", "hosts", "connections", "site", "playbook"]
 MAX_CELLS = 5000
 
 
@@ -40,6 +40,8 @@ class CellResult(BaseModel):
     takes_s: Amount = 0.0
     """For how long it keeps one lab busy."""
     records: Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9_-]{0,99})?$")] = ""
+    changes: dict[str, list[str]] | None = None
+    """If its playbooks have succeeded, the hosts that each task has changed."""
 
     @property
     def has_failed(self) -> bool:

@@ -20,6 +20,7 @@ from ..records.outage import FaultCost
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
+from .redeploying import Redeployed
 from .timing import Timing, observe
 from .traced import Traced, traced_in
 
@@ -86,6 +87,7 @@ class Outcome(BaseModel):
     """The longest outages and the failed requests of all its faults; None if they were not measured."""
     stayed_down: bool = False
     """Whether a unit had not come back by itself before a heal."""
+    redeployed: Redeployed | None = None
 
     @property
     def hung(self) -> bool:
@@ -147,6 +149,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         seen={f"{one.rule}: {one.name}": one.is_seen for one in results.named_checks},
         holders={holding.address: holding.node for holding in reversed(results.holdings[:MAX_HOLDINGS])},
         cost=_cost(results), stayed_down=any(fault.stayed_down for fault in results.faults),
+        redeployed=Redeployed.of(results),
         refused=[
             fault.id for fault in results.faults
             if any("missed" in each.figures for each in fault.evidence.nodes.values())

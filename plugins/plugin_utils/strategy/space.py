@@ -27,6 +27,7 @@ from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan, L
 from .loads import workload_of
 from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, MAX_PATIENCE_S, Pace, fixed_pace, measured_pace
+from .redeploying import redeploys, with_time_limit
 from .subject import Subject
 from .timing import Timing
 
@@ -356,6 +357,8 @@ class Space:
 
     def is_exempt(self, fault: DrawnFault) -> bool:
         """Return whether a fault may hit a known single point of failure."""
+        if redeploys(self.choices[fault.variant].variant):  # it should take nothing away
+            return False
         nodes = list(self.cluster.endpoints(self._system)) if fault.nodes == LEADER else fault.nodes
         return self.promise is not None and self.promise.is_exempt(fault, self.services.nodes_of(nodes))
 
@@ -441,7 +444,7 @@ class Space:
         if plan.default_timers:
             options = scenario["options"].items()
             scenario["options"] = {name: value for name, value in options if name not in self.changed_timers}
-        return scenario
+        return with_time_limit(scenario, self.cluster, self._system)
 
     def parameters(self, fault: DrawnFault) -> dict[str, Any]:
         """Return the keys of a fault's condition, except for its id, type, `nodes` and times."""
@@ -495,10 +498,15 @@ class Space:
 
     def plan_words(self, plan: FaultPlan) -> str:
         """Describe all faults of a plan, with their times."""
-        return "; ".join(
-            f"{self.words(fault)} for {fault.for_ms / 1000:.2f} s, at {fault.at_ms / 1000:.2f} s"
-            for fault in plan.faults
-        )
+        return "; ".join(map(self._timed_words, plan.faults))
+
+    def has_length(self, fault: DrawnFault) -> bool:
+        """Return whether a fault lasts as long as planned; playbooks take the time that they need."""
+        return not redeploys(self.choices[fault.variant].variant)
+
+    def _timed_words(self, fault: DrawnFault) -> str:
+        length = f" for {fault.for_ms / 1000:.2f} s" if self.has_length(fault) else ""
+        return f"{self.words(fault)}{length}, at {fault.at_ms / 1000:.2f} s"
 
     @property
     def left_out_words(self) -> str:

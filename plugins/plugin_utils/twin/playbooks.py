@@ -21,6 +21,7 @@ from ..users_playbooks import task_events
 from ..users_playbooks.outcome import Playbook, TaskResult, parse_tasks
 from . import entering, logins
 from .inputs import Inputs, stored
+from .kernel_limits import beyond_containers
 from .seal import Seal, open_seal
 from .serving import serving
 from .users_ansible import UsersAnsible, find_ansible
@@ -97,11 +98,26 @@ class Deployment:
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]
     ) -> tuple[int, list[TaskResult]]:
         """Run any playbook, and return its exit status and its tasks; raises LabError or OSError."""
-        with self._opened(show, []) as seal:
+        blocked: list[str] = []
+        with self._opened(show, blocked) as seal:
             # The limit also holds while this process is suspended.
             command = ["timeout", "--signal=KILL", f"{limit_s:.3f}", *self._command(seal, playbook)]
             status = seal.run(command, self.lab.folder, self._environment(seal), show, must_stop)
-            return status, self._tasks(seal)
+            tasks = self._tasks(seal)
+        for task in tasks:
+            if task.status == "failed":
+                task.obstacle = self._obstacle(task, blocked)
+        return status, tasks
+
+    def _obstacle(self, task: TaskResult, blocked: Sequence[str]) -> str:
+        if blocked:
+            return (
+                f"The seal has blocked downloads; to allow them, add to twin.downloads: {', '.join(blocked)}."
+            )
+        limit = beyond_containers(task.action, task.message)
+        if limit and self.lab.cluster.provider == "container":
+            return f"A container cannot {limit}; try `provider: vm`."
+        return ""
 
     @contextlib.contextmanager
     def opened_for_program(

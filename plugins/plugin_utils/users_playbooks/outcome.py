@@ -39,13 +39,16 @@ class TaskResult(BaseModel):
     ended_wall_s: FiniteFloat
     message: str = Field(default="", repr=False, exclude=True)
     """Why it has failed. That may hold secrets, so it is never stored."""
+    obstacle: str = ""
+    """A sentence if it may have failed only because its host is a twin's."""
 
 
 @dataclass(frozen=True)
 class PlaybookOutcome:
     """How a playbook has ended. If it has `succeeded`, any failed task was rescued.
 
-    It has `failed` without a failed task if Ansible could not read it. `problem` says why it has not started.
+    It has `failed` without a failed task if Ansible could not read it. `problem` says why it has not started,
+    or has the `obstacle` of a failed task.
     """
 
     status: PlaybookStatus

@@ -96,4 +96,5 @@ class UsersPlaybooks:
             return PlaybookOutcome("succeeded", exit_status, tasks)
         if must_stop():
             return PlaybookOutcome("interrupted" if interrupted() else "timed out", None, tasks)
-        return PlaybookOutcome("failed", exit_status, tasks)
+        obstacle = next((task.obstacle for task in tasks if task.obstacle), "")
+        return PlaybookOutcome("failed", exit_status, tasks, printable(obstacle))

@@ -32,6 +32,7 @@ from locust.env import Environment
 from locust.util.load_locustfile import is_user_class
 
 from ....plugins.module_utils.linux.files import write_json
+from ....plugins.module_utils.load.early_end import EarlyEnd
 from ....plugins.module_utils.load.final import NOTHING
 from ....plugins.module_utils.load.locust import import_locustfile
 from ....plugins.module_utils.load.main import allow_all_open_files
@@ -174,6 +175,8 @@ class Generator:
             if tick and tick % per_second == 0:
                 self.tally.end_second(tick // per_second - 1)
                 self.report("main")
+                if tick // per_second >= EarlyEnd.read(self.out).at_s:
+                    break
         return True
 
     def await_users(self, runner: Any) -> None:

@@ -104,6 +104,23 @@ def test_the_site_survives_a_reboot(site):
     )
 
 
+def test_the_upgrade_drops_no_request_and_its_load_ends_soon_after_it(site):
+    call(site, "run", "upgrade.yml")
+    ends = json.loads((site / "runs/latest/ended.json").read_text())
+    assert 15 <= ends["load_s"] - ends["faults_s"]["playbook"] <= 16
+
+
+def test_an_upgrade_that_does_not_drain_fails(site):
+    said = call(site, "run", "upgrade.yml", "-e", "upgrade_drains=false", status=10)
+    assert "status 503" in said
+
+
+def test_deploying_again_passes_unless_a_role_restarts_both_balancers(site):
+    assert "0 tasks changed" in call(site, "run", "site.yml")
+    said = call(site, "run", "site.yml", "-e", "@playbook_mistakes.yml", status=10)
+    assert "Deploying again restarted haproxy" in said
+
+
 def test_no_file_of_the_user_has_changed_and_none_has_the_vault_s_value(site):
     now = contents(site)
     assert contents(EXAMPLE).items() <= now.items()

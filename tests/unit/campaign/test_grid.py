@@ -21,9 +21,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid import cells_of, plan_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_results import CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import promised_variants
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.redeploying import change_lines
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
@@ -270,3 +272,47 @@ def test_episodes_of_a_fixed_length_leave_the_promise_out_and_say_so():
     space = space_of(success_criteria={"longest_outage": "4s"}, search={"episode": "3s"})
     assert space.promise is None
     assert "Episodes are too short for longest_outage: left out." in space.subject.notes
+
+
+def playbook_plans(space):
+    return {one.column: plan_of(one, space) for one in cells_of(space) if one.table == "playbook"}
+
+
+def test_a_twin_runs_its_playbooks_at_once_after_a_failover_and_after_a_reboot():
+    space = campaign_of(site()).space
+    plans = playbook_plans(space)
+    assert {column: [space.words(fault) for fault in plan.faults[:-1]] for column, plan in plans.items()} == {
+        "unchanged": [],
+        "after a failover": ["lb1 cut off, also from clients", "web1 cut off, also from clients"],
+        "after a reboot": ["lb1 rebooted", "web1 rebooted", "cache1 rebooted"],
+    }
+    for plan in plans.values():
+        assert space.fits(plan)
+        assert space.judges_outage(plan)
+        compiled = compile_plan("cell", parse_model(Scenario, space.scenario(plan, 1), ""), space.cluster)
+        last = compiled["faults"][-1]
+        assert (last["playbook"]["files"], last["for_s"]) == (["site.yml"], 1800)
+        assert compiled["duration_s"] - last["end_s"] == 11
+    assert not playbook_plans(campaign_of(site(redeploy=False)).space)
+
+
+def test_no_search_runs_a_playbook_outside_a_twin_even_if_it_is_asked_to():
+    cluster = application(actions={"redeploy": {"playbook": "site.yml"}})
+    space = campaign_of(cluster).space
+    assert not playbook_plans(space)
+    assert all(choice.type != "action" for choice in space.choices.values())
+    Path("s.yml").write_text("{name: s, system: own, search: {faults: [{type: action, name: redeploy}]}}")
+    with pytest.raises(InputError, match="cannot be drawn"):
+        Space(read_subject("s.yml", cluster, None), cluster)
+
+
+def test_a_task_is_called_unsaved_only_if_it_changes_in_neither_of_the_other_cells():
+    always = {"stamp": ["lb1"]}
+    failover = {**always, "primary": ["db1"]}
+    reboot = {**failover, "forward": ["lb1"]}
+    assert change_lines({"unchanged": always, "after a failover": failover, "after a reboot": reboot}) == [
+        "Changes in every run: stamp on lb1.",
+        "Changes only after a failover, so it may undo an election: primary on db1.",
+        "Changes only after a reboot, so what it sets was never saved: forward on lb1.",
+    ]
+    assert "never saved" not in "".join(change_lines({"after a reboot": reboot}))

@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.load import pacing
 from ansible_collections.foundation.testbed.plugins.module_utils.load.arrivals import ClosedLoop
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import load_client
+from ansible_collections.foundation.testbed.plugins.module_utils.load.early_end import EarlyEnd
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import read_with_parts
 from load_fake_client import Blocking, Client, Completion
@@ -314,3 +315,11 @@ def test_operations_run_in_the_event_loop_that_the_adapter_wants(tmp_path):
 def test_every_client_has_an_event_loop_with_or_without_uvloop(system):
     adapter = load_client(HERE.parents[2] / "roles" / system / "files" / "client.py")
     asyncio.Runner(loop_factory=adapter.event_loop_policy().new_event_loop).close()
+
+
+@pytest.mark.parametrize("closed", [False, True])
+def test_a_load_that_is_told_an_earlier_end_finishes_with_its_final_read(run, tmp_path, closed):
+    EarlyEnd(0.5, 0.1).write(tmp_path)
+    summary = run(Client, duration_s=3600, rate_per_s=20, closed=closed, think_time_s=0.2).summary
+    assert summary["finished"]
+    assert summary["final_read"]["read"] > 0

@@ -163,6 +163,8 @@ class Grid:
             result.text = cell_text(episode, self._space)
             result.detail = cell_detail(episode, progress.recheck, self._space)
             result.records = cell_records_name(episode)
+            if redeployed := episode.outcome.redeployed:
+                result.changes = redeployed.changes
         return result
 
 

@@ -1,7 +1,7 @@
 ---
-- name: Install HAProxy
+- name: Install HAProxy, and socat for its socket
   ansible.builtin.apt:
-    name: haproxy
+    name: [haproxy, socat]
 
 - name: Configure HAProxy
   ansible.builtin.template:

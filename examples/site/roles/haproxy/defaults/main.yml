@@ -1,0 +1,2 @@
+---
+haproxy_stamps_config: false

@@ -1,0 +1,150 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run the playbooks of a plan beside its load. Unlike all other faults, these run on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+from collections import deque
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+from ..inputs.environment import playbook_variables
+from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
+from ..records import playbook_runs
+from ..records.early_ends import EarlyEnds
+from ..records.plan import PlannedFault, PlannedPlaybook
+from ..records.playbook_runs import PlaybookRun, RunTask
+from ..records.run_records import write_json
+from ..records.run_state import Refused
+from ..users_playbooks.outcome import Playbook, PlaybookOutcome, PlaybookRunner
+from .hosts import Hosts
+from .run import Run
+from .shortening import end_load
+from .user import User
+
+SHOWN_LINES = 40
+MAX_LINE_CHARACTERS = 2000
+MIN_LIMIT_S = 0.1
+
+
+def admit_playbooks(run: Run, hosts: Hosts) -> bool:
+    """Refuse a run with a playbook that cannot start; returns whether it goes on."""
+    problems = []
+    for fault, planned in run.plan.playbooks:
+        problem = hosts.playbooks.problem(_playbook(planned)) if hosts.playbooks else "no Ansible can run it"
+        if problem:
+            problems.append(f"system.yml: actions.{fault.params.get('name')}: {problem}")
+    if problems:
+        with run.editing() as state:
+            state.refused = Refused(reasons=problems, status=int(ExitStatus.BAD_INPUT))
+    return not problems
+
+
+@contextlib.contextmanager
+def playing(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
+    """Run the plan's playbooks at their times while the caller follows the run. None outlasts this block."""
+    if not (run.plan.playbooks and hosts.playbooks):
+        yield
+        return
+    player = _Player(run, hosts, hosts.playbooks, user)
+    with ThreadPoolExecutor(1) as thread:
+        played = thread.submit(player.play_all)
+        try:
+            yield
+        finally:
+            player.is_over.set()
+    played.result()
+    if player.failed_output and not run.state.episode:  # it may have secrets, so no log gets it
+        user.output.display(
+            "\n".join(["The playbook's last output:", *player.failed_output]), screen_only=True
+        )
+
+
+class _Player:
+    """Runs a plan's playbooks one after the other, and then ends the load.
+
+    The plan has each playbook's time limit. The load keeps the tail that the plan has after its last fault.
+    After a playbook that has not succeeded, no further one starts.
+    """
+
+    def __init__(self, run: Run, hosts: Hosts, runner: PlaybookRunner, user: User):
+        self._run = run
+        self._hosts = hosts
+        self._runner = runner
+        self._user = user
+        self._records: dict[str, PlaybookRun] = {}
+        self.is_over = threading.Event()
+        self.failed_output: list[str] = []
+
+    def play_all(self) -> None:
+        run = self._run
+        tail_s = run.plan.duration_s - max(fault.end_s for fault in run.plan.faults)
+        has_failed = False
+        for fault, planned in run.plan.playbooks:
+            if has_failed:
+                self._record_end(fault, run.now_s())
+                continue
+            if self.is_over.wait(max(fault.start_s - run.now_s(), 0.0)) or self._user.interrupted():
+                return
+            has_failed = not self._play(fault, planned)
+        if not self._must_stop():
+            end_s = max(fault.end_s for fault in run.plan.faults) + tail_s
+            end_load(run, self._hosts, self._user, end_s, self._is_stopped)
+
+    def _must_stop(self) -> bool:
+        return self.is_over.is_set() or self._user.interrupted()
+
+    def _is_stopped(self) -> bool:
+        return self._user.interrupted() or self._run.state.ends_early
+
+    def _play(self, fault: PlannedFault, planned: PlannedPlaybook) -> bool:
+        """Run and record one playbook; returns whether it has succeeded."""
+        run = self._run
+        record = PlaybookRun(fault=fault.id, status="running", from_s=round(run.now_s(), 3))
+        self._write(record)
+        output = deque[str](maxlen=SHOWN_LINES)
+        limit_s = max(fault.end_s - record.from_s, MIN_LIMIT_S)
+        outcome = self._runner.run(_playbook(planned), limit_s, self._must_stop, output.append)
+        record.to_s = round(run.now_s(), 3)
+        record.status = outcome.status
+        record.exit_status = outcome.exit_status
+        record.problem = outcome.problem
+        record.tasks = _tasks_of(outcome, run.start_wall_ns / 1e9)
+        self._write(record)
+        self._record_end(fault, record.to_s)
+        if outcome.status == "failed":
+            self.failed_output = [f"  {printable(line, MAX_LINE_CHARACTERS)}" for line in output if line]
+        return outcome.status == "succeeded"
+
+    def _record_end(self, fault: PlannedFault, at_s: float) -> None:
+        ends = EarlyEnds.read(self._run.folder)
+        ends.faults_s[fault.id] = max(at_s, MIN_LIMIT_S)
+        self._run.record_ends(ends)
+
+    def _write(self, record: PlaybookRun) -> None:
+        self._records[record.fault] = record
+        write_json(
+            self._run.folder / playbook_runs.NAME, [one.model_dump() for one in self._records.values()]
+        )
+
+
+def _playbook(planned: PlannedPlaybook) -> Playbook:
+    return Playbook(planned.files, [*planned.arguments, *playbook_variables()])
+
+
+def _tasks_of(outcome: PlaybookOutcome, start_wall_s: float) -> list[RunTask]:
+    return [
+        RunTask(
+            host=task.host,
+            name=task.name,
+            place=task.place,
+            status=task.status,
+            from_s=round(task.began_wall_s - start_wall_s, 3),
+            to_s=round(task.ended_wall_s - start_wall_s, 3),
+        )
+        for task in outcome.tasks
+        if task.status != "skipped"
+    ]

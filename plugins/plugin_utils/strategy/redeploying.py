@@ -1,0 +1,124 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cells of a twin's grid that run its playbooks again. Pure.
+
+A plan gives such a cell a usual length, from which the budget is worked out. Its scenario has the action's
+time limit instead, and the episode ends when the playbooks do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from pydantic import BaseModel
+
+from ...module_utils.fault import ClusterView
+from ...module_utils.fault_variant import REDEPLOYS, Cell, Variant
+from ...module_utils.faults.action import REDEPLOY
+from ...module_utils.values import parse_duration
+from ...module_utils.words import listed
+from ..records.outage import FaultCost
+from ..records.results import Results
+
+UNCHANGED = "unchanged"
+AFTER_FAILOVER = "after a failover"
+AFTER_REBOOT = "after a reboot"
+HEADINGS = {
+    UNCHANGED: "Changes in every run",
+    AFTER_FAILOVER: "Changes only after a failover, so it may undo an election",
+    AFTER_REBOOT: "Changes only after a reboot, so what it sets was never saved",
+}
+MAX_LISTED_TASKS = 10
+MAX_LISTED_HOSTS = 3
+
+Changes = dict[str, list[str]]
+"""By task, the hosts that it has changed."""
+
+
+class Redeployed(BaseModel):
+    """What the playbooks did in an episode, apart from the faults before them."""
+
+    cost: FaultCost | None = None
+    changes: Changes | None = None
+    """None unless they have succeeded."""
+    has_failed_before: bool = False
+    """Whether all failures of the episode began before them."""
+
+    @classmethod
+    def of(cls, results: Results) -> Redeployed | None:
+        """Return the part of a judged episode; None if it ran no playbook."""
+        if not results.playbooks:
+            return None
+        playbook = results.playbooks[-1]
+        fault = next((fault for fault in results.faults if fault.id == playbook.fault), None)
+        if fault is None or fault.applied_s is None:
+            return None
+        changes: Changes = {}
+        for task in playbook.tasks:
+            if task.status == "changed" and task.host not in changes.setdefault(task.words, []):
+                changes[task.words].append(task.host)
+        failed_s = [judgement.at_s for judgement in results.judgements if judgement.verdict == "fail"]
+        return cls(
+            cost=fault.cost,
+            changes=changes if playbook.has_succeeded else None,
+            has_failed_before=bool(failed_s)
+            and all(at_s is not None and at_s < fault.applied_s for at_s in failed_s),
+        )
+
+
+def redeploys(variant: Variant) -> bool:
+    """Return whether a variant runs the playbooks again."""
+    return isinstance(variant, Cell) and REDEPLOYS in variant.part
+
+
+def grid_action(cluster: ClusterView, system: str) -> Mapping[str, Any]:
+    """Return the action that the grid runs; empty unless the cluster is a twin."""
+    action = cluster.actions.get(system, {}).get(REDEPLOY, {})
+    return action if action.get("in_grid") else {}
+
+
+def with_time_limit(scenario: dict[str, Any], cluster: ClusterView, system: str) -> dict[str, Any]:
+    """Return an episode's scenario in which the playbooks, if they come last, may take their whole time."""
+    *earlier, last = scenario["conditions"] or [{}]
+    action = grid_action(cluster, system)
+    if not action or (last.get("type"), last.get("name")) != ("action", REDEPLOY):
+        return scenario
+    duration_s = parse_duration(scenario["duration"]) - parse_duration(last["for"]) + action["timeout"]
+    conditions = [*earlier, {**last, "for": f"{action['timeout']:.12g}s"}]
+    return {**scenario, "duration": f"{duration_s:.12g}s", "conditions": conditions}
+
+
+def change_lines(by_column: Mapping[str, Changes]) -> list[str]:
+    """Return a line for each task that changes in every run, or only after a failover or a reboot."""
+    lines = []
+    for column, heading in HEADINGS.items():
+        changes = by_column.get(column, {})
+        if UNCHANGED not in by_column:
+            lines += _listed_tasks(f"Changes {column}, and perhaps in every run", changes)
+        elif column == UNCHANGED:
+            lines += _listed_tasks(heading, changes)
+        else:
+            own = _without(changes, by_column[UNCHANGED])
+            if column == AFTER_REBOOT:  # a reboot causes a failover too
+                own = _without(own, by_column.get(AFTER_FAILOVER, {}))
+            lines += _listed_tasks(heading, own)
+    return lines
+
+
+def _without(changes: Changes, known: Changes) -> Changes:
+    further = {
+        task: [host for host in hosts if host not in known.get(task, ())] for task, hosts in changes.items()
+    }
+    return {task: hosts for task, hosts in further.items() if hosts}
+
+
+def _listed_tasks(heading: str, changes: Changes) -> list[str]:
+    lines = [f"{heading}: {task} on {_host_words(hosts)}." for task, hosts in changes.items()]
+    if more := lines[MAX_LISTED_TASKS:]:
+        return [*lines[:MAX_LISTED_TASKS], f"{heading}: {len(more)} more; see the cell's report."]
+    return lines
+
+
+def _host_words(hosts: Sequence[str]) -> str:
+    return listed(hosts) if len(hosts) <= MAX_LISTED_HOSTS else f"{len(hosts)} hosts"
