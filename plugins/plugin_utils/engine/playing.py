@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import resource
 import threading
 from collections import deque
 from collections.abc import Iterator
@@ -107,8 +108,10 @@ class _Player:
         self._write(record)
         output = deque[str](maxlen=SHOWN_LINES)
         limit_s = max(fault.end_s - record.from_s, MIN_LIMIT_S)
+        earlier_cpu_s = _children_cpu_s()
         outcome = self._runner.run(_playbook(planned), limit_s, self._must_stop, output.append)
         record.to_s = round(run.now_s(), 3)
+        record.cpu_s = round(_children_cpu_s() - earlier_cpu_s, 3)
         record.status = outcome.status
         record.exit_status = outcome.exit_status
         record.problem = outcome.problem
@@ -129,6 +132,11 @@ class _Player:
         write_json(
             self._run.folder / playbook_runs.NAME, [one.model_dump() for one in self._records.values()]
         )
+
+
+def _children_cpu_s() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
 
 
 def _playbook(planned: PlannedPlaybook) -> Playbook:

@@ -29,7 +29,7 @@ from .machine import machine_load
 from .measured import switched_off
 from .outages import Outages, find_outages
 from .parts import final_part
-from .playbooks import playbook_proof
+from .playbooks import harmless_cpu_s, playbook_proof
 
 Part = TypeVar("Part")
 
@@ -154,7 +154,9 @@ class RunEvidence:
     def machine(self) -> MachineLoad | None:
         """How the machine's processors were used during the load."""
         readings = [reading for reading in self.records.cpu if not reading.get(ASKED_AGAIN)]
-        return machine_load(self.plan, self.records.run.get("provider"), readings)
+        playbooks = list(self.records.playbooks.values())
+        playbooks_s = harmless_cpu_s(playbooks, self.plan, self.columns) if playbooks else 0.0
+        return machine_load(self.plan, self.records.run.get("provider"), readings, playbooks_s)
 
     @cached_property
     def machine_at_end(self) -> MachineLoad | None:

@@ -21,8 +21,13 @@ MAX_OUTSIDE_SHARE = 0.25
 Steal time of more than this share is enough by itself, as it counts only while the machine has work to do."""
 
 
-def machine_load(plan: Plan, provider: object, readings: Iterable[Entry]) -> MachineLoad | None:
-    """Return the shares of the lab's machine, or of the bare-metal host with the most steal time."""
+def machine_load(
+    plan: Plan, provider: object, readings: Iterable[Entry], playbooks_s: float = 0.0
+) -> MachineLoad | None:
+    """Return the shares of the lab's machine, or of the bare-metal host with the most steal time.
+
+    Beside containers, `playbooks_s` of CPU time count as the lab's own.
+    """
     by_host: defaultdict[str, list[Entry]] = defaultdict(list)
     for reading in readings:
         by_host[str(reading.get("node"))].append(reading)
@@ -30,17 +35,19 @@ def machine_load(plan: Plan, provider: object, readings: Iterable[Entry]) -> Mac
     if provider == "vm":  # a guest's steal time includes the lab's other machines
         return _shares(by_host[HYPERVISOR], [by_host[HYPERVISOR]])
     if provider == "container":  # every host sees the whole machine, and observers have no faults
-        return _shares(by_host[plan.observers[0].name], hosts)
+        return _shares(by_host[plan.observers[0].name], hosts, playbooks_s)
     return max(filter(None, (_shares(own, [own]) for own in hosts)), key=lambda one: one.steal, default=None)
 
 
-def _shares(machine: Sequence[Entry], hosts: Sequence[Sequence[Entry]]) -> MachineLoad | None:
+def _shares(
+    machine: Sequence[Entry], hosts: Sequence[Sequence[Entry]], playbooks_s: float = 0.0
+) -> MachineLoad | None:
     """Return the shares from the readings of a machine and of the lab's hosts; None if any are missing."""
     total_s = _growth(machine, "total_s")
     if not total_s or not all(len(own) > 1 and own[0].get("used_s") is not None for own in hosts):
         return None
     busy_s = _growth(machine, "busy_s")
-    lab_s = min(sum(_growth(own, "used_s") for own in hosts), busy_s)
+    lab_s = min(playbooks_s + sum(_growth(own, "used_s") for own in hosts), busy_s)
     parts = {"lab": lab_s, "outside": busy_s - lab_s, "steal": _growth(machine, "steal_s")}
     return MachineLoad(**{name: round(min(seconds / total_s, 1.0), 3) for name, seconds in parts.items()})
 

@@ -21,6 +21,8 @@ from ..records.run_records import RunRecords
 CLOCK_S = 0.25
 """The clock of a host may differ by this much from the controller's."""
 MAX_NAMED_HOSTS = 3
+QUICK_SHARE = 0.25
+"""An answer is quick if it takes at most this share of `outage.slow`."""
 
 
 def is_redeploy(fault: PlannedFault) -> bool:
@@ -127,6 +129,17 @@ def together(task: RunTask, tasks: Iterable[RunTask]) -> list[RunTask]:
     """Return the runs of the same task that overlap with one, including itself."""
     alike = (other for other in tasks if other.place == task.place)
     return [other for other in alike if other.from_s <= task.to_s and task.from_s <= other.to_s]
+
+
+def harmless_cpu_s(runs: Iterable[PlaybookRun], plan: Plan, columns: Columns) -> float:
+    """Return the CPU time of playbooks, unless slow answers suggest that it has starved the lab.
+
+    Ansible keeps a small machine busy, which would otherwise excuse every request that a playbook drops.
+    """
+    latency_s = columns.latency_s[columns.answered]
+    if not len(latency_s) or np.quantile(latency_s, 0.95) > QUICK_SHARE * plan.outage.slow_s:
+        return 0.0
+    return sum(run.cpu_s for run in runs)
 
 
 def notable_tasks(run: PlaybookRun, plan: Plan, records: RunRecords) -> list[TaskCost]:

@@ -38,6 +38,8 @@ class PlaybookRun(BaseModel):
     from_s: FiniteFloat
     to_s: FiniteFloat | None = None
     exit_status: int | None = None
+    cpu_s: FiniteFloat = 0.0
+    """The CPU time of Ansible on the controller."""
     problem: str = ""
     tasks: list[RunTask] = []
 

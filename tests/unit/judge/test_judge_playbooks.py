@@ -11,7 +11,10 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.shortening import earliest_end_s
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
-from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.playbooks import task_costs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.playbooks import (
+    harmless_cpu_s,
+    task_costs,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import fault_proof, playbooks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.playbook_scenario import find_runnable
@@ -131,6 +134,13 @@ def test_each_request_that_fails_after_the_first_change_counts_for_exactly_one_t
             evidence.records.playbooks["play"], evidence.plan, evidence.records, evidence.columns
         )
         assert sum(cost.failed_requests for cost in costs) == sum(at_s >= starts_s[0] for at_s in failed_s)
+
+
+def test_ansibles_cpu_time_may_excuse_failed_requests_only_if_the_answers_were_slow(cluster):
+    runs = [PlaybookRun(fault="play", status="succeeded", from_s=3, cpu_s=20)]
+    for latency_s, harmless_s in ((0.02, 20), (0.4, 0)):
+        columns = SimpleNamespace(latency_s=np.full(9, latency_s), answered=np.full(9, True))
+        assert harmless_cpu_s(runs, planned(cluster), columns) == harmless_s
 
 
 def test_a_plan_is_read_with_its_real_ends_and_a_damaged_record_of_them_is_an_error(cluster):
