@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from .checking import close_checks, open_checks
 from .collecting import collect_all
+from .decided import ending_once_decided
 from .ending import await_steady_state, end_faults
 from .following import follow_all
 from .hosts import Hosts
@@ -39,7 +40,7 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
     as_planned = False
     try:
         if start(run, hosts, user):
-            with playing(run, hosts, user):
+            with playing(run, hosts, user), ending_once_decided(run, hosts, user):
                 has_finished = follow_all(run, hosts, user)
             as_planned = has_finished
     finally:

@@ -10,7 +10,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import BeforeValidator, Field, ValidationError, model_validator
+from pydantic import BeforeValidator, Field, PrivateAttr, ValidationError, model_validator
 
 from ...module_utils.fault import Fault, fault_class, fault_kinds
 from ...module_utils.load.filler import MAX_VALUE_SIZE
@@ -400,6 +400,8 @@ class Plan(Strict):
     checks: PlannedChecks = PlannedChecks()
     monitor: PlannedMonitor
 
+    _is_shortened: bool = PrivateAttr(default=False)
+
     @model_validator(mode="after")
     def _judges_something(self) -> Plan:
         if not (self.criteria or self.runs_commands):
@@ -432,10 +434,16 @@ class Plan(Strict):
             fault.start_s = min(fault.start_s, fault.end_s)  # it was left out
         if ends.load_s and ends.load_s < plan.duration_s:
             plan.duration_s = ends.load_s
+            plan._is_shortened = True
             for part in plan.load:
                 part.duration_s = ends.load_s
                 part.levels = levels_until(part.levels, ends.load_s)
         return plan
+
+    @property
+    def lacks_its_tail(self) -> bool:
+        """Whether the load after the last fault was cut short; the end of a playbook only moves it."""
+        return self._is_shortened and not self.playbooks
 
     @property
     def playbooks(self) -> list[tuple[PlannedFault, PlannedPlaybook]]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...records.judgement import OUTAGE, Judgement
+from ...records.judgement import OUTAGE, Judgement, note, undecided
 from ...records.plan import LONGEST_OUTAGE
 from ..evidence import RunEvidence
 from ..thresholds import judge_criterion, planned
@@ -22,3 +22,9 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
         judgement.kinds = [OUTAGE]
         judgement.at_s = max(evidence.outages.found, key=lambda outage: outage.proved_s).from_s
     yield judgement
+    if evidence.plan.lacks_its_tail:
+        ended = f"The load was ended at {evidence.plan.duration_s:g} s"
+        if judgement.verdict == "fail":
+            yield note(f"{ended}, as an outage had been too long and was over.")
+        else:
+            yield undecided(f"{ended}, for an outage that its history does not show.")
