@@ -115,7 +115,7 @@ class _Player:
         record.status = outcome.status
         record.exit_status = outcome.exit_status
         record.problem = outcome.problem
-        record.tasks = _tasks_of(outcome, run.start_wall_ns / 1e9)
+        record.tasks = _tasks_of(outcome, run.start_wall_ns / 1e9, record.to_s)
         self._write(record)
         self._record_end(fault, record.to_s)
         if outcome.status == "failed":
@@ -143,7 +143,7 @@ def _playbook(planned: PlannedPlaybook) -> Playbook:
     return Playbook(planned.files, [*planned.arguments, *playbook_variables()])
 
 
-def _tasks_of(outcome: PlaybookOutcome, start_wall_s: float) -> list[RunTask]:
+def _tasks_of(outcome: PlaybookOutcome, start_wall_s: float, end_s: float) -> list[RunTask]:
     return [
         RunTask(
             host=task.host,
@@ -151,7 +151,7 @@ def _tasks_of(outcome: PlaybookOutcome, start_wall_s: float) -> list[RunTask]:
             place=task.place,
             status=task.status,
             from_s=round(task.began_wall_s - start_wall_s, 3),
-            to_s=round(task.ended_wall_s - start_wall_s, 3),
+            to_s=end_s if task.status == "unfinished" else round(task.ended_wall_s - start_wall_s, 3),
         )
         for task in outcome.tasks
         if task.status != "skipped"

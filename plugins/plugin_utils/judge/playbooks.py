@@ -158,19 +158,24 @@ def notable_tasks(run: PlaybookRun, plan: Plan, records: RunRecords) -> list[Tas
     return [task for task in tasks if task.stopped or task.status not in ("ok", "ignored")]
 
 
-def task_costs(run: PlaybookRun, plan: Plan, records: RunRecords, columns: Columns) -> list[TaskCost]:
-    """Return the notable tasks with their failed requests. Those from a later fault on are not counted."""
-    tasks = notable_tasks(run, plan, records)
-    starts_s = [fault.start_s for fault in plan.faults if fault.id != run.fault]
-    failed_s = np.sort(columns.intended_s[~columns.answered])
+def steps_of(tasks: Iterable[TaskCost]) -> list[list[TaskCost]]:
+    """Group the hosts that ran a task together."""
     steps: list[list[TaskCost]] = []
     for task in tasks:
         if steps and together(task, steps[-1]):
             steps[-1].append(task)
         else:
             steps.append([task])
+    return steps
+
+
+def task_costs(run: PlaybookRun, plan: Plan, records: RunRecords, columns: Columns) -> list[TaskCost]:
+    """Return the notable tasks with their failed requests. Those from a later fault on are not counted."""
+    tasks = notable_tasks(run, plan, records)
+    starts_s = [fault.start_s for fault in plan.faults if fault.id != run.fault]
+    failed_s = np.sort(columns.intended_s[~columns.answered & ~np.isnan(columns.complete_s)])
     until_s = plan.duration_s
-    for step in reversed(steps):
+    for step in reversed(steps_of(tasks)):
         from_s = step[0].from_s
         to_s = min([until_s, *(start_s for start_s in starts_s if start_s > from_s)])
         count = int(np.searchsorted(failed_s, to_s) - np.searchsorted(failed_s, from_s))

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from ...module_utils.words import counted
 from ..inputs.printable import printable
+from ..judge.playbooks import host_words, steps_of
 from ..records.results import Results
 
 SHOWN_PLAYBOOKS = 2
@@ -19,6 +20,9 @@ def playbook_lines(results: Results) -> Iterator[str]:
     for playbook in results.playbooks[:SHOWN_PLAYBOOKS]:
         if playbook.ending not in results.reasons:
             yield printable(f"ansible {playbook.ending}", 500)
-        for task in [task for task in playbook.tasks if task.failed_requests][:SHOWN_TASKS]:
-            failed = counted(task.failed_requests, "request")
-            yield printable(f"task    {task.words} on {task.host}: then {failed} failed", 500)
+        costly = steps_of(task for task in playbook.tasks if task.failed_requests)
+        for step in costly[:SHOWN_TASKS]:
+            failed = counted(step[0].failed_requests, "request")
+            yield printable(f"task    {step[0].words} on {host_words(step)}: then {failed} failed", 500)
+        if more := costly[SHOWN_TASKS:]:
+            yield f"task    … and {len(more)} more in the report."
