@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import permutations
 from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class
@@ -18,7 +19,20 @@ Entry = Mapping[str, Any]
 
 
 def require_allowed(faults: Sequence[Entry], terms: Terms) -> None:
-    """Raise ValueError for the first fault that the terms do not cover."""
+    """Raise ValueError for the first fault that the terms do not cover.
+
+    A playbook needs no request, as the user has named it. It may hit any host, so nothing runs beside it.
+    """
+    for playbook, other in permutations(faults, 2):
+        if (
+            playbook.get("playbook")
+            and other["start_s"] < playbook["end_s"]
+            and playbook["start_s"] < other["end_s"]
+        ):
+            raise ValueError(
+                f"at: given {other['id']} during a playbook; allowed: before or after it, on attached hosts"
+            )
+    faults = [fault for fault in faults if fault["nodes"] or fault.get("power") or not fault.get("playbook")]
     hit = [_hit_hosts(fault, terms) for fault in faults]
     for fault, hosts in zip(faults, hit, strict=True):
         _require_type(fault, terms)

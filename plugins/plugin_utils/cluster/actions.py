@@ -12,6 +12,7 @@ from ...module_utils.values import quoted
 from ..inputs.fields import Duration
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, as_duration, problems_of
+from ..users_playbooks.limiting import ONE_PATTERN, split_limits
 from .commands import Command, WordsLine, long_form
 from .twin import FilePath, with_split_arguments
 
@@ -76,6 +77,9 @@ class PlaybookAction(HandWritten):
                 raise ValueError(f"given {quoted(argument)}; allowed: {', '.join(VALUE_OPTIONS + FLAGS)}")
             if argument in VALUE_OPTIONS and next(remaining, None) is None:
                 raise ValueError(f"given {argument} at the end; allowed: with a value")
+        for limit in split_limits(arguments)[0]:
+            if not ONE_PATTERN.fullmatch(limit):
+                raise ValueError(f"given the limit {quoted(limit)}; allowed: one host, group or wildcard")
         return arguments
 
     @field_validator("timeout")

@@ -10,6 +10,7 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, Field
 
 from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.fault_variant import REDEPLOYS
 from ...module_utils.values import not_allowed, quoted
 from .baremetal import Address
 from .twin import Repository, argument_problems
@@ -23,7 +24,15 @@ ASKING_OPTIONS = ("-k", "--ask-pass", "-K", "--ask-become-pass")
 
 
 def _fault_name(given: str) -> str:
-    names = [*fault_kinds(), *(cell.name for kind in fault_kinds() for cell in fault_class(kind).cells)]
+    names = [
+        *fault_kinds(),
+        *(
+            cell.name
+            for kind in fault_kinds()
+            for cell in fault_class(kind).cells
+            if REDEPLOYS not in cell.part
+        ),
+    ]
     if given not in names:
         raise ValueError(not_allowed(given, names))
     return given

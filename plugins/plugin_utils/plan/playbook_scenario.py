@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from ...module_utils.fault import ClusterView
+from ..attached.site import ATTACHED_SITES
 from ..cluster.actions import PlaybookAction
 from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.text import read_text
@@ -56,8 +57,7 @@ def named_playbook(path: Path, cluster: ClusterView) -> NamedPlaybook | None:
             return named
     if not _is_playbook(path):
         return None
-    is_twin = any(cluster.site_interfaces.values())
-    folder = TWIN_LABS[cluster.testbed_id].folder if is_twin else Path.cwd()
+    folder = _ansibles_folder(cluster)
     for named in actions:
         declared = cluster.actions[named.system][named.action]
         if [(folder / name).resolve() for name in declared["playbook"]] == [path] and not declared[
@@ -101,6 +101,13 @@ def scenario_of(named: NamedPlaybook) -> dict[str, Any]:
         criteria["data_consistency"] = 1.0
         return {**scenario, "workload": workload}
     return scenario
+
+
+def _ansibles_folder(cluster: ClusterView) -> Path:
+    if cluster.terms:
+        return ATTACHED_SITES[cluster.testbed_id].inventory.ansible.folder
+    is_twin = any(cluster.site_interfaces.values())
+    return TWIN_LABS[cluster.testbed_id].folder if is_twin else Path.cwd()
 
 
 def _playbook_actions(cluster: ClusterView) -> list[NamedPlaybook]:

@@ -15,6 +15,7 @@ from pathlib import Path
 from ..twin.users_ansible import UsersAnsible
 from ..twin.vault import VaultPassword, vault_environment
 from . import guard, task_events
+from .limiting import joined_arguments
 from .outcome import Playbook, TaskResult, parse_tasks
 from .output import follow_output
 
@@ -37,7 +38,12 @@ class PlainLauncher:
     ) -> tuple[int, list[TaskResult]]:
         """Run a playbook, and return its exit status and its tasks; raises InputError or OSError."""
         ansible = self.ansible
-        command = [str(ansible.program), *self.arguments, *playbook.arguments, "--", *playbook.files]
+        command = [
+            str(ansible.program),
+            *joined_arguments(self.arguments, playbook.arguments),
+            "--",
+            *playbook.files,
+        ]
         with ansible.private_folder() as private:
             callbacks = os.pathsep.join([*ansible.callback_folders, str(_add_callback(private))])
             status = self.run_guarded(

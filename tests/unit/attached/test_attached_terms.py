@@ -204,3 +204,13 @@ def test_the_answers_of_a_floating_address_to_the_load_are_no_connection_of_the_
     sent = [("lb1", "db1"), ("web1", "db1"), ("db1", "web1")]
     ledger = [{"event": "connection", "node": node, "to": to} for node, to in sent]
     assert _connections(SimpleNamespace(plan=plan, ledger=ledger)) == [("db1", "web1")]
+
+
+def test_a_named_playbook_needs_no_request_but_runs_beside_no_fault_and_in_no_search():
+    cluster = attached({"actions": {"redeploy": {"playbook": "site.yml"}}})
+    playbook = {"type": "action", "name": "redeploy"}
+    assert compiled(cluster, playbook, KILL | {"nodes": ["web1"], "at": "5s"})["faults"][0]["playbook"]
+    with pytest.raises(InputError, match="during a playbook"):
+        compiled(cluster, playbook, KILL | {"nodes": ["web1"]})
+    space = Space(read_subject("own", cluster, None), cluster)
+    assert all(choice.type != "action" for choice in space.choices.values())

@@ -31,10 +31,10 @@ PLAY = """
 
 def test_a_playbook_reports_the_tasks_of_each_node_without_secrets(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    Path("hosts").write_text("observer\n[nodes]\nn1\nn2\n[all:vars]\nansible_connection=local\n")
+    Path("hosts").write_text("n3\n[nodes]\nn1\nn2\nother\n[all:vars]\nansible_connection=local\n")
     Path("play.yml").write_text(PLAY)
     playbooks = UsersPlaybooks({"ansible_inventory_sources": ["hosts"]})
-    outcome = playbooks.run(Playbook(["play.yml"]), 300, show=print)
+    outcome = playbooks.run(Playbook(["play.yml"], ["-l", "n?"]), 300, show=print)
     assert outcome.status == "failed"
     assert set(outcome.by_host("changed")) == {"n1", "n2"}
     [[failed]] = outcome.by_host("failed", "unfinished").values()

@@ -66,7 +66,9 @@ def evidence_of(plan, tasks, restarts=False, failed_s=(), **keys):
         stop = Exit(unit=unit, id=unit, at_s=restart.from_s + 0.5, wall_ns=1, asked=True)
         records.exits[restart.host] = NodeExits(exits=[stop], oom_kills=[], unrecorded=[])
     evidence = RunEvidence(plan.ended(ENDS), records)
-    evidence.columns = SimpleNamespace(intended_s=np.array(failed_s), complete_s=np.array(failed_s), answered=np.full(len(failed_s), False))
+    evidence.columns = SimpleNamespace(
+        intended_s=np.array(failed_s), complete_s=np.array(failed_s), answered=np.full(len(failed_s), False)
+    )
     return evidence
 
 
@@ -194,6 +196,7 @@ def test_a_playbook_takes_no_nodes_and_runs_beside_no_other(cluster):
     [
         ({"arguments": "-i production"}, "arguments: given '-i'; allowed: -e"),
         ({"arguments": "--tags"}, "arguments: given --tags at the end"),
+        ({"arguments": "-l web,production"}, "arguments: given the limit"),
         ({"timeout": "7h"}, "timeout: given"),
         ({"undo": "true"}, "undo: unknown key"),
     ],
