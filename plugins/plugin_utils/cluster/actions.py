@@ -12,7 +12,7 @@ from ...module_utils.values import quoted
 from ..inputs.fields import Duration
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, as_duration, problems_of
-from ..users_playbooks.limiting import ONE_PATTERN, split_limits
+from ..playbook_io.limiting import ONE_PATTERN, split_limits
 from .commands import Command, WordsLine, long_form
 from .twin import FilePath, with_split_arguments
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ..cluster.client_values import client_names, client_values
-from ..users_playbooks.outcome import PlaybookRunner
+from ..playbook_io.outcome import PlaybookRunner
 from ..users_tests.results import Verifier
 from .admission import Admission
 from .answers import Answer

@@ -17,8 +17,8 @@ from ...module_utils.lab.command import LabError, run
 from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TWIN_LABS, TwinLab
 from ..inputs.printable import printable
-from ..users_playbooks import task_events
-from ..users_playbooks.outcome import Playbook, TaskResult, parse_tasks
+from ..playbook_io import task_events
+from ..playbook_io.outcome import Playbook, TaskResult, parse_tasks
 from . import entering, logins
 from .inputs import Inputs, stored
 from .kernel_limits import beyond_containers

@@ -16,11 +16,11 @@ from ..attached.site import ATTACHED_SITES
 from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
+from ..playbook_io.outcome import Playbook, PlaybookOutcome, TaskResult
+from ..playbook_io.output import never
 from ..twin.playbooks import running_twin
 from ..twin.users_ansible import UsersAnsible
 from .lab_ansible import lab_ansible, lab_arguments
-from .outcome import Playbook, PlaybookOutcome, TaskResult
-from .output import never
 from .plain import PlainLauncher
 
 

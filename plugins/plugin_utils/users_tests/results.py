@@ -10,9 +10,9 @@ from typing import Protocol
 from pydantic import ValidationError
 
 from ..inputs.secrets import text_without_secrets
+from ..playbook_io.outcome import PlaybookOutcome, TaskResult
 from ..records.plan import Plan
 from ..records.verifications import Case, Status, Suite
-from ..users_playbooks.outcome import PlaybookOutcome, TaskResult
 
 TIMED_OUT = "it has not ended within verify.timeout"
 ALL_PASSED = 0

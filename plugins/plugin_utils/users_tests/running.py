@@ -22,11 +22,11 @@ from ..cluster.own_tests import is_playbook
 from ..cluster.systems import CLUSTER_SYSTEMS
 from ..inputs.arguments import INVENTORY_OPTIONS, split_option
 from ..inputs.validation import InputError, Source
+from ..playbook_io.outcome import Playbook, PlaybookRunner
 from ..records.plan import Plan, PlannedVerify
 from ..records.verifications import Suite
 from ..twin.playbooks import Deployment
 from ..twin.sealed_pytest import sealed_pytest
-from ..users_playbooks.outcome import Playbook, PlaybookRunner
 from ..users_playbooks.plain import PlainLauncher
 from ..users_playbooks.running import Launcher, choose_launcher
 from .results import TIMED_OUT, suite_of_playbook, suite_of_pytest

@@ -19,6 +19,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.users_tests import judge_attempts
+from ansible_collections.foundation.testbed.plugins.plugin_utils.playbook_io.outcome import (
+    PlaybookOutcome,
+    TaskResult,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt, gravest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedVerify
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verifications import (
@@ -27,10 +31,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verific
     Case,
     Suite,
     parse_attempts,
-)
-from ansible_collections.foundation.testbed.plugins.plugin_utils.users_playbooks.outcome import (
-    PlaybookOutcome,
-    TaskResult,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.results import (
     TIMED_OUT,
