@@ -22,7 +22,7 @@ HOSTS = {"lb1": 11, "lb2": 12, "web1": 21, "web2": 22, "cache1": 31}
 KEYS = STATE_DIR / "labs" / LAB / "ssh"
 PACKAGES = [
     "curl", "firewalld", "haproxy", "keepalived", "libnginx-mod-http-lua", "lua-nginx-redis", "nginx",
-    "redis-server", "sudo", "ufw",
+    "redis-server", "socat", "sudo", "ufw",
 ]  # fmt: skip
 NEW_SERVER = """
 useradd -m deploy; cp -r /root/.ssh /home/deploy/; chown -R deploy: /home/deploy

@@ -12,6 +12,7 @@ from ...module_utils.fault import ClusterView
 from ..engine.hosts import Hosts
 from ..engine.trying_load import loads_of, try_loads
 from ..judge.faults import may_not_have_ended
+from ..records.judgement import Judgement, Symptom
 from ..records.results import Results
 from ..strategy.outcome import Outcome
 from ..twin.holders import ask_holders
@@ -62,6 +63,7 @@ def lasting_damage(outcome: Outcome, results: Results | None) -> str:
         return outcome.reason
     reasons = [
         *(server.reason for server in results.down),
+        *(judgement.summary for judgement in results.judgements if _is_unsettled(judgement)),
         *(part.reason for part in results.not_recovered),
         *(
             f"The fault {fault.id} may not have ended."
@@ -70,3 +72,8 @@ def lasting_damage(outcome: Outcome, results: Results | None) -> str:
         ),
     ]
     return next(iter(reasons), "")
+
+
+def _is_unsettled(judgement: Judgement) -> bool:
+    """Return whether a check or a test of the user's has kept failing after the faults."""
+    return judgement.symptom == Symptom.UNSETTLED and judgement.verdict != "pass"

@@ -103,7 +103,8 @@ def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
 def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
     def cell(table: Table, row: str, nodes: Sequence[str], own: ExtraParameters = ()) -> GridCell:
         hit = CellFault(column.name, tuple(nodes), own)
-        return GridCell(table, row, column.title, column.place, column.is_needed, (hit,))
+        is_requested = column.name in space.choices and space.is_requested(column.name)
+        return GridCell(table, row, column.title, column.place, column.is_needed or is_requested, (hit,))
 
     services = space.services
     if COLD in column.part:

@@ -61,11 +61,10 @@ def rare_service_plans(space: Space) -> Iterator[FaultPlan]:
 
 
 def promised_variants(space: Space) -> list[str]:
-    """Return the variants under which a pass must have judged `longest_outage`; a grid has its own cells."""
-    if space.columns:
-        return []
+    """Return the variants under which a pass must have judged `longest_outage`, besides a grid's cells."""
     plans = (plan for plan in opening_plans(space) if space.judges_outage(plan))
-    return list(dict.fromkeys(plan.faults[0].variant for plan in plans))
+    names = dict.fromkeys(plan.faults[0].variant for plan in plans)
+    return [name for name in names if not space.columns or space.is_requested(name)]
 
 
 def _drawn_variants(space: Space) -> list[Variant]:

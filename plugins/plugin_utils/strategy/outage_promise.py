@@ -51,7 +51,11 @@ class OutagePromise:
 
     def holds_under(self, choice: Choice) -> bool:
         """Return whether the promise is about a variant."""
-        return choice.variant.is_promised or choice.type in self.also or choice.variant.name in self.also
+        return choice.variant.is_promised or self.names(choice)
+
+    def names(self, choice: Choice) -> bool:
+        """Return whether `also` names a variant, or its type."""
+        return choice.type in self.also or choice.variant.name in self.also
 
     def is_exempt(self, fault: DrawnFault, nodes: Sequence[str]) -> bool:
         """Return whether a fault on these nodes takes a known single point of failure away."""

@@ -355,6 +355,10 @@ class Space:
         """Return whether the system has a `longest_outage` that holds under a variant."""
         return self.promise is not None and self.promise.holds_under(self.choices[name])
 
+    def is_requested(self, name: str) -> bool:
+        """Return whether `outage.also` asks for a variant, so that a pass needs it."""
+        return self.promise is not None and self.promise.names(self.choices[name])
+
     def is_exempt(self, fault: DrawnFault) -> bool:
         """Return whether a fault may hit a known single point of failure."""
         if redeploys(self.choices[fault.variant].variant):  # it should take nothing away

@@ -17,7 +17,7 @@ from ..chaos_toolkit.experiment import is_experiment
 from ..cluster.own_tests import OwnTests
 from ..inputs.fields import short_name
 from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Source, parse_model
+from ..inputs.validation import InputError, Source, no_effect, parse_model
 from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
 from ..plan.own_tests import shell_warnings_of, tests_of
@@ -155,6 +155,9 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
         notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
     notes += shell_warnings_of(cluster)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
+    if outage_s is None and (tests.outage.also or (tests.outage.exempt and not cluster.terms)):
+        key = "outage.also" if tests.outage.also else "outage.exempt"
+        warnings.append(tests.source.located(no_effect(key, "this search judges no longest_outage")))
     keys = {key: value for key, value in shared.items() if key not in ("search", "description", "seed")}
     subject = Subject(name, keys, parsed, source, notes, warnings, workloads, outage_s)
     for kind in workloads or [parsed.workload.type]:

@@ -82,6 +82,12 @@ def test_the_grid_of_the_correct_site_holds_with_reboots_on_request(site):
     assert held >= {("lb/haproxy", "paused"), ("web", "round"), ("lb", "rebooted")}
 
 
+def test_a_named_playbook_runs_under_load_and_the_users_tests_judge_the_recovery(site):
+    change(site / SYSTEM, lambda system: system.update(verify=["tests/"]))
+    assert "test_the_service_runs" in call(site, "run", "upgrade.yml")
+    assert on("web2", "cat /var/www/release") == "2\n"
+
+
 def test_a_search_stops_when_a_unit_does_not_come_back(site):
     drop_in = "/etc/systemd/system/nginx.service.d/once.conf"
     for host in ("web1", "web2"):

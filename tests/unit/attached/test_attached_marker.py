@@ -59,7 +59,7 @@ def test_a_floating_address_needs_exactly_one_holder_before_each_episode():
 
 def test_a_server_that_stays_down_ends_the_search_but_an_outage_that_is_over_does_not():
     guard = guard_with_holders("a")
-    results = SimpleNamespace(down=[], not_recovered=[], faults=[])
+    results = SimpleNamespace(down=[], not_recovered=[], faults=[], judgements=[])
     guard.note(Outcome(failures={"outage": "It took 8 s."}), results)
     assert guard.objection() == ""
     results.down = [SimpleNamespace(reason="nginx is down.")]

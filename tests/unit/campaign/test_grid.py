@@ -176,6 +176,31 @@ def test_a_needed_cell_that_is_always_void_prevents_a_pass():
     assert words.sentence(results(campaign)).endswith("a pass needs the cells cache/redis paused.")
 
 
+def test_a_void_second_run_of_a_broken_cell_waits_for_the_other_cells():
+    campaign = campaign_of(site())
+    broken = system(campaign, four_mistakes)
+
+    def busy_at_first(episode):
+        is_void = episode.number < 14 and episode.trial.purpose == "recheck"
+        return Outcome(void="undecided", cost=LONG) if is_void else broken(episode)
+
+    simulate(campaign, busy_at_first, 30, labs=1)
+    assert cell(campaign, "lb/haproxy", "paused").state == CellState.BROKEN
+
+
+def test_a_pass_needs_the_further_faults_of_the_promise():
+    campaign = campaign_of(site(outage={"also": ["loss", "no-cpu"]}))
+    assert promised_variants(campaign.space) == ["loss"]
+    assert cell(campaign, "web", "no CPU").is_needed
+    assert not cell(campaign, "web", "no memory").is_needed
+
+
+def test_an_exemption_without_a_promise_gets_a_warning():
+    assert not read_subject("own", site(outage={"exempt": ["cache"]}), None).warnings
+    cluster = site(outage={"exempt": ["cache"]}, longest_outage=None)
+    assert "outage.exempt: has no effect" in read_subject("own", cluster, None).warnings[0]
+
+
 def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_others():
     campaign = campaign_of(site())
     correct = system(campaign)

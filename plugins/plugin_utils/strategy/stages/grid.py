@@ -113,18 +113,22 @@ class Grid:
     def _wanted(self) -> Iterator[Trial]:
         # A failure is a fault's own only once it is known what the system does without any.
         without_fault = self._progress.get((), _Progress())
-        for progress in [without_fault] if without_fault.is_open else self._progress.values():
-            if progress.answer and progress.is_open:
-                yield Trial("recheck", progress.answer.plan)
         for cell in sorted(cells_of(self._space), key=self._urgency):
             progress = self._progress_of(cell)
-            if progress.is_open and not progress.answer and self._is_own(cell) and not self._obstacle(cell):
+            if not progress.is_open:
+                continue
+            if progress.answer:
+                if not (cell.hits and without_fault.is_open):
+                    yield Trial("recheck", progress.answer.plan)
+            elif self._is_own(cell) and not self._obstacle(cell):
                 too_short = sum(map(self._was_too_short, progress.void))
                 yield Trial("cell", plan_of(cell, self._space, stretch=1 + too_short))
 
-    def _urgency(self, cell: GridCell) -> tuple[bool, int]:
-        """Let a void cell wait for the others, as its cause, such as a busy machine, may pass meanwhile."""
-        return not cell.is_needed, len(self._progress_of(cell).void)
+    def _urgency(self, cell: GridCell) -> tuple[bool, bool, int]:
+        """Put a new failure first. A void run waits, as its cause, such as a busy machine, may pass."""
+        progress = self._progress_of(cell)
+        has_just_broken = progress.answer and not any(run.trial.purpose == "recheck" for run in progress.void)
+        return not has_just_broken, not cell.is_needed, len(progress.void)
 
     def _was_too_short(self, episode: Episode) -> bool:
         """Return whether more time may decide a void episode; not if its outage was already too long."""
