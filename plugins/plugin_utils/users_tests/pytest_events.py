@@ -23,12 +23,12 @@ NODES = "nodes.json"
 def _backend(item: Any) -> Any:
     """Return how testinfra reaches the host of a test; None if the test takes no host."""
     host = item.callspec.params.get("_testinfra_host") if hasattr(item, "callspec") else None
-    return host and host.backend
+    return getattr(host, "backend", None)  # for an empty group, pytest passes a placeholder
 
 
 def _name(item: Any) -> str:
     """Return a test's name without its host, and its file."""
-    name = str(item.nodeid).partition("::")[2]
+    name = str(item.nodeid).partition("::")[2].replace("[NOTSET]", "")
     if backend := _backend(item):
         host = re.escape(backend.get_pytest_id())
         name = re.sub(rf"\[{host}\]$|(?<=\[){host}-|-{host}(?=[-\]])", "", name, count=1)
@@ -65,5 +65,15 @@ def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, Any, None
         lines = [entry.lineno + 1 for entry in call.excinfo.traceback if entry.path == item.path]
         where = f"at {_file(item)}:{lines[-1]}" if lines else f"in its {report.when}"
         case["place"] = f"{call.excinfo.typename} {where}"
+    _record(case)
+
+
+def pytest_collectreport(report: Any) -> None:
+    """Record a file that skips itself, as for a missing library."""
+    if report.skipped:
+        _record({"name": report.nodeid, "status": "skipped"})
+
+
+def _record(case: dict[str, str]) -> None:
     with Path(__file__).parent.with_name(EVENTS).open("a", encoding="utf-8") as file:
         file.write(json.dumps(case) + "\n")

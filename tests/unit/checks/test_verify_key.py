@@ -172,12 +172,16 @@ def verifier(tmp_path, monkeypatch):
 
 
 def test_pytest_reports_each_test_of_each_node_without_its_message(verifier):
-    result = verifier.run(plan_with(), "test_it.py", lambda: False, print)
+    Path("test_empty.py").write_text('testinfra_hosts = ["ansible://no_group"]\ndef test_a(host): pass')
+    Path("test_optional.py").write_text('import pytest\npytest.importorskip("no_library")')
+    result = verifier.run(plan_with(), ".", lambda: False, print)
     assert not result.problem
     assert {(case.name, case.host, case.status, case.place) for case in result.cases} == {
         ("test_only_n1[a-b] in test_it.py", "n1", "passed", ""),
         ("test_only_n1[a-b] in test_it.py", "n2", "failed", "AssertionError at test_it.py:5"),
         ("test_only_n1[a-b] in test_it.py", "observer1", "skipped", ""),
+        ("test_a in test_empty.py", "", "skipped", ""),
+        ("test_optional.py", "", "skipped", ""),
         ("test_known in test_it.py", "", "skipped", ""),
         ("test_setup in test_it.py", "", "failed", "OSError at test_it.py:9"),
     }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from types import SimpleNamespace
 from unittest.mock import MagicMock
 
@@ -66,3 +67,15 @@ def test_checks_that_do_not_end_are_one_clear_error(health, tmp_path, monkeypatc
     assert (result["failed"], result["testbed_exit"]) == (True, 13)
     assert result["msg"] == "the cluster is not healthy: the checks of kv did not finish within 0.5 s"
     assert not (tmp_path / "verify.xml").exists()
+
+
+def test_a_failed_check_is_listed_under_its_own_role(tmp_path):
+    folders = [tmp_path / ".venv/lib/python3.11/roles/network/tests", tmp_path / "site/roles/shop/tests"]
+    for folder, holds in zip(folders, (True, False), strict=True):
+        folder.mkdir(parents=True)
+        (folder / "test_it.py").write_text(f"def test_it(): assert {holds}")
+    command = verify.verify_command(folders, tmp_path / "verify.xml")
+    environment = verify.checks_environment([])
+    done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+    assert "FAILED site/roles/shop/tests/test_it.py::test_it" in done.stdout
+    assert "1 failed, 1 passed" in done.stdout
