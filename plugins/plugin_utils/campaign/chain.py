@@ -44,6 +44,8 @@ class Chain:
 
 def can_be_chained(plan: Plan, cluster: ClusterView) -> bool:
     """Whether the system and all workloads of a plan say that they need no empty start."""
+    if plan.playbooks:  # what they change must be due to this plan's own faults
+        return False
     return plan.scenario.system in cluster.chaining and all(
         workload_class(part.workload, part.system).can_be_chained
         if part.has_workload

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import resource
 import threading
 from collections import deque
@@ -77,6 +78,7 @@ class _Player:
         self._runner = runner
         self._user = user
         self._records: dict[str, PlaybookRun] = {}
+        self._parent = os.getppid()
         self.is_over = threading.Event()
         self.failed_output: list[str] = []
 
@@ -98,6 +100,10 @@ class _Player:
     def _must_stop(self) -> bool:
         return self.is_over.is_set() or self._user.interrupted()
 
+    def _must_kill(self) -> bool:
+        """Return whether a playbook must end. If the command is killed, Ansible's worker lives on."""
+        return self._must_stop() or os.getppid() != self._parent
+
     def _is_stopped(self) -> bool:
         return self._user.interrupted() or self._run.state.ends_early
 
@@ -109,7 +115,7 @@ class _Player:
         output = deque[str](maxlen=SHOWN_LINES)
         limit_s = max(fault.end_s - record.from_s, MIN_LIMIT_S)
         earlier_cpu_s = _children_cpu_s()
-        outcome = self._runner.run(_playbook(planned), limit_s, self._must_stop, output.append)
+        outcome = self._runner.run(_playbook(planned), limit_s, self._must_kill, output.append)
         record.to_s = round(run.now_s(), 3)
         record.cpu_s = round(_children_cpu_s() - earlier_cpu_s, 3)
         record.status = outcome.status

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.chain import can_be_chained
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
@@ -17,8 +18,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
     parse_model,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid import cells_of, plan_of
@@ -341,3 +343,10 @@ def test_a_task_is_called_unsaved_only_if_it_changes_in_neither_of_the_other_cel
         "Changes only after a reboot, so what it sets was never saved: forward on lb1.",
     ]
     assert "never saved" not in "".join(change_lines({"after a reboot": reboot}))
+
+
+def test_the_playbooks_run_from_a_reset_as_an_earlier_reboot_would_change_what_they_find():
+    space = campaign_of(site()).space
+    for plan, may_follow in ((space.sample("rebooted"), True), (playbook_plans(space)["unchanged"], False)):
+        compiled = compile_plan("cell", parse_model(Scenario, space.scenario(plan, 1), ""), space.cluster)
+        assert can_be_chained(Plan.model_validate_json(plan_text(compiled)), space.cluster) == may_follow
