@@ -11,7 +11,7 @@ from functools import cached_property
 from itertools import islice
 
 from ..inputs.secrets import text_without_secrets
-from ..records import judgement
+from ..records import judgement, verifications
 from ..records.history import Operation
 from ..records.log_lines import journal_line
 from ..records.log_message import ERROR, INFO
@@ -105,6 +105,8 @@ def _of_check(course: Course, check: NamedCheck) -> Focus:
     at_s, rows = check.at_s or 0.0, text_without_secrets(check.output).splitlines()
     event = Event(at_s, (check.node,), CHECK, ERROR, text_without_secrets(check.reason))
     facts = {"request": question_of(planned) if planned else ""} | circumstances(course, at_s)
+    if check.rule == verifications.RULE:  # its output has only hosts and lines, which no log explains
+        return Focus({event: facts}, [])
     return Focus({event: facts}, terms_in(rows, is_table=bool(planned and planned.sql)))
 
 

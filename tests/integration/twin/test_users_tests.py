@@ -88,7 +88,12 @@ class TestOnATwin:
     def test_a_search_names_its_finding_after_the_test(self, twin):
         verify_with(twin, "tests/test_kiosk.py::test_the_prices_exist")
         assert PRICES in call(twin, "search", "kiosk", "--budget", "150s", "--labs", "1", status=10)
-        assert "seen again" in call(twin, "regress", "--labs", "1", status=10)
+
+    def test_a_regression_sees_the_test_fail_again(self, twin):
+        verify_with(twin, "tests/test_kiosk.py::test_the_prices_exist")
+        certified = {"finding": {"kind": f"check: {PRICES}", "failed": 1000, "runs": 1000}}
+        kiosk.write_files(twin, {"findings/lost.yml": kiosk.scenario("kill") | certified})
+        assert "seen again" in call(twin, "regress", "lost", "--labs", "1", status=10)
 
 
 def test_on_the_testbeds_own_inventory_the_tests_leave_the_observer_out(tmp_path):
