@@ -25,7 +25,7 @@ UNCHANGED = "unchanged"
 AFTER_FAILOVER = "after a failover"
 AFTER_REBOOT = "after a reboot"
 HEADINGS = {
-    UNCHANGED: "Changes in every run",
+    UNCHANGED: "Changes in every run, or after every boot",  # the restore of a twin boots all its hosts
     AFTER_FAILOVER: "Changes only after a failover, so it may undo an election",
     AFTER_REBOOT: "Changes only after a reboot, so what it sets was never saved",
 }

@@ -338,7 +338,7 @@ def test_a_task_is_called_unsaved_only_if_it_changes_in_neither_of_the_other_cel
     failover = {**always, "primary": ["db1"]}
     reboot = {**failover, "forward": ["lb1"]}
     assert change_lines({"unchanged": always, "after a failover": failover, "after a reboot": reboot}) == [
-        "Changes in every run: stamp on lb1.",
+        "Changes in every run, or after every boot: stamp on lb1.",
         "Changes only after a failover, so it may undo an election: primary on db1.",
         "Changes only after a reboot, so what it sets was never saved: forward on lb1.",
     ]
