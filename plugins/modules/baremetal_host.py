@@ -76,6 +76,12 @@ options:
     description: With O(consent), an IPv4 address that the host must have.
     type: str
     version_added: 0.18.0
+  hosts:
+    description: With O(consent), the names of all attached hosts. One that is dropped later gets a warning.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.18.0
 seealso:
   - module: foundation.testbed.enrolment
 """
@@ -128,7 +134,11 @@ def present(module: AnsibleModule, record: Record) -> dict:
     """Enrol the host."""
     if consent := module.params["consent"]:
         return attaching.attach(
-            module.params["testbed_id"], consent, module.params["address"], module.check_mode
+            module.params["testbed_id"],
+            consent,
+            module.params["address"],
+            module.params["hosts"],
+            module.check_mode,
         )
     if attached_with():
         raise HostError(IS_ATTACHED)
@@ -149,8 +159,7 @@ def present(module: AnsibleModule, record: Record) -> dict:
 def absent(module: AnsibleModule, record: Record) -> dict:
     """Release the host."""
     if attached_with():
-        attaching.detach(module.params["testbed_id"], module.check_mode)
-        return {"changed": True, "packages": [], "left": []}
+        return attaching.detach(module.params["testbed_id"], module.params["hosts"], module.check_mode)
     if record and module.params["consent"]:
         raise HostError(
             "this host is not attached, and its release would erase data; use its own cluster.yml"
@@ -198,6 +207,7 @@ def main() -> None:
             "update": {"type": "bool", "default": True},
             "keep_packages": texts,
             "consent": {"type": "str"},
+            "hosts": texts,
             "address": {"type": "str"},
         },
     )

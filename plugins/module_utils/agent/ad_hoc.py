@@ -19,7 +19,7 @@ from ..values import text
 from .claim import claimed
 from .enrolment import enrolled_in
 from .heal import active_units
-from .preflight import objections
+from .preflight import missing_consent, objections
 from .problems import TaskFailed
 from .recover import read_program
 from .unit import start_unit
@@ -39,6 +39,7 @@ def fault(
     program: Optional[dict[str, Any]] = None,
     wait_s: float = 15.0,
     by_provider: bool = False,
+    consent: str = "",
 ) -> Answer:
     """Start or revert one fault, depending on `state`; raises TaskFailed, NodeBusy or Locked."""
     require_names(type, id)
@@ -49,6 +50,8 @@ def fault(
         return {"changed": run is not None}
     if for_s is None or program is None:
         raise ValueError("for_s, program: required with state=present")
+    if refusal := missing_consent(consent):
+        raise TaskFailed(refusal)
     own = {"id": id, "type": type, "node": program, "start_s": 0.0, "end_s": for_s, "for_s": for_s}
     if run is not None:
         return _same(run, own)

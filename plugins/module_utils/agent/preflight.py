@@ -52,7 +52,7 @@ def missing_consent(wanted: str) -> str:
     if wanted == attached_with():
         return ""
     if not wanted:
-        return IS_ATTACHED
+        return "this host is attached, so it takes faults only from the cluster.yml that has attached it"
     return "the hosts, the faults or the load differ from those that were agreed to; run `testbed up`"
 
 

@@ -7,56 +7,75 @@ The marker is written first and removed last, so both directions can be repeated
 
 from __future__ import annotations
 
+import contextlib
 import os
 import shutil
 import sys
 from pathlib import Path
+from typing import Any
 
 from ..agent.enrolment import NotEnrolled, attached_with, enrolled_in
-from ..linux.files import write_json
+from ..linux.files import read_json, write_json
 from ..packets.addresses import announced_addresses
-from ..paths import AGENT, ENROLMENT, OWN_PYTHON, STATE
+from ..paths import AGENT, ENROLMENT, OWN_PYTHON, STATE, VOLATILE_UNDO
 from ..record_format import FORMAT
 from . import files
 from .command import HostError, do
-from .record import own_files
+from .record import Record
 from .release import OWN_UNITS, UNITS_DIR
 
 TOOLS = ("ip", "nft")
+OF_A_CONTROLLER = ("labs", "images", "failures", "molecule", "*.lock")
+"""What a host has in the agent's folder if it also runs labs."""
 
 
-def attach(testbed_id: str, consent: str, address: str, check: bool) -> dict[str, bool]:
-    """Mark this host as attached on the terms with the checksum `consent`; raises HostError."""
+def attach(testbed_id: str, consent: str, address: str, hosts: list[str], check: bool) -> dict[str, Any]:
+    """Mark this host as attached with other `hosts`, on the terms with a checksum; raises HostError."""
     if reasons := [*_shortfalls(address), *_other_uses(testbed_id)]:
         raise HostError(f"this host cannot be attached: {'; '.join(reasons)}")
+    left = _left_behind(hosts)
     has_consent = attached_with() == consent
     is_complete = has_consent and OWN_PYTHON.resolve() == Path(sys.executable).resolve()
     if not (is_complete or check):
         ENROLMENT.parent.mkdir(exist_ok=True)
-        write_json(ENROLMENT, {"format": FORMAT, "testbed_id": testbed_id, "attached": consent}, durable=True)
+        marker = {"format": FORMAT, "testbed_id": testbed_id, "attached": consent, "hosts": hosts}
+        write_json(ENROLMENT, marker, durable=True)
         for folder in (STATE, AGENT.parent):
             folder.mkdir(parents=True, exist_ok=True)
         OWN_PYTHON.unlink(missing_ok=True)
         OWN_PYTHON.symlink_to(sys.executable)
-    return {"changed": not is_complete, "enrolled": has_consent}
+    return {"changed": not is_complete, "enrolled": has_consent, "left": left}
 
 
-def detach(testbed_id: str, check: bool) -> None:
+def detach(testbed_id: str, hosts: list[str], check: bool) -> dict[str, Any]:
     """Revert all faults, and remove the testbed's own files; raises HostError."""
     if reasons := _other_uses(testbed_id):
         raise HostError(f"this host cannot be detached: {reasons[0]}")
+    result = {"changed": True, "packages": [], "left": _left_behind(hosts) if hosts else []}
     if check:
-        return
+        return result
     if AGENT.exists():
         do(sys.executable, str(AGENT), "heal")
         AGENT.rename(AGENT.with_name(f".removed-{os.getpid()}"))  # half an agent could not heal again
     for path in [*UNITS_DIR.glob(f"*.wants/{OWN_UNITS}"), *UNITS_DIR.glob(OWN_UNITS)]:
         path.unlink()
     do("systemctl", "daemon-reload")
-    for path in (STATE, *own_files()):
-        if path not in (ENROLMENT, ENROLMENT.parent):
-            files.remove(path)
+    of_labs = {path for pattern in OF_A_CONTROLLER for path in STATE.glob(pattern)}
+    for path in (*set(STATE.glob("*")) - of_labs, AGENT.parent, VOLATILE_UNDO.parent):
+        files.remove(path)
+    with contextlib.suppress(OSError):
+        STATE.rmdir()
     files.remove(ENROLMENT.parent)
+    return result
+
+
+def _left_behind(hosts: list[str]) -> list[str]:
+    """Return a warning for each host that was attached together with this one, but is no longer listed."""
+    return [
+        f"{name} is still attached. To detach it, list it under nodes again, and run `testbed down`"
+        for name in (read_json(ENROLMENT) or {}).get("hosts", ())
+        if name not in hosts
+    ]
 
 
 def _shortfalls(address: str) -> list[str]:
@@ -74,7 +93,7 @@ def _shortfalls(address: str) -> list[str]:
 def _other_uses(testbed_id: str) -> list[str]:
     """Return what any testbed already does on this host, whose files a detach would remove."""
     if not ENROLMENT.exists():
-        return [f"{STATE} has files of another testbed"] if any(STATE.glob("*")) else []
+        return ["its enrolment as bare metal is unfinished; release it first"] if Record() else []
     try:
         owner = enrolled_in()
     except NotEnrolled as error:

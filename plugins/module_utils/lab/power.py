@@ -177,7 +177,8 @@ def heal(lab: LabPaths, name: str = "*") -> Record:
     Waits until the nodes answer, or until their boot timeout. A fault that cannot be reverted stays in its
     journal; a LabError reports all of these.
     """
-    if not lab.home.exists():
+    is_idle = os.access(power_dir(lab), os.R_OK) and not any(power_dir(lab).glob("*"))
+    if not lab.home.exists() or (is_idle and not os.access(lab.home, os.W_OK)):  # as after a run under sudo
         return {"stopped": [], "restored": []}
     stopped = stop(lab, name)
     healed: list[tuple[Record, Path, Switch]] = []

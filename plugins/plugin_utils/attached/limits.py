@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import permutations
@@ -39,13 +40,18 @@ def require_allowed(faults: Sequence[Entry], terms: Terms) -> None:
         for host in fault["targets"] if "where" in fault else sorted(hosts):
             if reason := _protection(host, _units(fault, host), terms):
                 raise ValueError(f"nodes: given {host}, {reason}")
-        active = [other["start_s"] <= fault["start_s"] < other["end_s"] for other in faults]
+        active = [other["start_s"] <= fault["start_s"] < _end_s(other) for other in faults]
         together = sorted({host for own, is_on in zip(hit, active, strict=True) if is_on for host in own})
         if len(together) > terms.hosts_at_once:
             raise ValueError(
                 f"nodes: given {listed(together)} at once; allowed: "
                 f"{counted(terms.hosts_at_once, 'attached host')}, as partition_tolerance in cluster.yml says"
             )
+
+
+def _end_s(fault: Entry) -> float:
+    """Return until when a fault's hosts count as hit. No plan can know how long a real host takes to boot."""
+    return math.inf if fault_class(fault["type"]).boots(fault["params"]) else float(fault["end_s"])
 
 
 def plan_problems(plan: Entry, cluster: ClusterView) -> Iterator[str]:
@@ -81,6 +87,8 @@ def _require_type(fault: Entry, terms: Terms) -> None:
     kind = fault_class(fault["type"])
     if kind.corrupts_data(fault["params"]):
         raise ValueError(f"type: given {fault['type']}, which damages data; allowed: never on attached hosts")
+    if "pattern" in fault["params"]:
+        raise ValueError("pattern: given for attached hosts; allowed: a `unit` that system.yml lists")
     cells = [cell for cell in kind.cells if _is_like(cell, fault)]
     names = [*(cell.name for cell in cells), fault["type"]]
     if not (any(cell.is_mild for cell in cells) or set(names) & set(terms.also_faults)):

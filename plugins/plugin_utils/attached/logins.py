@@ -57,6 +57,8 @@ class Login:
     transport: str
     options: Mapping[str, str] = field(repr=False)
     outputs: Sequence[str]
+    ssh_words: Sequence[str] = ()
+    """Arguments with which another user's ssh finds the same settings, keys and agent."""
 
 
 @dataclass(frozen=True)
@@ -79,14 +81,16 @@ class UsersInventory:
         """The arguments of `ansible-playbook`, without those for vaults."""
         return [*(f"--inventory={source}" for source in self.sources), *self.other_arguments]
 
-    def logins(self, hosts: Sequence[str], commands: Sequence[tuple[str, bool]] = ()) -> dict[str, Login]:
+    def logins(
+        self, hosts: Sequence[str], commands: Sequence[tuple[str, bool]] = (), needs_all: bool = True
+    ) -> dict[str, Login]:
         """Return the logins of some hosts or groups; each command may run as root. Raises InputError."""
         with self.ansible.private_folder() as folder:
             playbook = _write_probe(folder, self.ansible.folder, hosts, commands)
             environment = PLAIN_RUN | vault_environment(self.passwords, folder, folder)
             done = self.ansible.run([str(self.ansible.program), *self.arguments, str(playbook)], environment)
             texts = [file.read_text(encoding="utf-8") for file in folder.glob("*.login")]
-        if done.returncode:
+        if done.returncode and (needs_all or not texts):
             errors = re.findall(r"^fatal: .*", done.stdout, re.MULTILINE) or done.stderr.splitlines()
             shown = [printable(line, 500) for line in errors[-10:] if line.strip()]
             raise InputError([f"Your Ansible cannot log in to the hosts of {self.sources[0]}:", *shown])
@@ -126,7 +130,8 @@ def login_variables(login: Login, ansible: UsersAnsible, known_hosts: Path) -> d
     def absolute(path: str) -> str:
         return str(home / path[2:] if path.startswith("~/") else ansible.folder / path)
 
-    words = shlex.split(f"{options.get('ssh_args', '')} {options.get('ssh_common_args', '')}")
+    words = list(login.ssh_words)  # first, as the last -F counts
+    words += shlex.split(f"{options.get('ssh_args', '')} {options.get('ssh_common_args', '')}")
     for place in range(1, len(words)):
         if words[place - 1] in ("-F", "-i") and words[place] != "none":
             words[place] = absolute(words[place])

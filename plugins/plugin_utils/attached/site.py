@@ -21,6 +21,11 @@ from .terms import Terms, terms_of
 DEPLOYING_KEYS = (
     "container", "compose", "packages", "client_packages", "options", "reset", "recovery_step", "metrics",
 )  # fmt: skip
+UNREACHABLE: dict[str, Any] = {
+    "ansible_ssh_args": "-o ControlPath=none",
+    "ansible_ssh_common_args": "-o ProxyCommand='sh -c \"echo your inventory has no login for it >&2\"'",
+}
+"""The login of a host that the user's inventory has lost; the others must still be healed."""
 
 
 @dataclass(frozen=True)
@@ -63,13 +68,16 @@ def attach_hosts(
         raise file.refused([str(error)]) from None
     home = (folder / Path(attach.folder).expanduser()).resolve()
     inventory = UsersInventory.unlocked(find_ansible(home, attach.ansible_playbook, "attach"), attach)
-    logins = inventory.logins([host["name"] for host in hosts])
+    logins = inventory.logins([host["name"] for host in hosts], needs_all=system is not None)
     for place, host in enumerate(hosts):
         login = logins.get(host["name"])
-        if login is None or login.transport != "ssh":
+        if login and login.transport == "ssh":
+            own = login_variables(login, inventory.ansible, folder / "known_hosts")
+        elif system is None:
+            own = UNREACHABLE
+        else:
             allowed = f"a host that {attach.inventories[0]} reaches by ssh"
             raise source.refused([f"nodes[{place}].name: given {host['name']!r}; allowed: {allowed}"])
-        own = login_variables(login, inventory.ansible, folder / "known_hosts")
         host["vars"] = Power(switch="ssh").variables() | host["vars"] | own
         host["groups"].append("testbed_attached_hosts")
         if host["name"] == attach.load_from:

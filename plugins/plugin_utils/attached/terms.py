@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from hashlib import sha256
 
 from ...module_utils.services import Layout, short_name
@@ -37,6 +37,8 @@ class Terms:
     hosts_at_once: int
     load: str
     allow_writes: bool
+    whole_load: str = field(default="", repr=False)
+    """The load with its body, headers and secrets, which are not shown."""
 
     @property
     def lines(self) -> list[str]:
@@ -56,7 +58,7 @@ class Terms:
     @property
     def checksum(self) -> str:
         """What stands for the terms on the hosts."""
-        return sha256("\n".join(self.lines).encode()).hexdigest()
+        return sha256("\n".join([*self.lines, self.whole_load]).encode()).hexdigest()
 
     def free_units(self, host: str) -> list[str]:
         """Return the units of a host that are no single points of failure, or were requested."""
@@ -99,6 +101,7 @@ def terms_of(cluster: Cluster, attach: Attach, system: System) -> Terms:
         hosts_at_once=len(names) if cluster.allow_outages else cluster.tolerated_nodes,
         load=f"{_load_words(system)}, from {listed(senders)}",
         allow_writes=attach.allow_writes,
+        whole_load=repr(system.load and (system.load.request or system.load.arguments)),
     )
 
 

@@ -123,7 +123,7 @@ def show_logs(inventory: Path, node: str | None, ansible_log: Path) -> NoReturn:
         script = shlex.join(["journalctl", "--no-pager", "--lines=200", *units])
         for path in map(shlex.quote, variables.get("testbed_log_paths", ())):
             script += f"; ! test -e {path} || find {path} -type f -exec tail -vn100 {{}} +"
-        if variables.get("testbed_attached") and variables["ansible_become"]:
+        if variables.get("testbed_attached") and variables.get("ansible_become"):
             script = shlex.join(["sudo", "-n", "/bin/sh", "-c", script])
         command.append(shlex.join(["/bin/sh", "-c", framed(f"exec 2>&1; {script}")]))
     try:

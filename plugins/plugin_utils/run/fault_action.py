@@ -142,6 +142,8 @@ class FaultAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             if asked.state == "absent":
                 return {**result, **self.revert(common, task_vars)}
             cluster = loose_view(task_vars)
+            if cluster.terms:
+                common["consent"] = cluster.terms.checksum
             host = task_vars["inventory_hostname"]
             chosen = [name for name in cluster.nodes if name in task_vars["ansible_play_hosts"]]
             condition, program = own_program(self.kind, args, host, chosen, cluster)

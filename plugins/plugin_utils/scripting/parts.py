@@ -44,6 +44,8 @@ class Part:
     def __init__(self, name: str, planned: Planned, host: Host, task_vars: Mapping[str, Any]) -> None:
         self.host, self.program, self.lease_s = host, planned.programs[host.name], planned.lease_s
         self._common = {"testbed_id": host.settings.testbed_id, "id": name, "type": planned.kind}
+        if host.settings.consent:
+            self._common["consent"] = host.settings.consent
         self._variables, self._run = task_vars, ""
 
     def check(self) -> None:

@@ -4,6 +4,7 @@
     testbed_id: "{{ testbed_id }}"
     consent: "{{ testbed_terms_checksum }}"
     address: "{{ testbed_address }}"
+    hosts: "{{ groups['testbed_attached_hosts'] }}"
   check_mode: true
   changed_when: ansible_check_mode and lab_baremetal_plan is changed
   register: lab_baremetal_plan

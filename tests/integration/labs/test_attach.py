@@ -127,6 +127,16 @@ def test_no_command_deploys_or_erases_after_the_cluster_file_has_claimed_the_hos
         assert "is attached" in call(site, *command, status=status)
 
 
+def test_a_host_that_the_inventory_has_lost_does_not_keep_the_others_from_being_healed(site):
+    inventory = site / "inventories/staging/hosts"
+    text = inventory.read_text()
+    inventory.write_text(text.replace("web2.", "web3."))
+    try:
+        assert "no answer from: web2.staging.example.com\n" in call(site, "heal", status=4)
+    finally:
+        inventory.write_text(text)
+
+
 def test_a_password_for_sudo_comes_from_the_users_variables_and_is_not_stored(site):
     password = "pa{{ss word"
     (site / "host_vars").mkdir()

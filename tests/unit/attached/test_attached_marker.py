@@ -25,13 +25,15 @@ def marked(tmp_path, monkeypatch):
     [
         ("reset", {"command": ["true"], "rest": []}),
         ("deployment", {"state": "started", "roles": {}, "options": {}, "node": None}),
+        ("fault", {"type": "process", "id": "a", "for_s": 1, "program": {}}),
         ("container", {"spec": {}, "compare_only": True}),
         ("preflight", {"wanted": {}, "systems": [], "faults": [], "prometheus": "", "queries": {}}),
     ],
 )
 def test_the_agent_refuses_a_controller_that_takes_the_host_for_its_own(marked, task, arguments):
     answer = tasks.answer({"module": task, "check": True, "arguments": {"testbed_id": "t", **arguments}})
-    assert answer == {"failed": True, "msg": enrolment.IS_ATTACHED}
+    assert answer["failed"]
+    assert answer["msg"].startswith("this host is attached")
 
 
 def test_the_agent_refuses_other_terms_and_damage_to_files(marked):

@@ -38,7 +38,7 @@ def _without_users_ansible(project, monkeypatch):
     logins = {name: Login(name, [], 0, "ssh", {"python": "auto"}, []) for name in HOSTS}
     ansible = SimpleNamespace(environment={}, folder=Path(), settings={})
     monkeypatch.setattr(site, "find_ansible", lambda *_arguments: ansible)
-    monkeypatch.setattr(site.UsersInventory, "logins", lambda *_arguments: logins)
+    monkeypatch.setattr(site.UsersInventory, "logins", lambda *_arguments, **_named: logins)
     yield
     site.ATTACHED_SITES.clear()
 
@@ -74,6 +74,7 @@ def test_every_change_of_the_terms_needs_a_new_consent():
         {}, {"also_faults": ["link"]}, {"also_hit": ["db"]}, {"load_from": "web2"}, {"allow_writes": True},
         {"cluster": {"partition_tolerance": 2}}, {"system": {"load": "http://10.0.0.100/delete"}},
         {"system": {"units": {"lb": ["haproxy"]}}},
+        {"system": {"load": {"url": "http://10.0.0.100/", "headers": {"Host": "other"}}}},
     ]  # fmt: skip
     assert len({attached(**change).terms.checksum for change in changes}) == len(changes)
 
@@ -93,7 +94,6 @@ def test_single_units_and_cuts_of_one_host_after_another_need_no_request():
     ("conditions", "words", "request_"),
     [
         ([KILL | {"nodes": ["lb1"]}], "or one `unit`", {"also_faults": ["process"]}),
-        ([KILL | {"nodes": ["web1"], "pattern": "x"}], "with process in", {"also_faults": ["process"]}),
         ([KILL | {"nodes": ["web1"], "action": "restart"}], "restarted", {"also_faults": ["restarted"]}),
         ([{"type": "power", "action": "reboot", "nodes": ["lb1"]}], "reboot", {"also_faults": ["rebooted"]}),
         ([{"type": "pressure", "resource": "oom", "nodes": ["web1"]}], "oom-", {"also_faults": ["pressure"]}),
@@ -120,6 +120,7 @@ def test_any_other_fault_needs_a_request_even_in_a_saved_plan(conditions, words,
 @pytest.mark.parametrize(
     ("condition", "words"),
     [
+        (KILL | {"nodes": ["web1"], "pattern": "x"}, "pattern: given"),
         (CUT | {"nodes": ["ci1"]}, "sends the load"),
         (KILL | {"nodes": ["web1"], "unit": "docker"}, "the units that system.yml lists"),
         ({"type": "storage", "action": "bit_flip", "file": "/srv/a", "nodes": ["web1"]}, "damages data"),
@@ -128,6 +129,12 @@ def test_any_other_fault_needs_a_request_even_in_a_saved_plan(conditions, words,
 def test_no_request_opens_the_sender_an_unlisted_unit_or_the_data(condition, words):
     with pytest.raises(InputError, match=words):
         compiled(attached(also_faults=["process", "partition", "storage"]), condition)
+
+
+def test_after_a_reboot_no_other_host_is_hit_in_the_same_run():
+    reboot = {"type": "power", "action": "reboot", "nodes": ["web1"]}
+    with pytest.raises(InputError, match="web1 and web2 at once"):
+        compiled(attached(also_faults=["rebooted"]), reboot, CUT | {"nodes": ["web2"], "at": "20s"})
 
 
 def test_an_exempt_unit_needs_a_request_but_its_neighbour_does_not():
