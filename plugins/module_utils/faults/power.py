@@ -85,7 +85,7 @@ class Power(Fault):
             "action: reboot, nodes: [n1]",
             "systemd on the node reboots it",
             "a new boot id; seconds until ssh answers",
-            needs={"baremetal": "power: ssh, or any other switch"},
+            needs={"baremetal": "power: redfish, ipmi, sysrq or ssh"},
         ),
         Row(
             "node: off",

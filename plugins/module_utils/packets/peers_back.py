@@ -9,8 +9,7 @@ import socket
 import struct
 from collections.abc import Sequence
 
-from ..agent.enrolment import attached_with
-from ..paths import TWIN
+from ..paths import OWN_PYTHON, TWIN
 from ..words import listed
 from . import icmp, nft
 from .probe import Probe, pings
@@ -75,7 +74,7 @@ def firewall_drops(protocol: str, port: int, address: str) -> bool:
 
 def _may_have_firewall() -> bool:
     """Return whether this is a host of the user's site: one of a twin, or an attached one."""
-    return TWIN.exists() or bool(attached_with())
+    return TWIN.exists() or OWN_PYTHON.exists()
 
 
 def _has_answer(pinger: socket.socket) -> bool:

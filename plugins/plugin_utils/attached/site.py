@@ -10,13 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from ..cluster.attach import Attach
+from ..cluster.attached_terms import ATTACHED_TERMS, Terms, terms_of
 from ..cluster.baremetal import Power
 from ..cluster.description import Cluster
 from ..cluster.system_model import System
 from ..inputs.validation import Source
 from ..twin.users_ansible import find_ansible
 from .logins import UsersInventory, login_variables
-from .terms import Terms, terms_of
 
 DEPLOYING_KEYS = (
     "container", "compose", "packages", "client_packages", "options", "reset", "recovery_step", "metrics",
@@ -61,12 +61,12 @@ def attach_hosts(
     `folder` is that of `cluster.yml`. A command that only heals or detaches needs no `system`.
     """
     attach: Attach = cluster.attach  # type: ignore[assignment]
+    home = (folder / Path(attach.folder).expanduser()).resolve()
     try:
-        terms = terms_of(cluster, attach, system) if system else None
+        terms = terms_of(cluster, attach, system, home) if system else None
     except ValueError as error:
         file = system.source if system and not str(error).startswith("attach.") else source
         raise file.refused([str(error)]) from None
-    home = (folder / Path(attach.folder).expanduser()).resolve()
     inventory = UsersInventory.unlocked(find_ansible(home, attach.ansible_playbook, "attach"), attach)
     logins = inventory.logins([host["name"] for host in hosts], needs_all=system is not None)
     for place, host in enumerate(hosts):
@@ -83,6 +83,7 @@ def attach_hosts(
         if host["name"] == attach.load_from:
             host["groups"].append("observers")
     if terms:
+        ATTACHED_TERMS[cluster.testbed_id] = terms
         ATTACHED_SITES[cluster.testbed_id] = AttachedSite(inventory, terms)
     return {
         "testbed_attached": True,

@@ -13,8 +13,8 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.lab.paths import LabPaths
-from ..attached.site import ATTACHED_SITES
 from ..inputs.validation import InputError
+from .attached_terms import ATTACHED_TERMS
 from .client_values import scenario_secrets
 from .monitoring import system_series
 from .placed_commands import PlacedCommands
@@ -45,7 +45,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
     layouts = {system: layout_of(descriptions[system], members[system], node_groups) for system in used}
     tiers = {system: layout.tiers for system, layout in layouts.items() if layout.tiers is not None}
 
-    attached = ATTACHED_SITES[first["testbed_id"]] if first.get("testbed_attached") else None
+    terms = ATTACHED_TERMS[first["testbed_id"]] if first.get("testbed_attached") else None
     restores = bool(first.get("testbed_restores"))
     twin = TWIN_LABS.get(str(first["testbed_id"])) if "testbed_site" in first else None
     deployed_by = twin.site.twin.playbooks if twin else []
@@ -69,7 +69,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         sends_to_leader=[system for system, each in descriptions.items() if each.send_to == "leader"],
         chaining=[system for system, each in descriptions.items() if _chains(each, restores)],
         restores=restores,
-        terms=attached.terms if attached else None,
+        terms=terms,
         promises={system: each.promises for system, each in descriptions.items()},
         sized={system: each.sized_with({}) for system, each in descriptions.items()},
         secrets=scenario_secrets(hostvars[name] for name in (*nodes, *observers)),

@@ -65,9 +65,12 @@ def _lack(fault: PlannedFault, run: PlaybookRun, notable: Sequence[TaskCost]) ->
     """Return why a playbook has not tested the system; empty if it has."""
     if run.status != "succeeded":
         return "" if fatal_tasks(run) else ending_of(fault, run)
-    if not any(task.host in fault.targets for task in run.tasks) and not notable:
+    if not any(task.host in fault.targets for task in run.tasks):
         return f"{_subject(fault)} ran no task on any node; check its hosts and tags."
-    if not (notable or is_redeploy(fault)):
+    changes = [
+        task for task in notable if task.host in fault.targets and (task.stopped or task.status == "changed")
+    ]
+    if not (changes or is_redeploy(fault)):
         return f"{_subject(fault)} changed nothing, so the run shows nothing about it."
     return ""
 

@@ -12,7 +12,6 @@ from ...module_utils.agent.comeback import time_for_step_s
 from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_allowed
-from ..attached.limits import plan_problems
 from ..cluster.monitoring import at_interval, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
@@ -21,6 +20,7 @@ from ..records.plan import RECOVERY_WINDOW_S, PlannedOutage
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup
+from .attached_limits import plan_problems
 from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults
 from .holders import named_holders, with_all_holders

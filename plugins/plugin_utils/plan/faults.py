@@ -14,13 +14,13 @@ from typing import Any
 from ...module_utils.fault import ClusterView, Targets, fault_class
 from ...module_utils.node_names import node_label
 from ...module_utils.values import not_allowed
-from ..attached.limits import require_allowed
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import joined, reasons_of
 from ..scenario.conditions import Condition, FaultClass, StateCondition
 from ..scenario.scenario import Scenario
 from ..scenario.schedule import Span, own_id, spans
 from ..scenario.selection import choose
+from .attached_limits import require_allowed
 from .holders import with_all_holders
 from .playbooks import playbook_fault
 

@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 import yaml
 
 from ...module_utils.fault import ClusterView
-from ..attached.site import ATTACHED_SITES
 from ..cluster.actions import PlaybookAction
 from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.text import read_text
@@ -105,7 +104,7 @@ def scenario_of(named: NamedPlaybook) -> dict[str, Any]:
 
 def _ansibles_folder(cluster: ClusterView) -> Path:
     if cluster.terms:
-        return ATTACHED_SITES[cluster.testbed_id].inventory.ansible.folder
+        return Path(cluster.terms.folder)
     is_twin = any(cluster.site_interfaces.values())
     return TWIN_LABS[cluster.testbed_id].folder if is_twin else Path.cwd()
 

@@ -17,11 +17,11 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.fault import ClusterView, Fault, Targets, fault_class, fault_id
 from ...module_utils.values import Parser, choice, not_allowed, parse_testbed_id, whole
-from ..attached.limits import require_allowed
 from ..cluster.view import loose_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import InputError, joined, parse_model, reasons_of
+from ..plan.attached_limits import require_allowed
 from ..plan.cut_scope import CutScope
 from ..plan.faults import at_most
 from ..scenario.conditions import Condition

@@ -84,6 +84,8 @@ def test_each_ending_of_a_playbook_is_reported_for_what_it_is(cluster):
         ([task()], {}, "pass", ""),
         ([task("failed"), task(at_s=12)], {}, "pass", ""),
         ([task("ok")], {}, "unknown", "changed nothing"),
+        ([task(host="localhost"), task("failed"), task("ok")], {}, "unknown", "changed nothing"),
+        ([task(host="localhost")], {}, "unknown", "ran no task"),
         ([], {}, "unknown", "ran no task"),
         ([task("failed")], {"status": "failed"}, "fail", 'in the task "Do" (a.yml:1) on app-1'),
         ([task("failed")], {"status": "failed", "problem": "The seal."}, "unknown", "The seal."),

@@ -13,7 +13,7 @@ from typing import Any
 from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.fault_variant import Cell
 from ...module_utils.words import counted, listed
-from .terms import Terms
+from ..cluster.attached_terms import Terms
 
 Entry = Mapping[str, Any]
 """A part of `plan.json`."""

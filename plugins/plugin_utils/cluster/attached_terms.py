@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the user agrees to before hosts are attached. Pure."""
+"""What the user agrees to before hosts are attached."""
 
 from __future__ import annotations
 
@@ -8,15 +8,16 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
+from pathlib import Path
 
 from ...module_utils.services import Layout, short_name
 from ...module_utils.words import counted, listed
-from ..cluster.attach import Attach
-from ..cluster.description import Cluster
-from ..cluster.system_model import System
-from ..cluster.tiers import layout_of
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
+from .attach import Attach
+from .description import Cluster
+from .system_model import System
+from .tiers import layout_of
 
 DEFAULT_FAULTS = "crashes, stops and pauses of single units, and cuts"
 
@@ -37,6 +38,8 @@ class Terms:
     hosts_at_once: int
     load: str
     allow_writes: bool
+    folder: Path
+    """Where the user runs Ansible."""
     whole_load: str = field(default="", repr=False)
     """The load with its body, headers and secrets, which are not shown."""
 
@@ -74,7 +77,11 @@ class Terms:
         return words
 
 
-def terms_of(cluster: Cluster, attach: Attach, system: System) -> Terms:
+ATTACHED_TERMS: dict[str, Terms] = {}
+"""The terms of the attached sites that this process has read, by `testbed_id`."""
+
+
+def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> Terms:
     """Return the terms of a cluster with its only system; raises ValueError for an unknown name."""
     layout = layout_of(system, cluster.members(cluster.system_names()[0]), cluster.node_groups())
     senders = layout.nodes_named("load.in", system.load.in_ if system.load else ()) or [attach.load_from]
@@ -101,6 +108,7 @@ def terms_of(cluster: Cluster, attach: Attach, system: System) -> Terms:
         hosts_at_once=len(names) if cluster.allow_outages else cluster.tolerated_nodes,
         load=f"{_load_words(system)}, from {listed(senders)}",
         allow_writes=attach.allow_writes,
+        folder=folder,
         whole_load=repr(system.load and (system.load.request or system.load.arguments)),
     )
 
