@@ -1210,3 +1210,50 @@ releases:
         name: twin_tiers
         namespace: ''
     release_date: '2026-12-31'
+  0.18.0:
+    changes:
+      bugfixes:
+        - A reboot is proved by its new boot id, also if logins to the host hang while
+          it is down.
+        - A search with a grid no longer passes before it has tried the faults under
+          ``outage.also``.
+        - A single ``testbed run`` now finds the ``holder`` of a floating address.
+          It used to wait 10 s and assume the first host, so the run was ``unknown``
+          after a failover.
+        - A unit that fails again and again in ``ExecStartPre`` no longer counts as
+          running.
+        - The failed checks of a role are listed under their own path, and no longer
+          under ``roles/network/``.
+        - With ``load.in``, the grid no longer cuts the load's own way to a floating
+          address, which was reported as an outage.
+      minor_changes:
+        - A playbook can be an action. ``testbed run upgrade.yml`` runs it with load
+          until it ends, and names the tasks after which requests failed.
+        - An episode that has clearly broken its ``longest_outage`` ends its load
+          once requests succeed again.
+        - Campaigns and findings have format 9.
+        - The Molecule driver ``molecule-testbed`` makes a sealed lab of a scenario's
+          ``platforms``, and runs faults under load as its ``side_effect`` (docs/molecule.md).
+        - The grid of a twin runs the site's playbooks again, unchanged, after a failover
+          and after a reboot, and lists the tasks that change. A failed task is a
+          finding, and so is a restart of a whole tier that drops requests. Set ``redeploy``
+          to ``false`` in ``system.yml`` to leave that out.
+        - The key ``verify`` of ``system.yml`` names testinfra tests and playbooks,
+          which judge health before the faults and recovery after them (docs/your-tests.md).
+        - The power switch ``ssh`` reboots an existing host with only its login.
+        - '``fault_info`` returns ``attached``.'
+        - '``testbed new --attach`` runs scenarios and the grid on hosts whose services
+          already run. The testbed never deploys, resets or erases there (docs/attach.md).'
+      release_summary: Attach to running hosts, run playbooks under load, judge by
+        your own tests, and test failovers with Molecule.
+    fragments:
+      - attach.yml
+      - holder-of-a-single-run.yml
+      - molecule-and-tests.yml
+      - playbooks-under-load.yml
+      - summary.yml
+    modules:
+      - description: Ask before running hosts are attached (internal)
+        name: confirm_attaching
+        namespace: ''
+    release_date: '2026-12-31'
