@@ -10,6 +10,7 @@ import sys
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 
 import psycopg2
 
@@ -44,14 +45,22 @@ def follow_database():
         Handler.database_answered_s = time.monotonic()
 
 
+def was_shut_down():
+    """A database that has crashed leaves its lock file, with the status `ready`."""
+    try:
+        return "stopping" in Path("/var/lib/postgresql/15/main/postmaster.pid").read_text(encoding="utf-8")
+    except FileNotFoundError:
+        return True
+
+
 def main():
     find_registry()
     threading.Thread(target=ThreadingHTTPServer(("", 8000), Handler).serve_forever, daemon=True).start()
     while True:
         try:
             follow_database()
-        except psycopg2.Error as error:
-            if MISTAKE == "exits-with-database" and "administrator command" in str(error):
+        except psycopg2.Error:
+            if MISTAKE == "exits-with-database" and Handler.database_answered_s and was_shut_down():
                 return
             time.sleep(0.2)
 
