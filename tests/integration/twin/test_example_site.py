@@ -117,7 +117,7 @@ def test_an_upgrade_that_does_not_drain_fails(site):
 
 def test_deploying_again_passes_unless_a_role_restarts_both_balancers(site):
     assert "0 tasks changed" in call(site, "run", "site.yml")
-    said = call(site, "run", "site.yml", "-e", "@playbook_mistakes.yml", status=10)
+    said = call(site, "run", "site.yml", "-e", "@rollout_mistakes.yml", status=10)
     assert "Deploying again restarted haproxy" in said
 
 
