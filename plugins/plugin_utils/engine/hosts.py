@@ -14,7 +14,8 @@ from typing import Any, Protocol
 
 from ..cluster.client_values import client_names, client_values
 from ..playbook_io.outcome import PlaybookRunner
-from ..users_tests.results import Verifier
+from ..records.plan import Plan
+from ..records.verifications import Suite
 from .admission import Admission
 from .answers import Answer
 from .run import Run
@@ -91,6 +92,18 @@ class Host(ABC):
     @abstractmethod
     def forget(self, run: str) -> None:
         """Remove the packed records of a run, and mark the run as collected."""
+
+
+class Verifier(Protocol):
+    """Runs the user's tests against one cluster."""
+
+    def mistakes(self, plan: Plan) -> list[str]:
+        """Return an error for each file under `verify` that does not exist. Changes nothing."""
+
+    def run(
+        self, plan: Plan, path: str, interrupted: Callable[[], bool], show: Callable[[str], None]
+    ) -> Suite:
+        """Run one path under `verify`, and `show` each line of its output, which may have secrets."""
 
 
 class Provider(Protocol):

@@ -17,7 +17,7 @@ from ..inputs.printable import printable
 from ..judge.rules.users_tests import objections
 from ..records.run_state import Refused
 from ..records.verifications import VERIFICATIONS, Attempt, baseline, parse_attempts
-from ..users_tests.results import Verifier
+from .hosts import Verifier
 from .run import Run
 from .user import User
 from .waiting import interrupted_within, usable_time

@@ -4,14 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Protocol
-
 from pydantic import ValidationError
 
 from ..inputs.secrets import text_without_secrets
 from ..playbook_io.outcome import PlaybookOutcome, TaskResult
-from ..records.plan import Plan
 from ..records.verifications import Case, Status, Suite
 
 TIMED_OUT = "it has not ended within verify.timeout"
@@ -27,18 +23,6 @@ IDLE_ACTIONS = (
     "gather_facts", "setup", "debug", "set_fact", "meta", "include", "include_tasks", "include_role",
     "include_vars",
 )  # fmt: skip
-
-
-class Verifier(Protocol):
-    """Runs the user's tests against one cluster."""
-
-    def mistakes(self, plan: Plan) -> list[str]:
-        """Return an error for each file under `verify` that does not exist. Changes nothing."""
-
-    def run(
-        self, plan: Plan, path: str, interrupted: Callable[[], bool], show: Callable[[str], None]
-    ) -> Suite:
-        """Run one path under `verify`, and `show` each line of its output, which may have secrets."""
 
 
 def suite_of_pytest(path: str, exit_status: int, events: str) -> Suite:

@@ -96,9 +96,10 @@ def test_the_nodes_of_a_collections_system_are_in_the_group_of_its_short_name(pr
 def test_a_broken_system_does_not_disable_the_emergency_stop(project, monkeypatch):
     write(project, {"roles/kv/system.yml": "titel: KV"})
     monkeypatch.setattr(context, "CLIARGS", {"args": ["foundation.testbed.heal", "playbooks/destroy.yml"]})
-    assert system_of("kv", is_stopping("container")) is None
+    assert system_of("kv", is_stopping({"provider": "container"})) is None
+    assert is_stopping({"provider": "baremetal", "attach": {"load_from": "a"}})
     with pytest.raises(InputError):
-        system_of("kv", is_stopping("baremetal"))  # releasing a host needs the system's paths
+        system_of("kv", is_stopping({"provider": "baremetal"}))  # releasing a host needs the system's paths
 
 
 def test_a_changed_role_is_not_run_before_it_is_deployed(project):
