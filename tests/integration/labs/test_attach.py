@@ -83,8 +83,9 @@ def test_the_grid_of_the_correct_site_holds_with_reboots_on_request(site):
 
 
 def test_a_named_playbook_runs_under_load_and_the_users_tests_judge_the_recovery(site):
-    change(site / SYSTEM, lambda system: system.update(verify=["tests/"]))
-    assert "test_the_service_runs" in call(site, "run", "upgrade.yml")
+    verify = {"paths": ["tests/"], "arguments": ["--force-ansible", "-k", "visits"]}
+    change(site / SYSTEM, lambda system: system.update(verify=verify))
+    assert "1 test passed" in call(site, "run", "upgrade.yml")
     assert on("web2", "cat /var/www/release") == "2\n"
 
 

@@ -29,7 +29,7 @@ FAILING, PASSING = "minikv_early_commit", "minikv"
 HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant in ("cut", "isolate") for fault in plan.faults))
 with_certificate = pytest.mark.parametrize("_stored", ARCHIVES[:1], indirect=True, ids=["format-2.tar.xz"])
 with_finding = pytest.mark.parametrize(
-    "_stored", [ARCHIVES[0], *ARCHIVES[4:6]], indirect=True, ids=list("267")
+    "_stored", [ARCHIVES[0], *ARCHIVES[4:7]], indirect=True, ids=list("2678")
 )
 
 
