@@ -25,7 +25,7 @@ PACKAGES = [
     "redis-server", "socat", "sudo", "ufw",
 ]  # fmt: skip
 NEW_SERVER = """
-rmdir /etc/foundation-testbed
+rm -r /etc/foundation-testbed
 useradd -m deploy; cp -r /root/.ssh /home/deploy/; chown -R deploy: /home/deploy
 echo 'deploy ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/deploy
 systemctl disable --now firewalld haproxy keepalived nginx redis-server
