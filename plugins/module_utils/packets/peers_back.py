@@ -73,7 +73,10 @@ def firewall_drops(protocol: str, port: int, address: str) -> bool:
 
 
 def _may_have_firewall() -> bool:
-    """Return whether this is a host of the user's site: one of a twin, or an attached one."""
+    """Return whether this is a host of the user's site: one of a twin, or an attached one.
+
+    Only attached hosts have the link `OWN_PYTHON`.
+    """
     return TWIN.exists() or OWN_PYTHON.exists()
 
 

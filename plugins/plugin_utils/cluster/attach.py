@@ -12,6 +12,7 @@ from pydantic import AfterValidator, Field
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.fault_variant import REDEPLOYS
 from ...module_utils.values import not_allowed, quoted
+from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from .baremetal import Address
 from .twin import Repository, argument_problems
 
@@ -19,8 +20,6 @@ FOR_OWN_HOSTS = (
     "baremetal", "twin", "topology", "network_latency", "observer_count", "observer_resource_limits",
 )  # fmt: skip
 FOR_OWN_NODES = ("ssh", "host_key", "config_overrides")
-ASKING_OPTIONS = ("-k", "--ask-pass", "-K", "--ask-become-pass")
-"""The options with which ansible-playbook asks for the passwords of a login."""
 
 
 def _fault_name(given: str) -> str:
@@ -71,6 +70,6 @@ def login_argument_problems(arguments: list[str]) -> Iterator[str]:
     for problem in argument_problems(arguments):
         yield problem.replace("twin.", "attach.")
     for argument in arguments:
-        if argument in ASKING_OPTIONS:
+        if argument in LOGIN_PROMPT_OPTIONS:
             allowed = "a variable in a vault, --become-password-file or --connection-password-file"
             yield f"given {quoted(argument)}; allowed: {allowed}"

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
+LOGIN_PROMPT_OPTIONS = ("-k", "--ask-pass", "-K", "--ask-become-pass")
+"""The options with which ansible-playbook asks for the passwords of a login."""
 
 
 def split_option(arguments: Sequence[str], *names: str) -> tuple[list[str], list[str]]:

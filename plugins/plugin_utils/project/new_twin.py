@@ -17,9 +17,9 @@ import yaml
 
 from ...module_utils.words import counted, printable
 from ..cluster.description import parse_cluster
+from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.validation import InputError
 from ..twin.inventory import SiteInventory, read_inventory
-from ..twin.logins import ASKING_OPTIONS
 from ..twin.survey import asking, writing
 from ..twin.survey.addresses import addresses_in, hints_in_hosts_files, hints_in_vagrantfile
 from ..twin.survey.files import MAX_FILES, Files
@@ -132,7 +132,7 @@ def _survey(
     passwords = unlock(vaults, ansible, ask_at_terminal)
     checked = [
         *(f"--inventory={source}" for source in inventories),
-        *(argument for argument in others if argument not in ASKING_OPTIONS),
+        *(argument for argument in others if argument not in LOGIN_PROMPT_OPTIONS),
         "--",
         *playbooks,
     ]

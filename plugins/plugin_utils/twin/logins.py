@@ -21,7 +21,6 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.lab.paths import LabPaths
-from ..cluster import attach
 from ..cluster.site import Site
 from .inventory import SiteInventory
 from .seal import Seal
@@ -29,8 +28,6 @@ from .serving import Handler, relay
 
 SYSTEM_CONFIG = "/etc/ssh/ssh_config"
 CONNECT_S = 10
-ASKING_OPTIONS = attach.ASKING_OPTIONS
-"""A twin needs none of these passwords."""
 CLEARED_VARIABLES = (
     "ansible_ssh_common_args", "ansible_ssh_extra_args", "ansible_scp_extra_args", "ansible_sftp_extra_args",
     "ansible_password", "ansible_ssh_pass", "ansible_ssh_password", "ansible_ssh_private_key",

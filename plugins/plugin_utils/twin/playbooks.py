@@ -16,6 +16,7 @@ from typing import Any
 from ...module_utils.lab.command import LabError, run
 from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TWIN_LABS, TwinLab
+from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
 from ..playbook_io import task_events
 from ..playbook_io.outcome import Playbook, TaskResult, parse_tasks
@@ -150,7 +151,7 @@ class Deployment:
         return [
             str(self.ansible.program),
             *(f"--inventory={source}" for source in self._place_inventories(seal)),
-            *(argument for argument in arguments if argument not in logins.ASKING_OPTIONS),
+            *(argument for argument in arguments if argument not in LOGIN_PROMPT_OPTIONS),
             *playbook.arguments,
             f"--extra-vars=@{login_variables}",
             "--",
