@@ -11,7 +11,7 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, UNIT, ClusterView, Context, Row, Targets
 from ..fault_variant import RARELY, REDEPLOYS, SOMETIMES, Cell, Variant
-from ..values import Parameter, name, not_allowed
+from ..values import Parameter, flag, name, not_allowed
 from . import _action_commands as commands
 from ._with_helper import WithHelper, end_helper
 from .process import ProcessFault
@@ -38,6 +38,7 @@ class Action(WithHelper):
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "name": Parameter(name, "one of the actions in system.yml", required=True, phrase="{}"),
+        "twice": Parameter(flag, "run a playbook a second time if it has changed something"),
     }
     cells: ClassVar[Sequence[Cell]] = (
         Cell(
@@ -79,6 +80,8 @@ class Action(WithHelper):
         if "playbook" in declared:
             title = " ".join(PurePosixPath(file).name for file in declared["playbook"])
             return {**params, "of": owners[params["name"]], "playbook": title}
+        if params.get("twice"):
+            raise ValueError(f"twice: given for the command {params['name']}; allowed: only for a playbook")
         return {**params, "of": owners[params["name"]], **{key: True for key in TRAITS if declared[key]}}
 
     @staticmethod

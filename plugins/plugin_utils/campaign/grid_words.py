@@ -81,7 +81,7 @@ def legend(grid: GridResults) -> Iterator[str]:
         minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
         parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
     yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
-    yield from change_lines({cell.column: cell.changes for cell in grid.cells if cell.changes is not None})
+    yield from change_lines(grid.cells)
     by_reason: dict[str, list[CellResult]] = {}
     for cell in grid.cells:
         if cell.state == CellState.NOT_POSSIBLE:

@@ -12,6 +12,7 @@ from pydantic import BaseModel, TypeAdapter
 from ...module_utils.fault_variant import Cell
 from ...module_utils.record_format import CAMPAIGN_FORMAT
 from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
+from ..strategy.grid import CELL_PARAMETERS
 from ..strategy.limits import Count
 from ..strategy.outcome import Outcome
 from ..strategy.space import Space
@@ -44,8 +45,8 @@ class StoredFault(BaseModel):
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
         (sample,) = space.sample(self.variant).faults
         extra = tuple((key, self.parameters[key]) for key, _value in sample.extra_parameters)
-        if isinstance(space.choices[self.variant].variant, Cell) and "unit" in self.parameters:
-            extra = (("unit", self.parameters["unit"]),)
+        if isinstance(space.choices[self.variant].variant, Cell):
+            extra = tuple((key, self.parameters[key]) for key in CELL_PARAMETERS if key in self.parameters)
         for level in range(len(space.choices[self.variant].variant.levels)):
             fault = DrawnFault(
                 self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, extra

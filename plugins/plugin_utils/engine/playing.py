@@ -112,21 +112,29 @@ class _Player:
         run = self._run
         record = PlaybookRun(fault=fault.id, status="running", from_s=round(run.now_s(), 3))
         self._write(record)
+        self._play_once(fault, planned, record)
+        if fault.params.get("twice") and record.status == "succeeded":
+            record.again_s = round(run.now_s(), 3)
+            if record.having("changed"):
+                self._play_once(fault, planned, record)
+        record.to_s = round(run.now_s(), 3)
+        self._write(record)
+        self._record_end(fault, record.to_s)
+        return record.status == "succeeded"
+
+    def _play_once(self, fault: PlannedFault, planned: PlannedPlaybook, record: PlaybookRun) -> None:
+        run = self._run
         output = deque[str](maxlen=SHOWN_LINES)
-        limit_s = max(fault.end_s - record.from_s, MIN_LIMIT_S)
+        limit_s = max(fault.end_s - run.now_s(), MIN_LIMIT_S)
         earlier_cpu_s = _children_cpu_s()
         outcome = self._runner.run(_playbook(planned), limit_s, self._must_kill, output.append)
-        record.to_s = round(run.now_s(), 3)
-        record.cpu_s = round(_children_cpu_s() - earlier_cpu_s, 3)
+        record.cpu_s = round(record.cpu_s + _children_cpu_s() - earlier_cpu_s, 3)
         record.status = outcome.status
         record.exit_status = outcome.exit_status
         record.problem = outcome.problem
-        record.tasks = _tasks_of(outcome, run.start_wall_ns / 1e9, record.to_s)
-        self._write(record)
-        self._record_end(fault, record.to_s)
+        record.tasks += _tasks_of(outcome, run.start_wall_ns / 1e9, round(run.now_s(), 3))
         if outcome.status == "failed":
             self.failed_output = [f"  {printable(line, MAX_LINE_CHARACTERS)}" for line in output if line]
-        return outcome.status == "succeeded"
 
     def _record_end(self, fault: PlannedFault, at_s: float) -> None:
         ends = EarlyEnds.read(self._run.folder)

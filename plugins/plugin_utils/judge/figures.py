@@ -81,6 +81,7 @@ def _of_playbooks(evidence: RunEvidence) -> Fields:
                     title=planned.title,
                     has_succeeded=run.status == "succeeded",
                     ending=ending,
+                    again_s=run.again_s,
                     tasks=tasks,
                 )
             )

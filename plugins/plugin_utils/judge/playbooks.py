@@ -94,7 +94,7 @@ def ending_of(fault: PlannedFault, run: PlaybookRun) -> str:
     after = f"after {run.to_s - run.from_s:.1f} s"
     if run.status == "succeeded":
         changed = counted(len({task.place for task in run.having("changed")}), "task")
-        return f"{subject} succeeded {after}; {changed} changed something."
+        return f"{subject} succeeded {after}; {changed} changed something{_in_second_run(run)}."
     if run.status == "not started":
         return f"{subject} could not start: {run.problem.removesuffix('.')}."
     if run.status == "failed":
@@ -109,6 +109,13 @@ def ending_of(fault: PlannedFault, run: PlaybookRun) -> str:
         else f"killed at its limit of {duration(fault.for_s)}"
     )
     return f"{subject} was {how}{_at_task(run.tasks)}; the hosts may be half changed."
+
+
+def _in_second_run(run: PlaybookRun) -> str:
+    if run.again_s is None or not run.having("changed"):
+        return ""
+    places = {task.place for task in run.having("changed") if task.from_s >= run.again_s}
+    return f", {len(places) or 'none'} in its second run"
 
 
 def _subject(fault: PlannedFault) -> str:

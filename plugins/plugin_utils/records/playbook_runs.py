@@ -36,6 +36,8 @@ class PlaybookRun(BaseModel):
     fault: str
     status: PlaybookStatus | Literal["running"]
     from_s: FiniteFloat
+    again_s: FiniteFloat | None = None
+    """With `twice`, when the first run was over. If that has changed nothing, no second one follows."""
     to_s: FiniteFloat | None = None
     exit_status: int | None = None
     cpu_s: FiniteFloat = 0.0
@@ -65,6 +67,7 @@ class JudgedPlaybook(BaseModel):
     has_succeeded: bool
     ending: str
     """How it has ended, in a sentence."""
+    again_s: FiniteFloat | None = None
     tasks: list[TaskCost] = []
 
 

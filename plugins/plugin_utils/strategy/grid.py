@@ -31,6 +31,10 @@ ROUND_PLACE = 21
 BAD_BOOT_PLACE = 22
 AFTER_FAILOVER_PLACE = 8
 AFTER_REBOOT_PLACE = 9
+CELL_PARAMETERS = ("unit", "twice")
+"""The parameters that a cell may add to those of its variant."""
+TWICE: ExtraParameters = (("twice", True),)
+"""The restore of a twin boots its hosts, so only a second run shows what changes in every run."""
 
 
 class CellFault(NamedTuple):
@@ -136,7 +140,7 @@ def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
 
     def cell(title: str, place: int, part: str = "", tiers: Sequence[list[str]] = ()) -> GridCell:
         hits = [CellFault(_by_part(space)[part], tuple(space.services.aimed(hosts[:1]))) for hosts in tiers]
-        hits.append(CellFault(column.name, tuple(space.members)))
+        hits.append(CellFault(column.name, tuple(space.members), () if hits else TWICE))
         return GridCell("playbook", row, title, place, column.is_needed, tuple(hits))
 
     tiers = [space.services.hosts(service) for service in space.services.targets(is_pair=False)]

@@ -42,6 +42,8 @@ class CellResult(BaseModel):
     records: Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9_-]{0,99})?$")] = ""
     changes: dict[str, list[str]] | None = None
     """If its playbooks have succeeded, the hosts that each task has changed."""
+    changes_again: dict[str, list[str]] | None = None
+    """The same for their second run, if the cell has one."""
 
     @property
     def has_failed(self) -> bool:

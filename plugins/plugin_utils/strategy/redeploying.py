@@ -19,16 +19,13 @@ from ...module_utils.faults.action import REDEPLOY
 from ...module_utils.values import parse_duration
 from ...module_utils.words import listed
 from ..records.outage import FaultCost
+from ..records.playbook_runs import RunTask
 from ..records.results import Results
+from .grid_results import CellResult
 
 UNCHANGED = "unchanged"
 AFTER_FAILOVER = "after a failover"
 AFTER_REBOOT = "after a reboot"
-HEADINGS = {
-    UNCHANGED: "Changes in every run, or after every boot",  # the restore of a twin boots all its hosts
-    AFTER_FAILOVER: "Changes only after a failover, so it may undo an election",
-    AFTER_REBOOT: "Changes only after a reboot, so what it sets was never saved",
-}
 MAX_LISTED_TASKS = 10
 MAX_LISTED_HOSTS = 3
 
@@ -42,6 +39,8 @@ class Redeployed(BaseModel):
     cost: FaultCost | None = None
     changes: Changes | None = None
     """None unless they have succeeded."""
+    changes_again: Changes | None = None
+    """Those of their second run; None unless the episode has asked for one."""
     has_failed_before: bool = False
     """Whether all failures of the episode began before them."""
 
@@ -54,17 +53,25 @@ class Redeployed(BaseModel):
         fault = next((fault for fault in results.faults if fault.id == playbook.fault), None)
         if fault is None or fault.applied_s is None:
             return None
-        changes: Changes = {}
-        for task in playbook.tasks:
-            if task.status == "changed" and task.host not in changes.setdefault(task.words, []):
-                changes[task.words].append(task.host)
         failed_s = [judgement.at_s for judgement in results.judgements if judgement.verdict == "fail"]
-        return cls(
+        result = cls(
             cost=fault.cost,
-            changes=changes if playbook.has_succeeded else None,
             has_failed_before=bool(failed_s)
             and all(at_s is not None and at_s < fault.applied_s for at_s in failed_s),
         )
+        if playbook.has_succeeded:
+            result.changes = _changes(playbook.tasks)
+            if (again_s := playbook.again_s) is not None:
+                result.changes_again = _changes([task for task in playbook.tasks if task.from_s >= again_s])
+        return result
+
+
+def _changes(tasks: Sequence[RunTask]) -> Changes:
+    changes: Changes = {}
+    for task in tasks:
+        if task.status == "changed" and task.host not in changes.setdefault(task.words, []):
+            changes[task.words].append(task.host)
+    return changes
 
 
 def redeploys(variant: Variant) -> bool:
@@ -89,21 +96,28 @@ def with_time_limit(scenario: dict[str, Any], cluster: ClusterView, system: str)
     return {**scenario, "duration": f"{duration_s:.12g}s", "conditions": conditions}
 
 
-def change_lines(by_column: Mapping[str, Changes]) -> list[str]:
-    """Return a line for each task that changes in every run, or only after a failover or a reboot."""
-    lines = []
-    for column, heading in HEADINGS.items():
-        changes = by_column.get(column, {})
-        if UNCHANGED not in by_column:
-            lines += _listed_tasks(f"Changes {column}, and perhaps in every run", changes)
-        elif column == UNCHANGED:
-            lines += _listed_tasks(heading, changes)
-        else:
-            own = _without(changes, by_column[UNCHANGED])
-            if column == AFTER_REBOOT:  # a reboot causes a failover too
-                own = _without(own, by_column.get(AFTER_FAILOVER, {}))
-            lines += _listed_tasks(heading, own)
-    return lines
+def change_lines(cells: Sequence[CellResult]) -> list[str]:
+    """Return a line for each task that changes in every run, or only after a failover or a boot."""
+    return [line for heading, changes in _by_cause(cells).items() for line in _listed_tasks(heading, changes)]
+
+
+def _by_cause(cells: Sequence[CellResult]) -> dict[str, Changes]:
+    by_column = {cell.column: cell.changes for cell in cells if cell.changes is not None}
+    if UNCHANGED not in by_column:
+        return {f"Changes {column}, and perhaps in every run": own for column, own in by_column.items()}
+    unchanged = by_column[UNCHANGED]
+    failover = _without(by_column.get(AFTER_FAILOVER, {}), unchanged)
+    # A reboot causes a failover too.
+    reboot = _without(_without(by_column.get(AFTER_REBOOT, {}), unchanged), failover)
+    always = next(cell.changes_again for cell in cells if cell.column == UNCHANGED)
+    if always is None:  # release 0.18.0 made no second run
+        causes = {"Changes in every run, or after every boot": unchanged}
+    else:
+        once = "Changes once after a boot, so what it sets was never saved, or the first deployment missed it"
+        causes = {"Changes in every run": always, once: _without(unchanged, always)}
+    causes["Changes only after a failover, so it may undo an election"] = failover
+    causes["Changes only after a reboot, so what it sets was never saved"] = reboot
+    return causes
 
 
 def _without(changes: Changes, known: Changes) -> Changes:

@@ -115,6 +115,13 @@ def test_an_upgrade_that_does_not_drain_fails(site):
     assert "status 503" in said
 
 
+def test_only_a_second_run_shows_that_the_site_s_playbook_has_converged(site):
+    call(site, "ssh", BALANCERS[1], "systemctl disable haproxy")
+    run(site, {"type": "action", "name": "redeploy", "twice": True, "for": "10m"}, "620s")
+    (playbook,) = json.loads((site / "runs/latest/results.json").read_text())["playbooks"]
+    assert playbook["ending"].endswith("changed something, none in its second run.")
+
+
 def test_deploying_again_passes_unless_a_role_restarts_both_balancers(site):
     assert "0 tasks changed" in call(site, "run", "site.yml")
     said = call(site, "run", "site.yml", "-e", "@rollout_mistakes.yml", status=10)

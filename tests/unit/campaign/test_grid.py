@@ -24,7 +24,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid import cells_of, plan_of
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_results import CellState
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_results import CellResult, CellState
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import promised_variants
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.redeploying import change_lines
@@ -320,6 +320,7 @@ def test_a_twin_runs_its_playbooks_at_once_after_a_failover_and_after_a_reboot()
         last = compiled["faults"][-1]
         assert (last["playbook"]["files"], last["for_s"]) == (["site.yml"], 1800)
         assert compiled["duration_s"] - last["end_s"] == 11
+        assert bool(last["params"].get("twice")) == (plan == plans["unchanged"])
     assert not playbook_plans(campaign_of(site(redeploy=False)).space)
 
 
@@ -333,16 +334,28 @@ def test_no_search_runs_a_playbook_outside_a_twin_even_if_it_is_asked_to():
         Space(read_subject("s.yml", cluster, None), cluster)
 
 
+def lines_of(by_column, again=None):
+    row = {"table": "playbook", "row": "site.yml", "place": 0, "is_needed": False, "changes_again": again}
+    return change_lines([CellResult(**row, column=name, changes=own) for name, own in by_column.items()])
+
+
+def test_a_second_run_tells_a_task_that_always_changes_from_one_that_follows_the_boot_of_a_restore():
+    always, once = lines_of({"unchanged": {"stamp": ["lb1"], "forward": ["lb1"]}}, again={"stamp": ["lb1"]})
+    assert always == "Changes in every run: stamp on lb1."
+    assert "never saved" in once
+    assert once.endswith("forward on lb1.")
+
+
 def test_a_task_is_called_unsaved_only_if_it_changes_in_neither_of_the_other_cells():
     always = {"stamp": ["lb1"]}
     failover = {**always, "primary": ["db1"]}
     reboot = {**failover, "forward": ["lb1"]}
-    assert change_lines({"unchanged": always, "after a failover": failover, "after a reboot": reboot}) == [
+    assert lines_of({"unchanged": always, "after a failover": failover, "after a reboot": reboot}) == [
         "Changes in every run, or after every boot: stamp on lb1.",
         "Changes only after a failover, so it may undo an election: primary on db1.",
         "Changes only after a reboot, so what it sets was never saved: forward on lb1.",
     ]
-    assert "never saved" not in "".join(change_lines({"after a reboot": reboot}))
+    assert "never saved" not in "".join(lines_of({"after a reboot": reboot}))
 
 
 def test_the_playbooks_run_from_a_reset_as_an_earlier_reboot_would_change_what_they_find():

@@ -169,6 +169,7 @@ class Grid:
             result.records = cell_records_name(episode)
             if redeployed := episode.outcome.redeployed:
                 result.changes = redeployed.changes
+                result.changes_again = redeployed.changes_again
         return result
 
 
