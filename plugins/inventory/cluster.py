@@ -105,6 +105,13 @@ options:
       - Available on all hosts, in seconds, as the variable C(testbed_scrape_interval_s).
     type: str
     default: 1s
+  metrics:
+    description:
+      - Whether the hosts run exporters and Prometheus. Without them, criteria that need metrics are refused.
+      - Attached hosts never do.
+    type: bool
+    default: true
+    version_added: 0.19.0
   subnet:
     description:
       - IPv4 network of the nodes, which must be free on this machine.
@@ -284,7 +291,7 @@ class InventoryModule(BaseInventoryPlugin):
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         if cluster.twin and not any(system.reset for system in systems.values()):
             lab["testbed_restores"] = True
-        lab["testbed_monitored"] = LAB_COPY not in os.environ
+        lab["testbed_monitored"] = lab["testbed_has_metrics"] and LAB_COPY not in os.environ
         lab["testbed_has_images"] = any(system.containers for system in systems.values())
         lab["testbed_has_fixed_addresses"] = any(fixed.values())
         if cluster.attach:

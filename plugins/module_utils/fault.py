@@ -50,7 +50,7 @@ class ClusterView:
     - `secrets`: the names of the variables that are set for the client options of scenarios.
     - `max_rate`: the most operations per second that all observers together can send.
     - `min_operation_timeout_s`: the shortest timeout of an operation.
-    - `scrape_interval_s`: time between two scrapes of the nodes' metrics.
+    - `scrape_interval_s`: time between two scrapes of the nodes' metrics, if the cluster `has_metrics`.
     - `allow_outages`: a search may take more nodes down than `max_down`.
     - `volatile`: the systems that keep no data while a majority of their nodes is down.
     - `with_recovery_step`: the systems whose `system.yml` has one.
@@ -116,6 +116,7 @@ class ClusterView:
     site_interfaces: Mapping[str, Sequence[str]] = field(default_factory=dict)
     holders: Mapping[str, str] = field(default_factory=dict)
     terms: Any = None
+    has_metrics: bool = True
 
     @property
     def jobs(self) -> set[str]:

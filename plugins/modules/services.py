@@ -27,6 +27,12 @@ options:
     type: list
     elements: str
     default: []
+  stopped:
+    description: Units to stop and disable, if they are enabled.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.19.0
   restarted:
     description: Whether to restart running units even if no file changed.
     type: bool
@@ -67,6 +73,8 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.ansible_module import enrolled_module
+
+UNITS = Path("/etc/systemd/system")
 
 
 def outdated(files: dict) -> dict:
@@ -113,6 +121,7 @@ def main() -> None:
             "files": {"type": "dict", "default": {}},
             "enabled": {"type": "list", "elements": "str", "default": []},
             "started": {"type": "list", "elements": "str", "default": []},
+            "stopped": {"type": "list", "elements": "str", "default": []},
             "restarted": {"type": "bool", "default": False},
         }
     )
@@ -130,13 +139,16 @@ def main() -> None:
     running = states_of(module, "is-active", module.params["started"])
     anew = bool(fresh) or module.params["restarted"]
     start = [unit for unit, word in zip(module.params["started"], running) if anew or word != "active"]
+    stop = [unit for unit in module.params["stopped"] if any(UNITS.glob(f"*.wants/{unit}"))]
     if not module.check_mode:
+        if stop:
+            systemctl(module, "disable", "--now", *stop)
         if enable:
             systemctl(module, "enable", *enable)
         if start:
             systemctl(module, "restart", *start)
     module.exit_json(
-        changed=bool(fresh or enable or start), written=sorted(fresh), enabled=enable, started=start
+        changed=bool(fresh or enable or start or stop), written=sorted(fresh), enabled=enable, started=start
     )
 
 

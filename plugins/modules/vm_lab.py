@@ -81,6 +81,15 @@ options:
     description: Whether to use KVM.
     type: bool
     default: false
+  max_rate:
+    description: The cluster's C(max_rate). O(state=answering) warns if the machines are too slow for it.
+    type: float
+    version_added: 0.19.0
+  metrics:
+    description: Whether the machines also run exporters and Prometheus.
+    type: bool
+    default: true
+    version_added: 0.19.0
   timeout_s:
     description: Seconds within which the machines must answer ssh.
     type: float
@@ -145,6 +154,10 @@ known_hosts:
   returned: when O(state=planned) or O(state=laid_out)
   type: list
   elements: str
+start_s:
+  description: Seconds that each machine takes to start Python while all of them do.
+  returned: when O(state=answering)
+  type: dict
 consoles:
   description: Files with the console output of each node.
   returned: when O(state=absent)
@@ -158,6 +171,7 @@ from ..module_utils.agent.ansible_module import testbed_module
 from ..module_utils.lab import bridge, libvirt, owner
 from ..module_utils.lab.boot_image import ImageBoot, OwnImage
 from ..module_utils.lab.command import LabError
+from ..module_utils.lab.guest_speed import overload_warning
 from ..module_utils.lab.lab import Lab
 from ..module_utils.lab.lab_record import wanted_nodes
 from ..module_utils.lab.paths import LabPaths
@@ -199,12 +213,16 @@ def laid_out(lab: VmLab, params: dict, check_mode: bool) -> dict:
 
 
 def answering(lab: VmLab, params: dict, _check_mode: bool) -> dict:
-    """Wait until machines answer."""
+    """Wait until machines answer, and measure their speed."""
     specs = lab.decide(wanted_nodes(params), lab.present()).specs
     silent = lab.await_ready([spec for spec in specs if spec.name in params["names"]], params["timeout_s"])
     if silent:
         raise LabError("; ".join(f"{name}: {why}" for name, why in sorted(silent.items())))
-    return {"changed": False}
+    starts_s = lab.measure_starts_s(specs)
+    warnings = [f"The speed of {name} could not be measured." for name in starts_s if not starts_s[name]]
+    if slowest_s := max(filter(None, starts_s.values()), default=0.0):
+        warnings.append(overload_warning(slowest_s, params["max_rate"], params["metrics"], params["kvm"]))
+    return {"changed": False, "start_s": starts_s, "warnings": list(filter(None, warnings))}
 
 
 def absent(lab: VmLab, params: dict, check_mode: bool) -> dict:
@@ -257,6 +275,8 @@ def main() -> None:
             "nameservers": {"type": "list", "elements": "str", "default": []},
             "authorized_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
             "kvm": {"type": "bool", "default": False},
+            "max_rate": {"type": "float"},
+            "metrics": {"type": "bool", "default": True},
             "timeout_s": {"type": "float", "default": 120.0},
             "state_dir": {"type": "path", "default": "/var/lib/foundation-testbed"},
         },

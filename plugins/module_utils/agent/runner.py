@@ -19,6 +19,7 @@ from ..linux import service_units
 from ..linux.files import Lines, sync, write_json
 from ..load.early_end import until_or_early_end
 from ..run_clock import TOO_LATE, RunClock
+from ..slowness import scaled
 from . import checking, enrolment, exits, system
 from .comeback import recover_from_outage
 from .cpu_readings import record_cpu
@@ -252,7 +253,7 @@ class Agent:
         try:
             await work
         finally:
-            await end(monitor, STOP_MONITOR_S)
+            await end(monitor, scaled(STOP_MONITOR_S))
         if monitor.returncode != 0:
             self.ledger.write("monitor", message=f"the monitor ended with status {monitor.returncode}")
 

@@ -13,11 +13,12 @@ from pathlib import Path
 from typing import Any, Callable
 
 from ..linux.files import read_json, sync, write_json
+from ..slowness import scaled
 
 STAGED, PROGRAM = "staged.json", "program.json"
 # Seconds that a staged process waits for the start instant, and a task for that process.
-WAIT_S = 60.0
-POLL_S = 0.01
+WAIT_S = scaled(60.0)
+POLL_S = scaled(0.01)
 
 Program = dict[str, Any]
 
@@ -47,7 +48,7 @@ def await_program(folder: Path, *process: str) -> Program:
     if not (folder / PROGRAM).exists():
         ready_file(folder, *process).touch()
         if not wait_for((folder / PROGRAM).exists):
-            raise SystemExit(f"the controller named no start instant within {WAIT_S:g} s")
+            raise SystemExit(f"the controller named no start instant within {WAIT_S:.0f} s")
     return dict(read_json(folder / PROGRAM))
 
 

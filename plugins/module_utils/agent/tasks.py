@@ -246,7 +246,7 @@ def stage(check: bool, program: dict[str, Any]) -> Answer:
     if "start_wall_ns" in program:
         return _armed(folder)
     if not staging.wait_for(staging.ready_file(folder, "run").exists):
-        raise TaskFailed(f"the run's agent is not ready after {staging.WAIT_S:g} s")
+        raise TaskFailed(f"the run's agent is not ready after {staging.WAIT_S:.0f} s")
     return {"changed": True, "staged": True}
 
 

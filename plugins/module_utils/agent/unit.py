@@ -11,6 +11,7 @@ from typing import Any
 from ..linux.files import write_json
 from ..management import controller_address, ssh_connection
 from ..paths import AGENT, CONTROLLER_FILE, agent_python, run_dir, unit_name
+from ..slowness import scaled
 from .problems import TaskFailed
 from .staging import PROGRAM, STAGED
 
@@ -49,7 +50,7 @@ def unit_command(program: dict[str, Any], resumed: bool = False, forked: bool = 
         "KillMode": "control-group",
         "Nice": str(NICE),
         "OOMPolicy": "continue",
-        "RuntimeMaxSec": str(int(ahead_s + plan_end_s(program) + SLACK_S)),
+        "RuntimeMaxSec": str(int(ahead_s + plan_end_s(program) + scaled(SLACK_S))),
         "TasksMax": "infinity",
         "TimeoutStopSec": str(TAKE_BACK_S),
         "WorkingDirectory": str(run_dir(run)),

@@ -4,17 +4,19 @@
 
 from __future__ import annotations
 
+import inspect
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Optional
 
-from . import kernel
+from . import kernel, module_cache
 from .command import run
 from .node import NodeSpec, identity_files
 from .vm_image import DEFAULT_BYTES, VmImages
 
 DISK, INITRD = "disk.qcow2", "initrd.cpio"
+MODULE_CACHE = "ansible_module_cache"
 
 
 class KernelBoot:
@@ -55,6 +57,9 @@ def _lay_out(top: Path, spec: NodeSpec, authorized_key: str, host_key: Path, hos
     for suffix, mode in (("", 0o600), (".pub", 0o644)):
         text = host_key.with_name(host_key.name + suffix).read_text(encoding="utf-8")
         texts[f"identity/etc/ssh/ssh_host_ed25519_key{suffix}"] = (text, mode)
+    cache = f"identity/usr/lib/python3/dist-packages/{MODULE_CACHE}"
+    texts[f"{cache}.py"] = (inspect.getsource(module_cache), 0o644)
+    texts[f"{cache}.pth"] = (f"import {MODULE_CACHE}; {MODULE_CACHE}.install()\n", 0o644)
     address = f"ADDRESS={spec.address}/{spec.prefix_length}\nGATEWAY={spec.gateway}\n"
     texts["address"] = (address, 0o644)
     for name, (text, mode) in texts.items():
@@ -62,5 +67,7 @@ def _lay_out(top: Path, spec: NodeSpec, authorized_key: str, host_key: Path, hos
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, encoding="utf-8")
         path.chmod(mode)
+    for folder in filter(Path.is_dir, top.rglob("*")):  # the disk's own folders get these modes
+        folder.chmod(0o755)
     for private in ("identity/root", "identity/root/.ssh"):
         (top / private).chmod(0o700)

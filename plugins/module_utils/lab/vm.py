@@ -17,6 +17,7 @@ from . import bridge, libvirt, owner
 from .boot_kernel import DISK, KernelBoot
 from .command import LabError, wait_until
 from .domain import Domain, domain_name
+from .guest_speed import measure_start_s
 from .keeping import Decision, Wanted
 from .keys import ensure_key, known_hosts_line, write_known_hosts
 from .lab_record import LabRecord
@@ -229,6 +230,12 @@ class VmLab:
         late = {} if failed else {name: f"{why} within {timeout_s:g} s" for name, why in waiting.items()}
         return {**late, **failed}
 
+    def measure_starts_s(self, specs: Sequence[NodeSpec]) -> dict[str, Optional[float]]:
+        """Return how long each machine takes to start Python while all of them do."""
+        with ThreadPoolExecutor(max_workers=max(len(specs), 1)) as pool:
+            starts_s = pool.map(measure_start_s, [self._ssh(spec.address) for spec in specs])
+        return {spec.name: start_s for spec, start_s in zip(specs, starts_s)}
+
     def _unready(self, spec: NodeSpec) -> Optional[str]:
         if answers_ssh(spec.address):
             return self.boot.unready(self._ssh(spec.address))
@@ -243,7 +250,7 @@ class VmLab:
             "-o",
             "StrictHostKeyChecking=yes",
         ]
-        quick = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=10"]
+        quick = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=60"]
         return ["ssh", "-i", str(self.paths.ssh / "id_ed25519"), *host_keys, *quick, f"root@{address}"]
 
     def keep_consoles(self, names: Sequence[str]) -> dict[str, str]:

@@ -89,5 +89,4 @@ def attach_hosts(
         "testbed_attached": True,
         "testbed_terms_checksum": terms.checksum if terms else "unknown",
         "testbed_floating_addresses": attach.floating_addresses,
-        "testbed_monitored": False,
     }

@@ -18,6 +18,7 @@ from .twin import Repository, argument_problems
 
 FOR_OWN_HOSTS = (
     "baremetal", "twin", "topology", "network_latency", "observer_count", "observer_resource_limits",
+    "metrics",
 )  # fmt: skip
 FOR_OWN_NODES = ("ssh", "host_key", "config_overrides")
 

@@ -40,8 +40,9 @@ def add_checksums(
         addresses = [*variables.get("testbed_host_lines", ()), *variables.get("testbed_site", {}).values()]
         # A role may read any group. The groups of a twin are not in the inventory.
         groups = [cluster.node_groups()] if cluster.node_groups() and not cluster.twin else []
+        metrics = [] if cluster.metrics else ["no metrics"]
         host["vars"]["testbed_checksums"] = {
-            "node": _checksum([*map(variables.get, OF_A_NODE), *addresses]),
+            "node": _checksum([*map(variables.get, OF_A_NODE), *addresses, *metrics]),
             "variables": _checksum([own, files, *groups]),
         }
 

@@ -135,6 +135,7 @@ class Cluster(HandWritten):
     max_rate: Annotated[float, Field(gt=0, le=20000)] | None = None
     min_operation_timeout: Duration | None = None
     scrape_interval: Annotated[Duration, AfterValidator(_scrape_interval)] = 1.0
+    metrics: bool = True
     # required unless the provider is baremetal
     subnet: Subnet = None
     applications: list[SystemName] = Field(default=[])

@@ -195,6 +195,7 @@ def lab_vars(cluster: Cluster, state_dir: str = STATE_DIR) -> dict[str, Any]:
         "testbed_max_rate": cluster.max_rate,
         "testbed_min_operation_timeout_s": cluster.min_operation_timeout,
         "testbed_scrape_interval_s": cluster.scrape_interval,
+        "testbed_has_metrics": cluster.metrics and not cluster.attach,
         **_subnet_vars(cluster),
         **({"testbed_floating_addresses": cluster.twin.floating_addresses} if cluster.twin else {}),
         **({"testbed_is_twin": True} if cluster.twin else {}),

@@ -8,6 +8,7 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.fault import ClusterView
 from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
 from ..inputs.fields import short_name
@@ -119,6 +120,16 @@ def monitor_program(
         "prometheus": PROMETHEUS,
         "series": at_interval([*declared, *asked], "query", scrape_interval_s),
     }
+
+
+def missing_metrics(plan: Mapping[str, Any], cluster: ClusterView) -> list[str]:
+    """Return a problem for each criterion or steady state that needs metrics which the cluster lacks."""
+    if cluster.has_metrics:
+        return []
+    reason = "attached hosts export no metrics" if cluster.terms else "cluster.yml has `metrics: false`"
+    keys = [f"success_criteria.{entry['name']}" for entry in plan["criteria"] if entry.get("query")]
+    keys += [f"steady_state[{i}]" for i, entry in enumerate(plan["steady_state"]) if entry.get("promql")]
+    return [f"{key}: given, but {reason}; allowed: what the load or a check shows" for key in keys]
 
 
 def monitoring_vars(systems: Mapping[str, System]) -> Entry:

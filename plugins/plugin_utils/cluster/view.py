@@ -96,6 +96,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         max_rate=float(first.get("testbed_max_rate") or math.inf),
         min_operation_timeout_s=float(first.get("testbed_min_operation_timeout_s") or 0.0),
         scrape_interval_s=float(first.get("testbed_scrape_interval_s", 1.0)),
+        has_metrics=bool(first.get("testbed_has_metrics", True)),
         allow_outages=bool(first.get("testbed_allow_outages")),
         without_failover=[system for system, description in descriptions.items() if not description.failover],
         recovery_step_after={

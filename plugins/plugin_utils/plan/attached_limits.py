@@ -64,10 +64,6 @@ def plan_problems(plan: Entry, cluster: ClusterView) -> Iterator[str]:
     except ValueError as error:
         yield str(error)
     yield from dict.fromkeys(_load_problems(plan, cluster, terms))
-    keys = [f"success_criteria.{entry['name']}" for entry in plan["criteria"] if entry.get("query")]
-    keys += [f"steady_state[{i}]" for i, entry in enumerate(plan["steady_state"]) if entry.get("promql")]
-    for key in keys:
-        yield f"{key}: given, but attached hosts export no metrics; allowed: what the load or a check shows"
 
 
 def _load_problems(plan: Entry, cluster: ClusterView, terms: Terms) -> Iterator[str]:

@@ -12,7 +12,7 @@ from ...module_utils.agent.comeback import time_for_step_s
 from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_allowed
-from ..cluster.monitoring import at_interval, monitor_program
+from ..cluster.monitoring import at_interval, missing_metrics, monitor_program
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
 from ..judge.criteria import GENERAL, all_criteria
@@ -122,11 +122,11 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
             "rate_share": scenario.workload.minimum_rate_share,
         },
     }
-    if problems := list(plan_problems(plan, cluster)):
+    if problems := [*plan_problems(plan, cluster), *missing_metrics(plan, cluster)]:
         raise scenario.source(scenario_id).refused(problems)
     endpoints = cluster.endpoints(scenario.system)
     monitor = monitor_program(plan, endpoints, cluster.series, cluster.max_rate, cluster.scrape_interval_s)
-    if cluster.terms:
+    if not cluster.has_metrics:
         monitor["series"] = []
     backends = [name for name in cluster.members(scenario.system) if name not in endpoints]
     return {**plan, "monitor": monitor, **({"backends": backends} if backends else {})}

@@ -15,6 +15,7 @@ from ...module_utils.fault import ClusterView, fault_kinds
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import all_workloads
+from ..cluster.monitoring import missing_metrics
 from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.text import read_text
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
@@ -51,7 +52,7 @@ def load_plan(path: Path, cluster: ClusterView) -> tuple[dict[str, Any], str]:
         [*_contradictions(plan)]
         or [*_other_cluster(data, cluster)]
         or [*_within(plan, cluster), *_addresses(data, cluster)]
-        or [*plan_problems(data, cluster)]
+        or [*plan_problems(data, cluster), *missing_metrics(data, cluster)]
     )
     if problems:
         raise source.refused(problems)

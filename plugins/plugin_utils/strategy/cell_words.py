@@ -20,7 +20,7 @@ def cell_text(episode: Episode, space: Space) -> str:
     outcome = episode.outcome
     kind = next(iter(outcome.failures), "")
     if outcome.void and not kind:
-        return "void"
+        return f"{_seconds(outcome.cost)}, void" if outcome.cost and was_too_long(episode, space) else "void"
     if outcome.redeployed and outcome.redeployed.has_failed_before:
         return "broke before it"
     if kind and kind != OUTAGE:
@@ -35,6 +35,12 @@ def cell_text(episode: Episode, space: Space) -> str:
     if any(map(space.is_exempt, episode.plan.faults)):
         parts.append("exempt")
     return ", ".join(parts)
+
+
+def was_too_long(episode: Episode, space: Space) -> bool:
+    """Return whether an episode had a longer outage than is promised, whatever its verdict."""
+    cost = episode.outcome.cost
+    return bool(space.promise and cost and 1000 * cost.longest_s > space.promise.allowed_ms)
 
 
 def cell_detail(episode: Episode, recheck: Episode | None, space: Space) -> str:

@@ -96,9 +96,11 @@
           vars:
             ansible_python_interpreter: /usr/bin/python3
 
-        - name: Wait until they answer ssh
+        - name: Wait until they answer ssh, and measure their speed
           foundation.testbed.vm_lab:
             state: answering
+            max_rate: "{{ testbed_max_rate | default(omit, true) }}"
+            metrics: "{{ testbed_has_metrics | default(true) }}"
             names: "{{ lab_vm_plan.start }}"
       rescue:
         - name: Save the console output, and remove what was created

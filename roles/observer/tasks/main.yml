@@ -3,7 +3,7 @@
   ansible.builtin.apt:
     name: prometheus
     install_recommends: false
-  when: testbed_provider == "baremetal"
+  when: testbed_provider == "baremetal" and testbed_has_metrics | default(true)
   notify: Disable the package's own Prometheus service
 
 - name: Install the load generators' packages

@@ -24,7 +24,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid import cells_of, plan_of
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_results import CellResult, CellState
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_results import (
+    CellResult,
+    CellState,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import promised_variants
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.redeploying import change_lines
@@ -188,6 +191,19 @@ def test_a_void_second_run_of_a_broken_cell_waits_for_the_other_cells():
 
     simulate(campaign, busy_at_first, 30, labs=1)
     assert cell(campaign, "lb/haproxy", "paused").state == CellState.BROKEN
+
+
+def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown():
+    campaign = campaign_of(site())
+    correct = system(campaign)
+
+    def excused(episode):
+        is_void = "redis on cache1 paused" in campaign.space.plan_words(episode.plan)
+        return Outcome(void="undecided", cost=LONG) if is_void else correct(episode)
+
+    first, second, third = [one.number for one in simulate(campaign, excused, 40, labs=1) if one.outcome.void]
+    assert first + 1 == second < third - 1
+    assert cell(campaign, "cache/redis", "paused").text == "≥ 8.0 s, void"
 
 
 def test_a_pass_needs_the_further_faults_of_the_promise():

@@ -16,14 +16,14 @@ from ..machine import is_busy
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
-    """Yield the warnings of the start, the episode before, and a busy machine beside a failure."""
+    """Yield the warnings of the start, the episode before, and a busy machine unless all is well."""
     run = evidence.records.run
     for warning in run.get("warnings") or ():
         yield note(printable(warning, 1000))
     if follows := printable(run.get("follows") or "", 200):
         yield note(f"This episode followed {follows} without a reset.")
-    has_failed = any(judgement.verdict == "fail" for judgement in evidence.judged)
-    if has_failed and (load := evidence.machine) and is_busy(load):
+    has_trouble = any(judgement.verdict in ("fail", "unknown") for judgement in evidence.judged)
+    if has_trouble and (load := evidence.machine) and is_busy(load):
         others = load.outside + load.steal
         yield note(
             f"The machine's processors were busy: the lab used {load.lab:.0%} of them, others {others:.0%}."

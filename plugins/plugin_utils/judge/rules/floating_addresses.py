@@ -33,6 +33,8 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     for overlap in longest.values():
         period = overlap.period
         least = "at least " if period.to_s >= evidence.plan.duration_s else ""
+        if wanted and round(period.length_s, 1) <= wanted.threshold < period.length_s:
+            least = "more than "
         words = (
             f"{overlap.old} and {overlap.new} both held {overlap.address} "
             f"for {least}{period.length_s:.1f} s, from {period.from_s:.1f} s"

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 
 from ...records.judgement import Doubt
 from ..budget import Budget
-from ..cell_words import cell_detail, cell_text
+from ..cell_words import cell_detail, cell_text, was_too_long
 from ..grid import CellKey, GridCell, cells_of, key_of, plan_of
 from ..grid_results import MAX_CELLS, CellResult, CellState, GridResults
 from ..space import Space
@@ -125,17 +125,16 @@ class Grid:
                 yield Trial("cell", plan_of(cell, self._space, stretch=1 + too_short))
 
     def _urgency(self, cell: GridCell) -> tuple[bool, bool, int]:
-        """Put a new failure first. A void run waits, as its cause, such as a busy machine, may pass."""
+        """Put a new failure first, even an excused one. Other void runs wait, as their cause may pass."""
         progress = self._progress_of(cell)
         has_just_broken = progress.answer and not any(run.trial.purpose == "recheck" for run in progress.void)
+        if not progress.answer and len(progress.void) == 1:
+            has_just_broken = was_too_long(progress.void[0], self._space)
         return not has_just_broken, not cell.is_needed, len(progress.void)
 
     def _was_too_short(self, episode: Episode) -> bool:
         """Return whether more time may decide a void episode; not if its outage was already too long."""
-        promise = self._space.promise
-        cost = episode.outcome.cost
-        was_too_long = promise and cost and 1000 * cost.longest_s > promise.allowed_ms
-        return episode.outcome.void == Doubt.UNDECIDED and not was_too_long
+        return episode.outcome.void == Doubt.UNDECIDED and not was_too_long(episode, self._space)
 
     def _progress_of(self, cell: GridCell) -> _Progress:
         return self._progress.get(key_of(cell.hits, self._space), _Progress())
