@@ -20,6 +20,7 @@ Entry = dict[str, Any]
 PROBES = 2
 PROBE_SHARE = 0.2
 """The share of `max_rate` that probes may add."""
+METRIC_CRITERIA = ("memory_usage", "gc_pressure")
 PROMETHEUS = f"http://127.0.0.1:{PROMETHEUS_PORT}"
 RATE_INTERVAL = "$__rate_interval"
 """Replaced by four scrape intervals, so that `rate()` tolerates a missing sample. The name is Grafana's."""
@@ -127,9 +128,11 @@ def missing_metrics(plan: Mapping[str, Any], cluster: ClusterView) -> list[str]:
     if cluster.has_metrics:
         return []
     reason = "attached hosts export no metrics" if cluster.terms else "cluster.yml has `metrics: false`"
-    keys = [f"success_criteria.{entry['name']}" for entry in plan["criteria"] if entry.get("query")]
+    by_name = () if cluster.terms else METRIC_CRITERIA  # attached hosts accept these, and judge them unknown
+    criteria = [entry for entry in plan["criteria"] if entry.get("query") or entry["name"] in by_name]
+    keys = [f"success_criteria.{entry['name']}" for entry in criteria]
     keys += [f"steady_state[{i}]" for i, entry in enumerate(plan["steady_state"]) if entry.get("promql")]
-    return [f"{key}: given, but {reason}; allowed: what the load or a check shows" for key in keys]
+    return [f"{key}: needs metrics, but {reason}; allowed: what the load or a check shows" for key in keys]
 
 
 def monitoring_vars(systems: Mapping[str, System]) -> Entry:

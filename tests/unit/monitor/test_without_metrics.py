@@ -12,7 +12,7 @@ pytestmark = pytest.mark.usefixtures("project")
 def test_a_criterion_that_needs_metrics_is_refused():
     keys = {"system": "etcd", "success_criteria": {"memory_usage": 0.8}}
     assert compile_scenario(**keys)
-    with pytest.raises(InputError, match=r"memory_usage: given, but cluster.yml has `metrics: false`"):
+    with pytest.raises(InputError, match=r"memory_usage: needs metrics, but cluster.yml has"):
         compile_scenario({"metrics": False}, **keys)
 
 
