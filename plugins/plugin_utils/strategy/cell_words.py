@@ -34,6 +34,8 @@ def cell_text(episode: Episode, space: Space) -> str:
         parts.append(STAYS_DOWN)
     if any(map(space.is_exempt, episode.plan.faults)):
         parts.append("exempt")
+    elif not kind and was_too_long(episode, space):
+        parts.append("not judged")
     return ", ".join(parts)
 
 

@@ -22,6 +22,8 @@ from .space import Space
 
 BEFORE_MS = 1500
 MIN_FAULT_MS = 5000
+MIN_ISOLATED_MS = 16_000
+"""A host that is cut off gives up on its peers only after several health checks; a failback shows that."""
 MIN_AFTER_MS = 3000
 BOOTED_ALONE_MS = 7000
 """In a bad boot, the host stays cut off for so long after its reboot."""
@@ -85,6 +87,8 @@ def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
     if space.promise:
         for_ms = space.promise.fault_ms
         after_ms = max(after_ms, space.promise.after_ms)
+    if [hit.variant for hit in cell.hits] == [_by_part(space).get(ISOLATES)]:
+        for_ms = max(for_ms, MIN_ISOLATED_MS)
     faults: list[DrawnFault] = []
     at_ms = max(BEFORE_MS, space.pace.before_ms)
     for number, hit in enumerate(cell.hits, 1):

@@ -206,6 +206,18 @@ def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown
     assert cell(campaign, "cache/redis", "paused").text == "≥ 8.0 s, void"
 
 
+def test_a_long_outage_that_the_promise_does_not_cover_is_marked():
+    campaign = campaign_of(site())
+    correct = system(campaign)
+
+    def slow_without_cpu(episode):
+        is_slow = [fault.variant for fault in episode.plan.faults] == ["no-cpu"]
+        return Outcome(cost=LONG) if is_slow else correct(episode)
+
+    simulate(campaign, slow_without_cpu, 60, labs=1)
+    assert cell(campaign, "web", "no CPU").text == "≥ 8.0 s, not judged"
+
+
 def test_a_pass_needs_the_further_faults_of_the_promise():
     campaign = campaign_of(site(outage={"also": ["loss", "no-cpu"]}))
     assert promised_variants(campaign.space) == ["loss"]
@@ -229,7 +241,9 @@ def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_
 
     cells = [one for one in simulate(campaign, busy_at_first, 30, labs=1) if one.trial.purpose == "cell"]
     assert cell(campaign, "lb/haproxy", "crashed").state == CellState.HELD
-    assert {fault.for_ms for episode in cells[:22] for fault in episode.plan.faults} == {8000}
+    for episode in cells[:22]:
+        is_isolation = [fault.variant for fault in episode.plan.faults] == ["cut-off"]
+        assert all(fault.for_ms == (16000 if is_isolation else 8000) for fault in episode.plan.faults)
 
 
 @pytest.mark.parametrize(
