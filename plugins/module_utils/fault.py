@@ -295,6 +295,9 @@ class Fault:
     # Whether it is proved without an effect if another fault can explain that the system refused it.
     may_be_refused: ClassVar[bool] = False
 
+    # Seconds before its start that `prepare` needs on a busy node.
+    prepare_s: ClassVar[float] = 0.0
+
     # Whether the node applies the fault itself; otherwise its provider does.
     on_node: ClassVar[bool] = True
 
@@ -463,6 +466,16 @@ class Fault:
     def undo(self) -> dict[str, Any]:
         """Return what `revert` needs, as plain JSON; `trace` names the fault. Journalled before `apply`."""
         raise NotImplementedError
+
+    def prepare(self) -> None:
+        """Do the slow part of `apply` ahead. That must have no effect, and must end with the agent."""
+
+    def discard(self) -> None:
+        """Free what `prepare` has taken; called last, also if the fault was never applied."""
+
+    def rescheduled(self, context: Context) -> Fault:
+        """Return the same fault with the times of a new context, and with what `prepare` has taken."""
+        return type(self)(context)
 
     def apply(self) -> None:
         """Apply the fault; raises if it cannot."""

@@ -34,6 +34,10 @@ options:
       - uniform
       - normal
       - pareto
+  in_order:
+    description:
+      - The jitter changes the delay slowly over time, so that no packet overtakes another.
+    type: bool
   loss:
     description:
       - Percentage of packets that are lost.

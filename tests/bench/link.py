@@ -146,6 +146,22 @@ def affected(bench: Bench) -> None:
         sink.result()
 
 
+def messages(bench: Bench, seconds: int = 40) -> None:
+    """Compare the requested delay with that of messages on one TCP connection."""
+    for delay_s, jitter_s in ((0.2, 0.0), (0.55, 0.45), (1.25, 0.75)):
+        received = bench.on("n2", "message_times", 7006, AHEAD_S + 20)
+        staged = bench.impaired(seconds + 8, {"delay": delay_s, "jitter": jitter_s, "in_order": True})
+        bench.on("n1", "messages", bench.where["n2"], 7006, seconds, once=staged).result()
+        times_ms = [ms for _, ms in received.result()["arrivals"]]
+        median_ms = statistics.median(times_ms)
+        print(
+            f"TCP messages through {delay_s:g} s with a jitter of {jitter_s:g} s: median {median_ms:.0f} ms, "
+            f"worst {max(times_ms):.0f} ms{_judged(abs(median_ms / 1000 - delay_s) <= 0.1 * delay_s)}",
+            flush=True,
+        )
+        staged.finish()
+
+
 def capacity(bench: Bench) -> None:
     """Measure how many packets a second the backend can handle, and the delay at each rate."""
     for per_s in RATES_PER_S:
@@ -162,7 +178,8 @@ def capacity(bench: Bench) -> None:
 
 
 PARTS: dict[str, Callable[[Bench], None]] = {
-    "delays": delays, "losses": losses, "others": others, "affected": affected, "capacity": capacity
+    "delays": delays, "losses": losses, "others": others, "affected": affected, "messages": messages,
+    "capacity": capacity,
 }  # fmt: skip
 
 

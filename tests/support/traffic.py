@@ -4,6 +4,7 @@
 
 `receive PORT SECONDS`, `send ADDRESS PORT COUNT PER_S [BYTES]`, `sink PORT SECONDS`,
 `flood ADDRESS PORT SECONDS [BUFFER]`, `floods ADDRESS PORT SECONDS TIMES`,
+`messages ADDRESS PORT SECONDS`, `message_times PORT SECONDS`,
 `pings ADDRESS COUNT INTERVAL_S`: each prints JSON. With `at SECONDS` in front, a command waits until that
 wall-clock time, so it can be started early. Delays are correct only between nodes that share a clock, such as
 nodes of one machine.
@@ -20,6 +21,8 @@ import subprocess
 import sys
 import time
 import zlib
+
+MESSAGE_BYTES = 300
 
 
 def receive(port: int, seconds: float) -> dict:
@@ -105,6 +108,33 @@ def floods(address: str, port: int, seconds: float, times: int) -> dict:
     return {"bytes_per_s": [flood(address, port, seconds)["bytes_per_s"] for _ in range(times)]}
 
 
+def messages(address: str, port: int, seconds: float) -> dict:
+    """Send 50 numbered messages a second on one TCP connection."""
+    count = int(seconds * 50)
+    with socket.create_connection((address, port), timeout=10) as sock:
+        sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        for number in range(count):
+            sock.sendall(struct.pack("!IQ", number, time.time_ns()).ljust(MESSAGE_BYTES))
+            time.sleep(0.02)
+        sock.shutdown(socket.SHUT_WR)
+        sock.recv(1)
+    return {"sent": count}
+
+
+def message_times(port: int, seconds: float) -> dict:
+    """Receive one connection of `messages`; return their numbers and delays in ms, and the sender's port."""
+    arrivals = []
+    with socket.create_server(("", port)) as server:
+        server.settimeout(seconds)
+        connection, (_address, from_port) = server.accept()
+    connection.settimeout(seconds)
+    with connection, connection.makefile("rb") as stream:
+        while message := stream.read(MESSAGE_BYTES):
+            number, sent_ns = struct.unpack_from("!IQ", message)
+            arrivals.append([number, round((time.time_ns() - sent_ns) / 1e6, 3)])
+    return {"arrivals": arrivals, "from_port": from_port}
+
+
 def pings(address: str, count: int, interval_s: float) -> dict:
     """Return round trips in ms, with None for a missing answer."""
     answer = subprocess.run(
@@ -123,7 +153,7 @@ def main(verb: str, *rest: str) -> dict:
         time.sleep(max(float(rest[0]) - time.time(), 0))
         return main(*rest[1:])
     numbers = [part if part.count(".") == 3 else float(part) if "." in part else int(part) for part in rest]
-    verbs = (receive, send, sink, flood, floods, pings)
+    verbs = (receive, send, sink, flood, floods, messages, message_times, pings)
     return {one.__name__: one for one in verbs}[verb](*numbers)
 
 

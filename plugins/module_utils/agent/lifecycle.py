@@ -129,9 +129,17 @@ class FaultRun:
         fault = self._fault()
         if "where" in self.program:
             await in_thread(system.warm_up, self.program["where"]["system"])
-        await self.clock.until(self.start_s - max(fault.lead_s, CHECK_AHEAD_S))
+        await self.clock.until(self.start_s - max(fault.lead_s, fault.prepare_s, CHECK_AHEAD_S))
         reasons = await in_thread(fault.capable, self.program["node"])
         self._say_checked(fault, reasons)
+        try:
+            if not reasons:
+                await in_thread(fault.prepare)
+            await self._live_checked(fault, reasons)
+        finally:
+            fault.discard()
+
+    async def _live_checked(self, fault: Fault, reasons: list[str]) -> None:
         # The node is checked first, so that the fault starts as soon as the state is reached.
         if "when" in self.program and not await self._begin_on_state():
             return
@@ -140,7 +148,7 @@ class FaultRun:
         if reasons or ("where" in self.program and not await self._concerned()):
             return
         if not (fault.context.scheduled or fault.asks_ahead):
-            fault = self._fault()  # its times are known only now
+            fault = fault.rescheduled(self._context())  # its times are known only now
         await in_thread(self._journal, fault)
         if fault.lead_s > 0:
             await in_thread(fault.apply)
@@ -154,17 +162,18 @@ class FaultRun:
         await self._end(fault, by_itself=fault.lapses and not ended_early)
 
     def _fault(self) -> Fault:
-        return fault_class(self.kind)(
-            Context(
-                self.run_id,
-                self.fault_id,
-                self.program["node"],
-                self.clock.wall_ns(self.start_s),
-                self.clock.wall_ns(self.end_s),
-                scheduled=not {"when", "where"} & set(self.program),
-                observe_every_s=self.observe_every_s,
-                in_episode=self.program.get("episode", False),
-            )
+        return fault_class(self.kind)(self._context())
+
+    def _context(self) -> Context:
+        return Context(
+            self.run_id,
+            self.fault_id,
+            self.program["node"],
+            self.clock.wall_ns(self.start_s),
+            self.clock.wall_ns(self.end_s),
+            scheduled=not {"when", "where"} & set(self.program),
+            observe_every_s=self.observe_every_s,
+            in_episode=self.program.get("episode", False),
         )
 
     async def _begin_on_state(self) -> bool:

@@ -88,6 +88,8 @@ def delay_right(asked: Impairment, measured_s: float, base_s: float, count: int,
     """Whether a median delay is as requested; other faults or a rate limit may make it longer."""
     wanted_s = asked.delay_s + asked.jitter_s * _PARETO_MEDIAN * (asked.distribution == "pareto")
     chance_s = _DEVIATIONS * 1.25 * asked.jitter_s / math.sqrt(max(count, 1))
+    if asked.sweeps:  # the probes may have seen only one half of the sweep
+        chance_s = min(chance_s + asked.jitter_s / 2, asked.jitter_s)
     slack_s = max(DELAY_S, DELAY_SHARE * asked.delay_s) + chance_s
     added_s = measured_s - base_s
     return added_s >= wanted_s - slack_s and (

@@ -25,13 +25,14 @@ from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
 from ..packets.follower import Follower
-from ..packets.impairment import Impairment
+from ..packets.impairment import Impairment, Sweep
 from ..packets.peers_back import PeersBack, firewall_drops
 from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..values import (
     Parameter,
     choice,
+    flag,
     many,
     names,
     number,
@@ -72,6 +73,7 @@ class Link(Fault):
 
     title: ClassVar[str] = "Delay, drop, duplicate, corrupt, reorder or slow down packets between nodes"
     prefers_whole_seconds: ClassVar[bool] = True
+    prepare_s: ClassVar[float] = LEAD_S
     about: ClassVar[Sequence[str]] = (
         "Impairs the packets that each host of the play sends to its peers. O(state=present) needs at least "
         "one of O(delay), O(loss), O(duplicate), O(corrupt), O(reorder) and O(rate); they can be combined.",
@@ -86,6 +88,9 @@ class Link(Fault):
         ),
         "distribution": Parameter(
             choice("uniform", "normal", "pareto"), "distribution of the jitter (uniform by default)"
+        ),
+        "in_order": Parameter(
+            flag, "the jitter changes the delay slowly over time, so that no packet overtakes another"
         ),
         "loss": Parameter(percentage, "percentage of packets that are lost"),
         "loss_burst": Parameter(
@@ -157,9 +162,9 @@ class Link(Fault):
             controller=self._reach.controller,
         )  # fmt: skip
         self._families = [_queue_rules.FAMILY]
-        self._follower = Follower(
-            self._reach.macs, self._reach.addresses, self._reach.floating, self._follow, self.end_s
-        )
+        self._follower = self._new_follower()
+        self._asked = Impairment.of(self.program)
+        self._sweep = Sweep(self._asked, str(self.program.get("seed", 0)))
         self._refusals: list[str] = []
         self.queue: Optional[int] = None
         self.child: Optional[subprocess.Popen[bytes]] = None
@@ -179,10 +184,15 @@ class Link(Fault):
             ("jitter", "delay"),
             ("reorder", "delay"),
             ("distribution", "jitter"),
+            ("in_order", "delay"),
             ("loss_burst", "loss"),
         ):
             if params.get(key) and not params.get(needed):
                 yield f"{key}: given {quoted(params[key])} without {needed}; allowed: together with {needed}"
+        if params.get("in_order") and params.get("reorder"):
+            yield "in_order: given together with reorder; allowed: one of them"
+        if params.get("in_order") and params.get("distribution") not in (None, "uniform"):
+            yield f"distribution: given {quoted(params['distribution'])} with in_order; allowed: uniform"
         delay_s, jitter_s = params.get("delay") or 0.0, params.get("jitter") or 0.0
         if delay_s and jitter_s > delay_s:
             yield f"jitter: given {jitter_s:g} s; allowed: at most the delay, {delay_s:g} s"
@@ -286,20 +296,41 @@ class Link(Fault):
         """Return the name of the table and the queue program, the netem handle, and the backend."""
         return {"trace": self.table, "handle": self.handle, "backend": self.served_by or self.backend}
 
+    def prepare(self) -> None:
+        """Choose the backend, and start the queue program unless netem will probably serve."""
+        if self.backend == NFQUEUE or any(map(_netem.occupied, set(self._reach.device_of.values()))):
+            self._start_queue_program()
+
+    def _start_queue_program(self) -> None:
+        if self.child is None:
+            self.child, self.queue = _nfqueue.begin(self.table, self.program, self.end_s - time.time())
+
+    def discard(self) -> None:
+        """Make the queue program release its packets and end, if it still runs."""
+        if self.child is not None and self.child.stdin is not None:
+            self.child.stdin.close()
+
+    def rescheduled(self, context: Context) -> Link:
+        """Take the times of a new context; the queue program's lease has a margin for a later end."""
+        self.context = context
+        self.end_s = context.end_wall_ns / 1e9
+        self._follower = self._new_follower()
+        return self
+
     def apply(self) -> None:
         """Impair the links; raises if the kernel refuses."""
         began_s = time.monotonic()
-        asked = Impairment.of(self.program)
         span_s = (self.context.end_wall_ns - self.context.start_wall_ns) / 1e9
-        self.measurement = Measurement(asked, self._measured_part(), span_s, self.context.observe_every_s)
+        self.measurement = Measurement(
+            self._asked, self._measured_part(), span_s, self.context.observe_every_s
+        )
         self.peers_back.ping_before()
         self.measurement.baseline()
         self.probe = Probe(*self.probed)
         if self.backend == NETEM and self._applied_by_netem(began_s):
             return
         self.served_by = NFQUEUE
-        left_s = self.end_s - time.time()
-        self.child, self.queue = _nfqueue.begin(self.table, self.program, left_s)
+        self._start_queue_program()
         window_s = None
         if self._ahead:
             window_s = (self.context.start_wall_ns // 10**9, self.context.end_wall_ns // 10**9)
@@ -327,6 +358,10 @@ class Link(Fault):
                 self._refusals.append("IPv6 (nftables refused its rules)")
             else:
                 self._families.append(_queue_rules.FAMILY_6)
+
+    def _new_follower(self) -> Follower:
+        reach = self._reach
+        return Follower(reach.macs, reach.addresses, reach.floating, self._follow, self.end_s)
 
     def _start_following(self) -> None:
         if self._reach.macs:
@@ -375,7 +410,11 @@ class Link(Fault):
         return max(1, int((self.end_s - time.time() + TIMEOUT_MARGIN_S) * 1000))
 
     def observe(self) -> None:
-        """Send probes to one of the peers, and measure how the earlier ones left."""
+        """Send probes to one of the peers, and measure how the earlier ones left; move netem's delay."""
+        if self.served_by == NETEM and self._asked.sweeps:
+            delay_s = self._sweep.delay_s(time.monotonic())
+            for device in self._devices():
+                _netem.set_delay(device, self.handle, self._asked, delay_s)
         if self.measurement is not None:
             self.measurement.observe()
 

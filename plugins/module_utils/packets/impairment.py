@@ -16,6 +16,10 @@ LINK_HEADER_BYTES = 14
 IPV6_HEADER_BYTES = 40
 # Packets that a link can queue. With a rate it is the length of a device's queue, to keep the delay short.
 LIMIT, LIMIT_WITH_RATE = 10_000, 1_000
+# A delay that keeps packets in order changes by at most this many seconds each second.
+MAX_SWEEP_SPEED = 0.5
+# The shortest period of such a delay, in seconds; probes and netem follow it a few times a second.
+MIN_SWEEP_S = 3.0
 
 
 @dataclass(frozen=True)
@@ -23,6 +27,7 @@ class Impairment:
     """The requested impairment of a link. Shares are from 0 to 1; 0 means none.
 
     `loss_burst` is the mean number of packets lost in a row, `reorder` the share that skips the queue.
+    With `in_order`, the jitter changes the delay of the link over time, and not that of single packets.
     """
 
     delay_s: float = 0.0
@@ -34,6 +39,7 @@ class Impairment:
     corrupt: float = 0.0
     reorder: float = 0.0
     rate_bps: float = 0.0
+    in_order: bool = False
 
     @classmethod
     def of(cls, program: Mapping[str, Any]) -> Impairment:
@@ -45,6 +51,7 @@ class Impairment:
             distribution=program.get("distribution", "uniform"),
             loss_burst=program.get("loss_burst", 0.0),
             rate_bps=program.get("rate", 0.0),
+            in_order=program.get("in_order", False),
             **shares,
         )
 
@@ -52,6 +59,11 @@ class Impairment:
     def limit(self) -> int:
         """Number of packets that the link can queue; further ones are dropped."""
         return LIMIT_WITH_RATE if self.rate_bps else LIMIT
+
+    @property
+    def sweeps(self) -> bool:
+        """Whether the delay follows a `Sweep`."""
+        return self.in_order and self.jitter_s > 0
 
     @property
     def needs_payload(self) -> bool:
@@ -73,6 +85,28 @@ class Impairment:
         return 1 / self.loss_burst if self.loss_burst else 1 - self.loss
 
 
+class Sweep:
+    """A delay that moves evenly back and forth between its limits, too slowly for any packet to overtake.
+
+    It starts in the middle when it is first asked. The seed decides its direction and its period.
+    """
+
+    def __init__(self, asked: Impairment, seed: str):
+        rng = random.Random(f"sweep {seed}")
+        self._asked = asked
+        self._direction = rng.choice((-1, 1))
+        self._period_s = max(4 * asked.jitter_s / MAX_SWEEP_SPEED, MIN_SWEEP_S) * rng.uniform(1, 1.5)
+        self._start_s: Optional[float] = None
+
+    def delay_s(self, now_s: float) -> float:
+        """Return the delay of a packet that is sent now."""
+        if self._start_s is None:
+            self._start_s = now_s
+        phase = ((now_s - self._start_s) / self._period_s + 0.25) % 1
+        swing = 4 * abs(phase - 0.5) - 1
+        return self._asked.delay_s + self._direction * swing * self._asked.jitter_s
+
+
 class Fate(NamedTuple):
     """When a packet and its duplicate leave, where (0 to 1) a bit flips, and whether it skips the queue."""
 
@@ -90,6 +124,7 @@ class Line:
         self.draw = random.Random(seed)
         self.losing = False
         self.busy_until_s = 0.0
+        self._sweep = Sweep(impairment, seed)
 
     def lost(self) -> bool:
         """Draw whether the next packet is lost: independently, or in bursts (Gilbert model)."""
@@ -129,11 +164,12 @@ class Line:
         return Fate(due_s, self._due_s(now_s, length) if doubled else None, flip, overtakes)
 
     def _due_s(self, now_s: float, length: int) -> float:
-        if not self.asked.rate_bps:
-            return now_s + self.delay_s()
-        took_s = (length + LINK_HEADER_BYTES) * 8 / self.asked.rate_bps
-        self.busy_until_s = max(now_s, self.busy_until_s) + took_s
-        return self.busy_until_s + self.delay_s()
+        sent_s = now_s
+        if self.asked.rate_bps:
+            took_s = (length + LINK_HEADER_BYTES) * 8 / self.asked.rate_bps
+            self.busy_until_s = max(now_s, self.busy_until_s) + took_s
+            sent_s = self.busy_until_s
+        return sent_s + (self._sweep.delay_s(sent_s) if self.asked.sweeps else self.delay_s())
 
 
 def is_ipv6(packet: bytes) -> bool:

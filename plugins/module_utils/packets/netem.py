@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import shutil
 import subprocess
@@ -18,6 +19,8 @@ _FIRST_HANDLE, _HANDLES = 0x7000, 0x1000
 # Handle of the tree that adds the latencies of a topology.
 TOPOLOGY_HANDLE = "6f00:"
 _NETEM_CLASS, _OTHERS_CLASS = 2, 1
+# With any rate, netem sends no packet before an earlier one. This one limits nothing.
+_ORDERING_RATE_BPS = 100e9
 
 
 def handle_of(table: str) -> str:
@@ -39,8 +42,11 @@ def is_ours(handle: str) -> bool:
 
 
 def netem_arguments(asked: Impairment) -> list[str]:
-    """Return the arguments for netem."""
-    arguments = ["limit", str(asked.limit)]
+    """Return the arguments for netem; a delay that sweeps is fixed until `set_delay` changes it."""
+    limit = asked.limit
+    if asked.sweeps:
+        asked = dataclasses.replace(asked, jitter_s=0.0, rate_bps=asked.rate_bps or _ORDERING_RATE_BPS)
+    arguments = ["limit", str(limit)]
     if asked.delay_s:
         arguments += ["delay", f"{asked.delay_s * 1e6:.0f}us"]
         if asked.jitter_s:
@@ -128,6 +134,12 @@ def install(device: str, handle: str, program: dict[str, Any]) -> None:
     if done.returncode != 0:
         remove(handle)
         raise RuntimeError(f"tc: {done.stderr.strip()}")
+
+
+def set_delay(device: str, handle: str, asked: Impairment, delay_s: float) -> None:
+    """Change the delay of a fault's netem, which keeps its packets; `look` notices if netem is gone."""
+    arguments = netem_arguments(dataclasses.replace(asked, delay_s=max(delay_s, 1e-6)))
+    _tc("qdisc", "change", "dev", device, "parent", class_of(handle), "netem", *arguments)
 
 
 def remove(handle: str) -> None:

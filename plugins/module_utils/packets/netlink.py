@@ -22,6 +22,7 @@ _GET_TABLE, _NEW_RULE, _BATCH_BEGIN, _BATCH_END = _NFTABLES | 1, _NFTABLES | 6, 
 _AF_INET = socket.AF_INET
 # Verdicts.
 DROP, ACCEPT = 0, 1
+_TO_QUEUE = 3
 # Attributes of a queued packet.
 PACKET_HEADER, OUT_DEVICE, PAYLOAD = 1, 6, 10
 _BYPASS = 1
@@ -54,6 +55,11 @@ def verdict(queue: int, packet_id: int, what: int, payload: bytes = b"") -> byte
     if payload:
         body += attribute(PAYLOAD, payload)
     return message(_VERDICT, _REQUEST, body, resource=queue)
+
+
+def to_queue(queue: int) -> int:
+    """Return the verdict that sends a packet to a queue, from its present place among the chains."""
+    return queue << 16 | _TO_QUEUE
 
 
 def attributes(body: bytes) -> dict[int, bytes]:

@@ -27,6 +27,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Optional, Protocol
 
+from . import detaching
 from . import netlink as _netlink
 from .impairment import Impairment, Line, flipped, is_ipv6, length_of
 
@@ -108,11 +109,19 @@ class Copies:
 
 
 class Holder:
-    """Impairs the packets of one queue."""
+    """Impairs the packets of one queue.
+
+    A packet waits in the kernel, and `held` has its id until it is due. A TCP segment that is delayed comes
+    through the queue twice, which detaches it from its socket. A holder that falls behind detaches nothing,
+    so that TCP slows down to what the holder can handle.
+    """
 
     def __init__(self, program: dict[str, Any], queues: Sequence[int] = range(FIRST_QUEUE, LAST_QUEUE + 1)):
         self.asked = Impairment.of(program)
         self.line = Line(self.asked, str(program.get("seed", 0)))
+        self.detaches = bool(self.asked.delay_s) and not self.asked.rate_bps
+        self._mark = os.urandom(detaching.MARK_BYTES)
+        self._padded = 0
         self.netlink = _netlink.open_socket()
         self.queue = self._bind(queues)
         self.netlink.setblocking(False)
@@ -123,12 +132,13 @@ class Holder:
         self.figures: dict[str, float] = dict.fromkeys(
             ("seen", "bytes", "dropped", "corrupted", "duplicated", "reordered", "released", "overflowed"), 0
         )
+        self.figures["detached"] = 0
         self.late_s, self.latest_s, self.held_s = 0.0, 0.0, 0.0
 
     def _bind(self, queues: Sequence[int]) -> int:
         for option in (_SO_RCVBUFFORCE, _SO_SNDBUFFORCE):
             self.netlink.setsockopt(socket.SOL_SOCKET, option, _BUFFER)
-        copied = _ALL_BYTES if self.asked.needs_payload else _HEADER_BYTES
+        copied = _ALL_BYTES if self.asked.needs_payload or self.detaches else _HEADER_BYTES
         for queue in queues:
             try:
                 _netlink.bind_queue(self.netlink, queue, copied, self.asked.limit)
@@ -141,8 +151,19 @@ class Holder:
 
     def take(self) -> None:
         """Take a limited number of waiting packets, and decide what happens to each."""
-        answers = []
-        for _ in range(_AT_ONCE):
+        padded_before = self._padded
+        messages = self._receive(_AT_ONCE)
+        may_detach = self.detaches and len(messages) < _AT_ONCE
+        self._say([self._take(message, may_detach) for message in messages])
+        if self._padded > padded_before:  # these segments are in the queue again by now
+            messages = self._receive(2 * _AT_ONCE)
+            self._say([self._take(message, may_detach=False) for message in messages])
+            if not self.figures["detached"] and len(messages) < 2 * _AT_ONCE:
+                self.detaches = False  # this kernel drops padded segments
+
+    def _receive(self, limit: int) -> list[bytes]:
+        messages = []
+        for _ in range(limit):
             try:
                 message = self.netlink.recv(_ALL_BYTES + 4096)
             except BlockingIOError:
@@ -153,17 +174,22 @@ class Holder:
                 self.figures["overflowed"] += 1
                 continue
             if struct.unpack_from("=H", message, 4)[0] == _netlink.PACKET:
-                refused = self._take(message)
-                if refused:
-                    answers.append(refused)
-        self._say(answers)
+                messages.append(message)
+        return messages
 
-    def _take(self, message: bytes) -> bytes:
+    def _take(self, message: bytes, may_detach: bool) -> bytes:
+        """Decide the fate of one packet; returns its verdict, or nothing if the packet is held."""
         attributes = _netlink.attributes(message[20:])
         (packet_id,) = struct.unpack_from("!I", attributes[_netlink.PACKET_HEADER])
         packet = attributes.get(_netlink.PAYLOAD, b"")
+        figures = self.figures
+        if returned := detaching.unpad(packet, self._mark):
+            segment, ticket = returned
+            figures["detached"] += 1
+            heapq.heappush(self.held, (*ticket, packet_id, segment, 0))
+            return b""
         length = length_of(packet)
-        figures, now_s = self.figures, time.monotonic()
+        now_s = time.monotonic()
         figures["seen"] += 1
         figures["bytes"] += length
         fate = self.line.fate(now_s, length)
@@ -176,12 +202,23 @@ class Holder:
             figures["corrupted"] += 1
         figures["reordered"] += fate.overtakes
         self.held_s += fate.due_s - now_s
-        self._hold(fate.due_s, packet_id, content)
+        verdict = b""
+        if may_detach and detaching.is_tcp_data(packet):
+            verdict = self._detach(fate.due_s, packet_id, packet)
+        else:
+            self._hold(fate.due_s, packet_id, content)
         if fate.copy_due_s is not None:
             figures["duplicated"] += 1
             device = int.from_bytes(attributes.get(_netlink.OUT_DEVICE, b""), "big")
             self._hold(fate.copy_due_s, 0, packet, device)
-        return b""
+        return verdict
+
+    def _detach(self, due_s: float, packet_id: int, segment: bytes) -> bytes:
+        """Return the verdict that pads a segment and queues it again."""
+        self.count += 1
+        self._padded += 1
+        padded = detaching.pad(segment, detaching.Ticket(due_s, self.count), self._mark)
+        return _netlink.verdict(self.queue, packet_id, _netlink.to_queue(self.queue), padded)
 
     def _hold(self, due_s: float, packet_id: int, content: Optional[bytes], device: int = 0) -> None:
         self.count += 1
@@ -205,6 +242,7 @@ class Holder:
         self._say(answers)
 
     def _say(self, answers: list[bytes]) -> None:
+        answers = list(filter(None, answers))
         for at in range(0, len(answers), _AT_ONCE):
             with contextlib.suppress(OSError):  # the packet is gone, with its device or rule
                 self.netlink.send(b"".join(answers[at : at + _AT_ONCE]))

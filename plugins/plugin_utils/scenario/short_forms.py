@@ -67,7 +67,7 @@ def _node_failure(params: Params) -> Params:
 
 def _network_latency(params: Params) -> Params:
     middle, half = (params["min"] + params["max"]) / 2, (params["max"] - params["min"]) / 2
-    jitter = {"jitter": as_duration(half), "distribution": "uniform"} if half > 0 else {}
+    jitter = {"jitter": as_duration(half), "distribution": "uniform", "in_order": True} if half > 0 else {}
     return {"type": "link", "delay": as_duration(middle), **jitter}
 
 

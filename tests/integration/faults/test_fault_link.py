@@ -130,6 +130,35 @@ def test_delay_and_loss_are_as_asked(lab, where, node_as_before, backend):
     assert statistics.pstdev(delays_ms) > 4  # the standard deviation of a uniform jitter is 10 / sqrt(3)
 
 
+def test_a_slow_link_keeps_the_order_and_address_translation(lab, where, node_as_before, backend):
+    """The sender's own rules change both ports of a TCP connection; datagrams show the order."""
+    lab.on(
+        "n1",
+        "nft 'add table ip mine; add chain ip mine out { type nat hook output priority -100; };"
+        "add chain ip mine post { type nat hook postrouting priority 100; };"
+        f"add rule ip mine out tcp dport 7106 dnat to {where['n2']}:7006;"
+        f"add rule ip mine post tcp dport 7006 snat to {where['n1']}:7206'",
+    )
+    try:
+        faults = [link(where, 1, 8, delay=0.2, jitter=0.1, in_order=True, backend=backend)]
+        staged = stage(lab, "n1", faults, AHEAD_S)
+        datagrams = Far(lab, "n2", "receive", 7001, staged.left_s)
+        received = Far(lab, "n2", "message_times", 7006, staged.left_s)
+        sender = Far(lab, "n1", "at", staged.at(1.6), "send", where["n2"], 7001, 400, 100)
+        sent = Far(lab, "n1", "at", staged.at(1.6), "messages", where["n2"], 7106, 3).result()["sent"]
+        sender.result()
+        record = record_of(staged.finish())
+    finally:
+        lab.on("n1", "nft delete table ip mine")
+    assert record["present"] and record["effective"], record
+    assert received.result()["from_port"] == 7206
+    assert [number for number, _ in received.result()["arrivals"]] == list(range(sent))
+    assert backend == "netem" or record["counted"]["detached"] > 0
+    numbers, delays_ms = zip(*datagrams.result()["arrivals"], strict=True)
+    assert list(numbers) == sorted(numbers)
+    assert min(delays_ms) >= 95 and max(delays_ms) - min(delays_ms) > 100
+
+
 @pytest.mark.slow
 def test_losses_come_in_bursts(lab, where, node_as_before, backend):
     """The mean number of packets lost in a row is counted at the receiver."""

@@ -69,6 +69,28 @@ def test_every_step_is_one_line_and_the_check_says_how_to_judge(lived):
     assert lines[0]["evidence_kind"] == "level" and lines[0]["able"] is True
 
 
+@pytest.mark.parametrize("is_leader", [True, False])
+def test_a_fault_is_prepared_ahead_and_discarded_even_if_it_is_never_applied(lived, monkeypatch, is_leader):
+    monkeypatch.setattr(lifecycle.system, "warm_up", lambda _system: None)
+    monkeypatch.setattr(lifecycle.system, "leader_status", lambda _system: {"leader": is_leader})
+    steps = []
+
+    class Prepared(Idle):
+        prepare_s = 2.0
+
+        def prepare(self):
+            steps.append(f"prepare at {self.clock.at_s:g}")
+
+        def apply(self):
+            steps.append("apply")
+
+        def discard(self):
+            steps.append("discard")
+
+    lived(Prepared, start_s=5, end_s=6, where={"system": "etcd", "state": "leader", "is": True})
+    assert steps == (["prepare at 3", "apply", "discard"] if is_leader else ["prepare at 3", "discard"])
+
+
 def test_a_slow_node_looks_less_often_and_still_tells_what_it_saw(lived):
     """Observing without a pause would leave no processor time for the node's system."""
 
