@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -21,6 +22,8 @@ LATENESS_P99_MS, LATENESS_SHARE = 250.0, 0.1
 """A generator that sent 1 % of its operations later than this was overloaded and measured itself.
 
 For operation timeouts above 2.5 s, the limit is this share of the timeout."""
+SPARE_USERS = 2
+"""The users that keep a rate, as a multiple of the requests in one timeout; requests come in bursts."""
 
 Entry = Mapping[str, Any]
 
@@ -88,6 +91,29 @@ def overloaded(plan: Plan, records: RunRecords) -> list[str]:
                 f"or more; the limit is {latest_ms:g} ms."
             )
     return problems
+
+
+def limited_by_users(plan: Plan, records: RunRecords) -> list[str]:
+    """Return a sentence if requests were sent late or never, because all `users` waited for answers."""
+    parts = {part.generator: part for part in plan.active_load if part.has_workload and not part.closed}
+    longest_wait_ns = {name: _latest_ms(part) * 1e6 for name, part in parts.items()}
+    own_delays = late_seconds(plan, records)
+    held = [
+        one
+        for one in records.operations
+        if one.invoke_ns - one.intended_ns > longest_wait_ns.get(one.generator, np.inf)
+        and one.phase == "main"
+        and one.intended_ns // 10**9 not in own_delays
+    ]
+    if not held:
+        return []
+    dropped = sum(one.outcome == "drop" for one in held)
+    needed = sum(part.peak / part.generators * part.operation_timeout_s for part in parts.values())
+    return [
+        f"The load's own `users` were the limit: {dropped} never sent, {len(held) - dropped} sent late. "
+        "These requests found all users waiting for answers, and count against the system. "
+        f"`users: {math.ceil(SPARE_USERS * needed)}` keeps the rate."
+    ]
 
 
 def may_have_measured_itself(plan: Plan, records: RunRecords) -> bool:

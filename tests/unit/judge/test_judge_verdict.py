@@ -218,6 +218,19 @@ def test_a_generator_that_runs_out_of_threads_does_not_fail_the_system(run, erro
     assert decide(records, []).criteria[0].verdict == verdict
 
 
+@pytest.mark.parametrize("generator_was_late", [False, True])
+def test_a_run_says_when_its_own_users_were_the_limit(run, generator_was_late):
+    latest_ms = [[second, 400.0 if generator_was_late else 1.0] for second in range(600)]
+    change(run, "load.json", lambda own: own[0].update(latest_ms=latest_ms))
+    records = read_run(run)
+    assert not any("`users`" in note for note in decide(records, []).notes)
+    first, second = records.operations[:2]
+    records.operations[0] = replace(first, outcome="drop", invoke_ns=first.intended_ns + 10**9)
+    records.operations[1] = replace(second, invoke_ns=second.intended_ns + 3 * 10**8)
+    words = "`users` were the limit: 1 never sent, 1 sent late"
+    assert any(words in note for note in decide(records, []).notes) is not generator_was_late
+
+
 def test_a_checker_that_crashes(run):
     def crash(operations, clock_error_ns, gaps):
         raise RuntimeError("boom")

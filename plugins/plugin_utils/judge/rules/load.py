@@ -19,7 +19,7 @@ from ...records.plan import Plan
 from ...records.results import JudgedFault
 from ..client_errors import program_errors, untested
 from ..evidence import RunEvidence
-from ..load_proof import by_generator, history_gaps, overloaded
+from ..load_proof import by_generator, history_gaps, limited_by_users, overloaded
 from .command_load import command_problems
 
 
@@ -62,6 +62,7 @@ def _of_generators(evidence: RunEvidence) -> Iterator[Judgement]:
     yield from _with_doubt(history_gaps(plan, evidence.records), Doubt.BAD_RECORD)
     if plan.find_limit is None:  # a search for the limit judges each step
         yield from _with_doubt(overloaded(plan, evidence.records), Doubt.OVERLOADED)
+    yield from map(note, limited_by_users(plan, evidence.records))
     for name in (part.generator for part in plan.active_load):
         if reports[name].get("finished") is not True:
             yield undecided(f"Generator {name} did not finish.")
