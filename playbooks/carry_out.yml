@@ -29,6 +29,7 @@
     - name: Deploy the roles that the run waits for
       ansible.builtin.import_tasks: tasks/deploy_systems.yml
       vars:
+        testbed_for_a_run: true
         testbed_deploying: "{{ (lookup('ansible.builtin.file', testbed_folder ~ '/run.json') | from_json).to_deploy[inventory_hostname] }}"
         testbed_options: "{{ testbed_plan.role_variables if testbed_plan.scenario.system in testbed_applications else {} }}"
 
@@ -51,6 +52,7 @@
         - name: Deploy the system without the scenario's options
           ansible.builtin.import_tasks: tasks/deploy_systems.yml
           vars:
+            testbed_for_a_run: true
             testbed_deploying: ["{{ testbed_plan.scenario.system }}"]
       rescue:
         - name: Say what is left

@@ -1,10 +1,12 @@
 ---
 # Deploy `testbed_deploying` with `testbed_options`. A run deploys again what is not recorded as finished.
+# With `testbed_for_a_run`, a role that has not changed is told that only its options need applying.
 - name: Check that the host is enrolled, and record the start
   foundation.testbed.deployment:
     testbed_id: "{{ testbed_id }}"
     state: started
     systems: "{{ testbed_deploying }}"
+  register: testbed_deployment
 
 - name: Finish a restore that was cut short
   foundation.testbed.twin_state:
@@ -20,6 +22,8 @@
 - name: Deploy each of the node's systems
   ansible.builtin.include_role:
     name: "{{ testbed_roles[system] }}"
+  vars:
+    testbed_options_only: "{{ testbed_for_a_run | default(false) and system in testbed_deployment.unchanged | default([]) }}"
   loop: "{{ testbed_deploying }}"
   loop_control:
     loop_var: system

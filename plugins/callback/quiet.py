@@ -12,6 +12,7 @@ version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Prints each play that did something with its duration; on a terminal, also the current task, in place.
+  - Without a terminal, prints the current task of a long play about every 20 seconds.
   - Prints warnings, errors and debug messages. The results of all tasks go to a log file.
 requirements:
   - set in the configuration, as C(stdout_callback = foundation.testbed.quiet)
@@ -37,6 +38,8 @@ from ansible.plugins.callback import CallbackBase
 from ..plugin_utils.inputs.printable import Terminal, printable
 from ..plugin_utils.run.main_process import redraws
 
+PROGRESS_EVERY_S = 20.0
+
 
 class CallbackModule(CallbackBase):
     """Print little, and log the rest."""
@@ -59,6 +62,7 @@ class CallbackModule(CallbackBase):
             False,
         )
         self.hosts_by_error = defaultdict(list)
+        self.shown_s = self.began_s
 
     def end(self):
         """Print the errors of a step; or its duration, unless it has done nothing or has its own output."""
@@ -99,6 +103,10 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_task_start(self, task, is_conditional):
         if redraws(os.environ, self.terminal.isatty()):
             self.terminal.status(f"{self.line()}: {task.name}"[: shutil.get_terminal_size().columns - 1])
+        elif time.monotonic() - self.shown_s > PROGRESS_EVERY_S and self.writes == self.terminal.writes:
+            self._display.display(f"{self.line()}: {task.name} ...")
+            self.shown_s = time.monotonic()
+            self.writes = self.terminal.writes
 
     def v2_runner_on_ok(self, result):
         self.record("changed" if result.is_changed() else "ok", result)

@@ -20,6 +20,10 @@ options:
       - One of the actions in system.yml.
       - Required with O(state=present).
     type: str
+  twice:
+    description:
+      - Run a playbook a second time if it has changed something.
+    type: bool
   max_down:
     description:
       - Most hosts of the play that may be out of service at once; a fault that takes down more is

@@ -38,6 +38,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+unchanged:
+  description: The O(systems) that were already deployed from the same roles and variables.
+  returned: with O(state=started)
+  type: list
+  elements: str
+  version_added: 0.19.0
 msg:
   description: Why nothing was recorded.
   returned: failure

@@ -46,4 +46,9 @@ attached:
   returned: when the node answers
   type: bool
   version_added: 0.18.0
+enrolled:
+  description: When the host joined its cluster (ISO 8601).
+  returned: when the node answers
+  type: str
+  version_added: 0.19.0
 """

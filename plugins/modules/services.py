@@ -34,7 +34,7 @@ options:
     default: []
     version_added: 0.19.0
   restarted:
-    description: Whether to restart running units even if no file changed.
+    description: Whether to reload all units, and restart the running ones, even if no file changed.
     type: bool
     default: false
 """
@@ -132,7 +132,7 @@ def main() -> None:
     fresh = outdated(files)
     if not module.check_mode:
         write(fresh)
-        if fresh:
+        if module.params["restarted"] or any(UNITS in Path(path).parents for path in fresh):
             systemctl(module, "daemon-reload")
     units = [*module.params["enabled"], *module.params["started"]]
     enable = [unit for unit, word in zip(units, states_of(module, "is-enabled", units)) if word != "enabled"]

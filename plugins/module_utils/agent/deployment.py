@@ -67,10 +67,15 @@ def last_up() -> Optional[str]:
     return _read(DEPLOYMENT).get("up")
 
 
-def start(roles: dict[str, str]) -> None:
-    """Record that roles are being deployed, so that a run deploys them again if that fails."""
+def start(roles: dict[str, str]) -> list[str]:
+    """Record that roles are being deployed, so that a run deploys them again if that fails.
+
+    Returns the roles that were already deployed with these checksums.
+    """
+    before = present()["roles"]
     record_up(None)
-    _update("roles", present()["roles"] | {name: UNFINISHED + checksum for name, checksum in roles.items()})
+    _update("roles", before | {name: UNFINISHED + checksum for name, checksum in roles.items()})
+    return [name for name, checksum in roles.items() if before.get(name) == checksum]
 
 
 def finish(systems: list[str], options: dict[str, Any]) -> None:

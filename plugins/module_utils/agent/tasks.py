@@ -21,7 +21,7 @@ from ..load.early_end import EarlyEnd
 from ..monitor import prometheus as metrics
 from ..oci import life
 from ..packets.addresses import announced_addresses
-from ..paths import packed_run, run_dir
+from ..paths import ENROLMENT, packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
@@ -115,7 +115,7 @@ def deployment(
     if state == "provisioned":
         deployed.record_node(node)
     elif state == "started":
-        deployed.start(roles)
+        return {"unchanged": deployed.start(roles)}
     else:
         deployed.finish(list(roles), options)
     return {}
@@ -300,7 +300,13 @@ def fault_info(check: bool) -> Answer:
         {"since": iso(entry.pop("since_wall_ns")), "until": iso(entry.pop("until_wall_ns")), **entry}
         for entry in (format_1.ask("active") if format_1.in_charge() else healing.active())
     ]
-    return {"faults": faults, "lock": lock.read_lock(), "attached": bool(attached_with())}
+    enrolled = iso(ENROLMENT.stat().st_mtime_ns)
+    return {
+        "faults": faults,
+        "lock": lock.read_lock(),
+        "attached": bool(attached_with()),
+        "enrolled": enrolled,
+    }
 
 
 def healthy(check: bool, system: str, timeout_s: float) -> Answer:

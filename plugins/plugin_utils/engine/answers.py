@@ -39,7 +39,7 @@ RETURNED = {
     "fetch": ("piece",),
     "collected": (),
     "fault": ("run", "until", "evidence"),
-    "fault_info": ("faults", "lock", "attached"),
+    "fault_info": ("faults", "lock", "attached", "enrolled"),
     "healthy": ("health",),
     "ledger": ("entries",),
     "clock": ("wall_ns",),

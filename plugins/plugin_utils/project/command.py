@@ -362,6 +362,16 @@ def check(**given: Any) -> None:
     finish(lambda: check_history(**options | {"model": given["model"] or ""}, runs_dir=str(RUNS.resolve())))
 
 
+@testbed.command()
+@click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
+@with_inventory
+def status(inventory: Path, as_json: bool) -> None:
+    """Show the nodes, their health, the active faults, and when the cluster was started."""
+    from .status import show_status  # slow import, only needed here
+
+    show_status(enter_and_name(inventory, only_if_elsewhere=True), as_json)
+
+
 @testbed.command(context_settings={"ignore_unknown_options": True})
 @click.argument("node", shell_complete=node_names)
 @click.argument("command", nargs=-1)

@@ -5,20 +5,13 @@
     fail_msg: "{{ inventory_hostname }}: given applications {{ testbed_applications }}; allowed: etcd before foundation"
     quiet: true
 
-- name: Compare etcd's election timeout with the scenario's option
-  ansible.builtin.lineinfile:
-    path: /etc/default/etcd
-    line: ETCD_ELECTION_TIMEOUT="{{ etcd_election_timeout_ms | default(1000) }}"
-    create: true
-    mode: "0644"
-  check_mode: true
-  register: foundation_election_timeout
-  when: "'etcd' not in testbed_deploying | default(['etcd'])"
-
-- name: Deploy etcd with another election timeout  # noqa: no-handler
+- name: Apply the option of etcd's election timeout
   ansible.builtin.include_role:
     name: "{{ testbed_roles.etcd }}"
-  when: foundation_election_timeout is changed
+    tasks_from: configure.yml
+  vars:
+    testbed_options_only: true
+  when: "'etcd' not in testbed_deploying | default(['etcd'])"
 
 - name: Install the service
   ansible.builtin.include_role:

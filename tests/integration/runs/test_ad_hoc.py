@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
+from own_project import call
 from support import ad_hoc
 
 pytestmark = pytest.mark.lab
@@ -38,6 +41,18 @@ def test_a_fault_is_started_once_listed_and_reverted(whole):
     assert (fault["fault"], fault["type"], fault["run"]) == ("partition", "partition", started["run"])
     assert 0 < fault["left_s"] < 600 and fault["until"].startswith(started["until"][:16])
     assert reverted["changed"] and nothing["faults"] == [] and not once_more["changed"]
+
+
+def test_status_shows_the_health_of_each_node_and_an_active_fault(whole, tmp_path):
+    ad_hoc(whole, "n1", "process", "action=pause for=10m")
+    try:
+        status = json.loads(call(tmp_path, "status", "--json", "-i", str(whole.inventory), status=13))
+    finally:
+        ad_hoc(whole, "n1", "process", "state=absent")
+    nodes = {node["name"]: node for node in status["nodes"]}
+    assert (status["cluster"], status["status"]) == (whole.testbed_id, "degraded") and status["started_at"]
+    assert (nodes["n1"]["status"], nodes["observer1"]["status"]) == ("unhealthy", "healthy")
+    assert [(name, fault["type"]) for name in nodes for fault in nodes[name]["faults"]] == [("n1", "process")]
 
 
 @pytest.mark.safety

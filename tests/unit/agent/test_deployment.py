@@ -49,6 +49,15 @@ def node(tmp_path, monkeypatch):
     return lambda: deployment.outdated(deployment.present(), WANTED | {"agent": "", "core": ""})
 
 
+@pytest.mark.usefixtures("node")
+def test_only_a_role_that_is_deployed_as_it_is_needs_just_its_options():
+    assert deployment.start({"db": "1", "app": "1"}) == []
+    deployment.finish(["db"], {})
+    assert deployment.start({"db": "1", "app": "1"}) == ["db"]
+    deployment.finish(["db", "app"], {})
+    assert deployment.start({"db": "2", "app": "1"}) == ["app"]
+
+
 def test_a_role_is_deployed_again_until_its_deployment_has_finished(node):
     deployment.start(WANTED["roles"])
     deployment.finish(["db"], {})
