@@ -12,7 +12,8 @@ self_contained: true
 reset: [systemctl restart mabeam.service]
 chain_episodes: true
 ports: {client: 4200}
-workloads: [agents, auctions, consensus]
+workloads: [agents, auctions, consensus, consensus_rounds, trading]
+promises: {trading: null} # a crash loses the queued bids
 states: [leader, mode, revision]
 options:
   faulty:

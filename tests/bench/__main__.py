@@ -25,6 +25,7 @@ from ansible_collections.foundation.testbed.tests.bench import (
     scale,
     short,
     tracing,
+    trading,
 )
 
 PARTS = {
@@ -48,6 +49,7 @@ PARTS = {
     "scale": scale.main,
     "short": short.main,
     "tracing": tracing.main,
+    "trading": trading.main,
 }
 
 

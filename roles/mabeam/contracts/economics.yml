@@ -220,6 +220,31 @@ operations:
       not_found:
         status: 404
         problem: urn:foundation:problem:not-found
+  place_bid_async:
+    method: POST
+    path: /v1/economics/auctions/{auction}/async-bids
+    body: {bidder: "{bidder}", amount: 120}
+    outcomes:
+      ok:
+        status: 202
+        answer:
+          required: [auction, bidder, amount]
+          properties: {auction: {const: "{auction}"}, bidder: {const: "{bidder}"}, amount: {const: 120}}
+        side_effects:
+          it is recorded: {operation: read_auction, outcome: with_a_bid, node: another, within: 3s}
+      invalid:
+        status: 400
+        problem: urn:foundation:problem:invalid-request
+        patches:
+          no bidder: {bidder: null}
+          a negative amount: {amount: -120}
+        unchanged: [read_auction]
+      too_low:
+        status: 409
+        problem: urn:foundation:problem:bid-too-low
+        patches:
+          less than the starting price: {amount: 99}
+        unchanged: [read_auction]
   close_auction:
     method: POST
     path: /v1/economics/auctions/{auction}/close
@@ -333,6 +358,15 @@ cases:
       - {operation: place_bid, outcome: auction_closed, node: another}
       - {operation: settle_auction, outcome: ok, node: another}
       - {operation: settle_auction, outcome: paid_before}
+  - name: an asynchronous bid
+    variables: {seller: "seller.{unique}", bidder: "bidder.{unique}", account: "bidder.{unique}"}
+    steps:
+      - {operation: open_account, outcome: ok, inputs: {account: "{seller}"}}
+      - {operation: open_account, outcome: ok}
+      - {operation: create_auction, outcome: ok}
+      - {operation: place_bid_async, outcome: invalid}
+      - {operation: place_bid_async, outcome: too_low}
+      - {operation: place_bid_async, outcome: ok, node: another}
   - name: an unknown auction
     variables: {seller: "seller.{unique}", bidder: "bidder.{unique}", account: "bidder.{unique}"}
     steps:

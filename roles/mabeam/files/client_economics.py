@@ -15,7 +15,7 @@ from ansible_collections.foundation.testbed.roles.mabeam.workloads.auctions impo
 from ansible_collections.foundation.testbed.roles.service.files.client import Request, name_of
 
 BASE = "/v1/economics"
-OPERATIONS = READS | {"open", "create", "bid", "close", "settle", "pay"}
+OPERATIONS = READS | {"open", "create", "bid", "bid_async", "close", "settle", "pay"}
 NEGATIVE = {
     "already-exists": "already_exists",
     "auction-closed": "closed",
@@ -26,6 +26,7 @@ NEGATIVE = {
     "not-found": "not_found",
 }
 """Problems that count as answers, and their names in a history."""
+BIDS = {"bid": "bids", "bid_async": "async-bids"}
 TITLES = ("Server Resources", "Data Processing", "ML Training", "Storage")
 
 
@@ -48,8 +49,9 @@ def request_of(f: str, key: str, value: Any) -> Request:
         terms = dict(zip(("starting_price", "reserve_price", "duration_s"), value))
         asked = {"id": name, "title": chosen(TITLES, key), "seller": run + seller(name[len(run) :])}
         return Request("POST", f"{BASE}/auctions", {**asked, **terms})
-    if f == "bid":
-        return Request("POST", f"{BASE}/auctions/{name}/bids", {"bidder": run + value[0], "amount": value[1]})
+    if f in BIDS:
+        asked = {"bidder": run + value[0], "amount": value[1]}
+        return Request("POST", f"{BASE}/auctions/{name}/{BIDS[f]}", asked)
     if f == "pay":
         payment, payer, payee, amount = value[:4]
         asked = {"payment": run + payment, "from": run + payer, "to": run + payee, "amount": amount}

@@ -3,7 +3,8 @@
 """Check auctions: one winner, who made the highest valid bid, and no bid lost or accepted after the close.
 
 Each accepted bid of an auction is higher than the one before. A bid with an unknown outcome may have been
-accepted or not. Comparisons of times across clients allow for the error between their clocks.
+accepted or not, and so may a queued one. Comparisons of times across clients allow for the error
+between their clocks.
 """
 
 from __future__ import annotations
@@ -26,6 +27,8 @@ from ansible_collections.foundation.testbed.roles.mabeam.workloads._rules import
 
 NAME = "auction-winner"
 OPEN = "open"
+RECORDED_WITHIN_NS = 3 * 10**9
+"""The time after which a read must show a queued bid, or a higher one."""
 
 
 @dataclass(slots=True)
@@ -36,6 +39,7 @@ class Auction:
     error_ns: int
     creates: list[Operation] = field(default_factory=list)
     bids: list[Operation] = field(default_factory=list)
+    queued: list[Operation] = field(default_factory=list)
     closes: list[Operation] = field(default_factory=list)
     settles: list[Operation] = field(default_factory=list)
     reads: list[Operation] = field(default_factory=list)
@@ -45,7 +49,7 @@ class Auction:
     @property
     def operations(self) -> list[Operation]:
         """Return all operations."""
-        return [*self.creates, *self.bids, *self.closes, *self.settles, *self.reads]
+        return [*self.creates, *self.bids, *self.queued, *self.closes, *self.settles, *self.reads]
 
     @property
     def accepted(self) -> list[Operation]:
@@ -63,7 +67,8 @@ class Auction:
     def was_bid(self, winner: Any, one: Operation) -> bool:
         """Whether a bid was made before the operation that reports it ended."""
         latest_ns = ended_ns(one) + self.error_ns
-        return any(tuple(bid.value) == winner and bid.invoke_ns <= latest_ns for bid in self.bids)
+        bids = (*self.bids, *self.queued)
+        return any(tuple(bid.value) == winner and bid.invoke_ns <= latest_ns for bid in bids)
 
     def verdicts(self) -> Iterator[tuple[Operation, Any]]:
         """Yield each operation that reports the result, with the winner; None means that there is none."""
@@ -114,6 +119,7 @@ def auctions_of(operations: Sequence[Operation], error_ns: int) -> dict[str, Auc
     """Return the history of each auction, without operations that certainly failed."""
     auctions: dict[str, Auction] = {}
     places = {"create": "creates", "bid": "bids", "close": "closes", "settle": "settles", "auction": "reads"}
+    places["bid_async"] = "queued"
     for one in operations:
         if one.f not in places or one.outcome not in ("ok", "info"):
             continue
@@ -241,6 +247,18 @@ def _reads(auction: Auction) -> Iterator[Finding]:
             )
 
 
+def _queued_bids_recorded(auction: Auction) -> Iterator[Finding]:
+    """Check that a late read of an open auction shows each queued bid, or a higher one."""
+    acknowledged = [bid for bid in auction.queued if bid.outcome == "ok"]
+    for read in (read for read in auction.reads if read.value["status"] == OPEN):
+        due_ns = read.invoke_ns - auction.error_ns - RECORDED_WITHIN_NS
+        best = max((bid for bid in acknowledged if ended_ns(bid) < due_ns), key=_amount, default=None)
+        seen = read.value["highest"]
+        if best is not None and (seen is None or seen[1] < _amount(best)):
+            sentence = f"{_bid_words(best)} was queued, but not recorded within 3 s"
+            yield Finding(auction.key, sentence, [best, read], kind="lost")
+
+
 def _payee(auction: Auction) -> Iterator[Finding]:
     for settle in auction.settles:
         if settle.outcome == "ok" and settle.value[2] != seller(auction.key):
@@ -250,7 +268,8 @@ def _payee(auction: Auction) -> Iterator[Finding]:
 
 
 RULES = (
-    _one_creation, _kept, _one_winner, _highest, _none_after_close, _each_higher, _reads, _payee
+    _one_creation, _kept, _one_winner, _highest, _none_after_close, _each_higher, _reads,
+    _queued_bids_recorded, _payee,
 )  # fmt: skip
 
 

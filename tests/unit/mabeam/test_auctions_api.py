@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.tests.support.served_mabeam import (
     served,
 )
 from ansible_collections.foundation.testbed.tests.support.waiting import eventually
+from mabeam_service.economics import async_bids
 from mabeam_service.economics.keys import auction_prefix
 from testbed_service.etcd import Indeterminate
 
@@ -151,3 +152,36 @@ def test_an_auction_whose_time_is_up_is_closed_once():
         assert [topic for topic, _ in published(etcd)].count("economics.auction.closed") == 1
 
     served(scenario, nodes=2)
+
+
+async def bid_async(ask, bidder, amount):
+    return await ask("POST", f"{ECONOMICS}/auctions/a/async-bids", {"bidder": bidder, "amount": amount})
+
+
+def test_a_queued_bid_is_recorded_once_although_the_store_fails_at_first():
+    async def scenario(ask, etcd):
+        await accounts(ask, seller=0, b1=1000)
+        await auction(ask, starting_price=100)
+        assert kind(await bid_async(ask, "b1", 99)) == "bid-too-low"
+        assert kind(await bid_async(ask, "seller", 200)) == "own-auction"
+        etcd.fail(Indeterminate("timeout"), "/bids/")
+        assert (await bid_async(ask, "b1", 150)).status == 202
+
+        async def recorded():
+            return (await ask("GET", f"{ECONOMICS}/auctions/a")).body["highest_bids"]
+
+        assert [placed["amount"] for placed in await eventually(recorded)] == [150]
+
+    served(scenario)
+
+
+def test_a_node_that_is_behind_with_its_queued_bids_refuses_more(monkeypatch):
+    monkeypatch.setattr(async_bids, "RECORD_EVERY_S", 3600)
+    monkeypatch.setattr(async_bids, "MAX_BEHIND_S", 0)
+
+    async def scenario(ask, _etcd):
+        await accounts(ask, seller=0, b1=1000)
+        await auction(ask)
+        assert [(await bid_async(ask, "b1", amount)).status for amount in (150, 160)] == [202, 503]
+
+    served(scenario)

@@ -117,6 +117,17 @@ def test_a_slow_transaction_does_not_hold_up_the_next():
     assert with_store(scenario, delay_s=SLOW_MACHINE_S) == ("done", False)
 
 
+def test_reads_go_through_the_log_only_while_an_earlier_transaction_is_slow():
+    async def scenario(store, etcd):
+        slow = asyncio.ensure_future(store.do(get("a")))
+        await eventually(lambda: etcd.asked, "the first transaction")
+        etcd.delay_s = 0
+        await store.do(get("b"))
+        return ["failure" in body for _, body in etcd.asked], slow.done(), etcd.kvs
+
+    assert with_store(scenario, delay_s=SLOW_MACHINE_S) == ([False, True], False, {})
+
+
 @pytest.mark.parametrize(("count", "size", "admitted"), [(1010, 1, 1000), (60, 60_000, 50)])
 def test_too_many_or_too_large_operations_are_refused_until_there_is_room_again(count, size, admitted):
     async def scenario(store, etcd):

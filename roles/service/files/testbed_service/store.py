@@ -15,7 +15,7 @@ from collections import deque
 from collections.abc import AsyncIterator, Callable, Iterator
 from typing import Any
 
-from testbed_service.batch import Operation, Step, answers, request, take
+from testbed_service.batch import Operation, Step, answers, put, request, take
 from testbed_service.etcd import Gateway, Refused, StoreError, failure
 from testbed_service.mode import Limits, admits, mode_of
 
@@ -23,8 +23,10 @@ PACE_S = 0.02
 """Minimum seconds between the starts of two transactions."""
 OVERTAKE_S = 0.1
 """Seconds after which the next transaction starts anyway."""
-UNDER_WAY = 4
-"""About this many transactions share a slow round trip; more would fill the links between the members."""
+NEVER_WRITTEN = [put("/services/never", "")]
+"""A branch that is never taken. With it, reads go through etcd's log, where many can be under way at once.
+
+Other reads are confirmed one round trip after the other, which doubles their time on a slow link."""
 PROBE_S = 0.5
 MAX_OPERATIONS, MAX_VALUE_BYTES = 1000, 4_000_000
 """Limits for all operations in flight, whether queued or sent."""
@@ -72,9 +74,11 @@ class Store:
         self._observe_batch = observe_batch
         self._line: deque[_Waiting] = deque()
         self._sending: asyncio.Task[None] | None = None
-        self._sent: dict[asyncio.Task[None], float] = {}
-        """The start of each transaction that is under way."""
+        self._sent: set[asyncio.Task[None]] = set()
+        """The transactions that are under way."""
         self._next_s = 0.0
+        self.saves_work = False
+        """Whether transactions keep their slowest pace, so that each takes more operations."""
         self._operations = self._bytes = 0
         self._unbatched = asyncio.Semaphore(MAX_UNBATCHED)
         self._majority_s: float | None = None
@@ -148,11 +152,11 @@ class Store:
             began_s, backlog = time.monotonic(), bool(self._line)
             if batch:
                 sent = asyncio.ensure_future(self._send(batch))
-                self._sent[sent] = began_s
-                sent.add_done_callback(self._sent.pop)
-                oldest_s = began_s - min(self._sent.values())
-                await asyncio.wait([sent], timeout=max(OVERTAKE_S, oldest_s / UNDER_WAY))
-            self._next_s = began_s + (PACE_S if backlog else pace_s(time.monotonic() - began_s))
+                self._sent.add(sent)
+                sent.add_done_callback(self._sent.discard)
+                await asyncio.wait([sent], timeout=OVERTAKE_S)
+            pause_s = OVERTAKE_S if self.saves_work else pace_s(time.monotonic() - began_s)
+            self._next_s = began_s + (PACE_S if backlog else pause_s)
         self._sending = None
 
     def _refuse_useless(self) -> None:
@@ -180,6 +184,8 @@ class Store:
         body, places = request(batch)
         began = time.monotonic()
         writes = any(one.writes for one in batch)
+        if not writes and len(self._sent) > 1:
+            body["failure"] = NEVER_WRITTEN
         answer = await self.gateway.ask("/v3/kv/txn", body, self.timeout_s, writes)
         try:
             steps = answers(answer, places)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from mabeam_service.economics.accounts import Accounts
+from mabeam_service.economics.async_bids import AsyncBids
 from mabeam_service.economics.auctions import Auctions
 from mabeam_service.economics.market import Market, close_in_time
 from mabeam_service.economics.payments import PAYMENT_RETRIED_WITHOUT_KEY, Payments
@@ -18,6 +19,7 @@ def make(base: Base) -> Part:
     """Return Economics as a part of the service."""
     accounts, payments, market = Accounts(base), Payments(base), Market(base.feed)
     auctions = Auctions(base, accounts)
+    async_bids = AsyncBids(base.store, accounts, auctions)
     handlers = {
         "openAccount": accounts.open,
         "readAccount": accounts.read,
@@ -25,6 +27,7 @@ def make(base: Base) -> Part:
         "createAuction": auctions.create,
         "readAuction": auctions.read,
         "placeBid": auctions.bid,
+        "placeBidAsync": async_bids.accept,
         "closeAuction": auctions.close,
         "settleAuction": payments.settle,
         "makePayment": payments.pay,
@@ -33,4 +36,4 @@ def make(base: Base) -> Part:
         "readMarketOfAuction": market.read_one,
         "readReport": market.report,
     }
-    return Part(handlers, [market.follow(), close_in_time(market, auctions, base.store)])
+    return Part(handlers, [market.follow(), async_bids.record(), close_in_time(market, auctions, base.store)])

@@ -23,6 +23,7 @@ from testbed_service.assembly import Base
 from testbed_service.batch import absent, get, put, unchanged, when
 from testbed_service.etcd import Refused, StoreError, after_prefix, encoded
 from testbed_service.feed import Held, held_of
+from testbed_service.problems import Problem
 from testbed_service.store import Outdated
 from testbed_service.web import Answer, Arguments
 
@@ -89,12 +90,20 @@ class Auctions:
         """Accept a bid that is higher than all earlier ones."""
         name, asked = arguments.parameters["auction"], arguments.body
         await self._accounts.need(asked["bidder"])
-        outcome = await self._lines.act(name, rules.Bid(asked["bidder"], int(asked["amount"])))
+        bid = rules.Bid(asked["bidder"], int(asked["amount"]))
+        outcome = await self.place(name, bid)
         if isinstance(outcome.result, rules.Refused):
-            detail = f"{name} does not accept {asked['amount']} from {asked['bidder']}"
-            raise refusal(outcome.result.kind, detail, **outcome.result.more)
+            raise refusal_of_bid(name, bid, outcome.result)
         placed = outcome.result.auction["highest"]
         return Answer(201, {"auction": name, **placed, "revision": outcome.revision})
+
+    async def place(self, name: str, bid: rules.Bid) -> Outcome:
+        """Apply a bid to an auction."""
+        return await self._lines.act(name, bid)
+
+    async def known(self, name: str) -> Held | None:
+        """Return this node's copy of an auction, or else that of the store."""
+        return self._view.view.get(auction_key(name)) or await self._read(name)
 
     async def close(self, arguments: Arguments) -> Answer:
         """Close an auction and return the winner; if it was already closed, return the same result again."""
@@ -185,6 +194,11 @@ class Auctions:
                 name, "winner.determined", {"amount": amount}, {"bidder": winner and winner["bidder"]}
             ),
         ]
+
+
+def refusal_of_bid(name: str, bid: rules.Bid, refused: rules.Refused) -> Problem:
+    """Return the problem for a bid that an auction refuses."""
+    return refusal(refused.kind, f"{name} does not accept {bid.amount} from {bid.bidder}", **refused.more)
 
 
 def _answer(

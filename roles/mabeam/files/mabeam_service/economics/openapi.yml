@@ -119,6 +119,32 @@ paths:
         "415": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
         "504": {$ref: "#/components/responses/Problem"}
+  /v1/economics/auctions/{auction}/async-bids:
+    parameters:
+      - {$ref: "#/components/parameters/EconomicsAuction"}
+    post:
+      operationId: placeBidAsync
+      summary: Queue a bid, which is recorded within 3 s unless a higher one or the close comes first.
+      description: >-
+        It is refused like `placeBid` if this node's copy of the auction shows why. The queue is in the node's memory:
+        a crash loses it, and a partition delays it.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BidAsked"}
+      responses:
+        "202":
+          description: The bid was queued.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BidQueued"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "415": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/economics/auctions/{auction}/close:
     parameters:
       - {$ref: "#/components/parameters/EconomicsAuction"}

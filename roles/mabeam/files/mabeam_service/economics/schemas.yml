@@ -84,6 +84,14 @@ components:
       properties:
         bidder: {$ref: "#/components/schemas/EconomicsName"}
         amount: {$ref: "#/components/schemas/EconomicsAmount"}
+    BidQueued:
+      type: object
+      required: [auction, bidder, amount]
+      additionalProperties: false
+      properties:
+        auction: {$ref: "#/components/schemas/EconomicsName"}
+        bidder: {$ref: "#/components/schemas/EconomicsName"}
+        amount: {$ref: "#/components/schemas/EconomicsAmount"}
     BidPlaced:
       type: object
       required: [auction, bid, bidder, amount, placed_s, revision]
