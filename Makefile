@@ -35,7 +35,7 @@ EXPLAIN_STATUS = { status=$$?; case $$status in \
   11) echo 'The search ended with the verdict unknown. make reports that as "Error 11".';; \
   esac; exit $$status; }
 
-.PHONY: help demo search shop gallery run heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo search shop gallery scenarios run contracts heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,8 +60,15 @@ shop: setup-shop ## Find the two bugs of the example shop, a Compose application
 gallery: setup-run ## Run each finding of docs/findings.md and its control once; resumes (ARGS='etcd --runs 5')
 	@PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running $(ARGS)
 
+scenarios: setup-run ## Run every shipped scenario against its expected verdict; resumes (90 minutes; ARGS=foundation)
+	@PYTHONPATH=$(CURDIR)/.collections python -m ansible_collections.foundation.testbed.tests.shipped_scenarios $(ARGS)
+
 run: setup-run ## Run SCENARIO=name (or all) on the running cluster; ARGS=-v shows every task
 	@$(TESTBED) run $(SCENARIO) $(ARGS)
+
+contracts: setup-run ## Create the lab of INVENTORY, and check its services against their API contracts
+	@$(TESTBED) up $(ARGS)
+	ansible-playbook -i $(INVENTORY) playbooks/contracts.yml $(ARGS)
 
 heal: setup-run ## End all runs and revert all faults now
 	@$(TESTBED) heal $(ARGS)
@@ -127,7 +134,7 @@ docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue
 	PYTHONPATH=.collections python tests/support/interface.py
 
-bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation histories images link load loop report scale short tracing")
+bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation histories images link load loop report scale short tracing trading")
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench $(BENCH)
 
 bench-faults: setup-dev ## Try to leave every fault behind in every possible way, and run 100 random mixes (ONLY='disk: fail|mix 7$$')
@@ -146,7 +153,7 @@ link-backends: setup-dev ## Run the link tests with netem and NFQUEUE on Debian'
 	PYTHONPATH=.collections python tests/support/debian_kernel.py bash -ec ' \
 	  ansible-playbook -i tests/integration/inventory playbooks/provision.yml -e lab_container_timeout_s=300; \
 	  $(PYTEST) --inventory tests/integration/inventory tests/integration/faults/test_fault_link.py; \
-	  python tests/bench/link.py tests/integration/inventory delays losses others affected'
+	  python tests/bench/link.py tests/integration/inventory delays losses others affected messages'
 
 # Deprecated targets.
 DEPRECATED = @echo 'warning: make $@ is deprecated; use make $(1)' >&2

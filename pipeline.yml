@@ -24,8 +24,7 @@ stages:
     time_limit: 900s
     required: [main, release]
     cluster: inventories/ci
-    # high_frequency_trading needs more than a CI runner's two cores
-    scenarios: [normal_business_operations, steady_state_coordination, agent_coordination_burst]
+    scenarios: [trading_throughput, normal_business_operations, steady_state_coordination, agent_coordination_burst]
     variables: {time_scale: 0.3}
 
   - name: Chaos Engineering Tests

@@ -2,16 +2,17 @@
 # Agents that coordinate, vote and share resources on mabeam, without faults; see docs/scenario-library.md.
 name: Multi-Agent Coordination Burst
 description: >-
-  100 users coordinate 20 groups of agents, send 10 votes and allocate 5 pools of resources per second, for three
-  minutes. The agents do their work meanwhile.
+  100 users coordinate 20 groups of agents, hold 10 rounds of voting and allocate 5 pools of resources per second,
+  for three minutes. The agents do their work meanwhile.
 system: mabeam
 duration: 3m
 
 workload:
-  rate: 120
+  rate: 170
   users: 100
-  operations_per_key: 10  # a proposal and its votes
+  operations_per_key: 10
   types:
     # Each group needs about four steps, and each allocation is released again.
     - {type: agents, weight: 110, mix: {coordinate: 20, step: 80, allocate: 5, release: 5}}
-    - {type: consensus, weight: 10, mix: {vote: 1}}
+    # A round is a proposal and five votes.
+    - {type: consensus_rounds, weight: 60}

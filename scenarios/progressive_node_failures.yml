@@ -10,6 +10,7 @@ duration: 60s
 
 workload:
   rate: 100
+  users: 1000  # enough to keep the rate while every request waits for 5 s
   # Longer than the slowest possible answer: one delay to the member, and one from there to the leader.
   operation_timeout: 5s
 

@@ -1,5 +1,5 @@
 ---
-# Like inventories/local, but with 6 nodes, for the scenario cascading_node_failures.
+# Like inventories/local, but with 6 nodes and etcd's membership keeper, for the scenario cascading_node_failures.
 plugin: foundation.testbed.cluster
 testbed_id: local-6
 provider: container

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import pytest
+import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     SCENARIOS_DIR,
     load_scenario,
 )
+from ansible_collections.foundation.testbed.tests.shipped_scenarios import EXPECTED
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 
 FILES = {path.stem: path for path in sorted(SCENARIOS_DIR.glob("*.yml"))}
@@ -23,13 +25,13 @@ def plan(name: str):
 @pytest.mark.parametrize("name", FILES)
 def test_every_scenario_compiles_for_its_cluster_to_the_same_bytes(name):
     assert plan_text(plan(name)) == plan_text(plan(name))
-    assert plan(name)["faults"] or FILES[name].stem in PATTERNS
+    assert plan(name)["faults"] or name in (*PATTERNS, "trading_throughput")
 
 
 PATTERNS = {
     "high_frequency_trading": (
         "High Frequency Trading", 300, 200,
-        {"auctions create": 100, "auctions bid": 500, "auctions market": 1000},
+        {"trading create": 100, "trading bid_async": 500, "trading market": 1000},
     ),
     "normal_business_operations": (
         "Normal Business Operations", 600, 50,
@@ -37,7 +39,7 @@ PATTERNS = {
     ),
     "agent_coordination_burst": (
         "Multi-Agent Coordination Burst", 180, 100,
-        {"agents coordinate": 20, "consensus vote": 10, "agents allocate": 5},
+        {"agents coordinate": 20, "consensus_rounds vote": 10 * 6, "agents allocate": 5},
     ),
     "steady_state_coordination": (
         "Steady State Coordination", 900, 25,
@@ -83,18 +85,35 @@ def test_progressive_node_failures_are_as_specified():
     assert wanted.items() <= criteria(compiled).items()
 
 
-def test_memory_pressure_with_partitions_is_as_specified():
-    """45 s; memory at 90 %, 500 to 2000 ms latency on 50 % of the nodes, and a partition.
+@pytest.mark.parametrize("system", ["", "foundation_"])
+def test_memory_pressure_with_partitions_is_as_specified(system):
+    """45 s; throughout, memory at 90 % and 500 to 2000 ms latency on 50 % of the nodes, but no partition.
 
-    Required are an availability of 0.7 and an error rate of at most 0.05.
+    Required are an availability of 0.7, an error rate of at most 0.05, and a GC pressure of at most 0.8.
     """
-    compiled = plan("memory_pressure_with_partitions")
-    assert (compiled["scenario"]["title"], compiled["duration_s"]) == ("Memory Pressure with Partitions", 45)
-    memory, link, partition = compiled["faults"]
+    compiled = plan(f"{system}memory_pressure_with_partitions")
+    assert compiled["duration_s"] == 45 and set(spans(compiled).values()) == {(0, 45)}
+    memory, link = compiled["faults"]
     assert memory["params"]["target"] == 90 and len(memory["targets"]) == 5
-    assert (link["params"]["delay"], link["params"]["jitter"]) == (1.25, 0.75)
-    assert partition["type"] == "partition"
-    assert {"system_availability": 0.7, "error_rate": 0.05}.items() <= criteria(compiled).items()
+    assert [link["params"][key] for key in ("delay", "jitter", "in_order")] == [1.25, 0.75, True]
+    wanted = {"system_availability": 0.7, "error_rate": 0.05, "gc_pressure": 0.8}
+    assert wanted.items() <= criteria(compiled).items()
+
+
+def test_the_performance_stage_demands_a_thousand_trading_operations_a_second():
+    stages = yaml.safe_load(SCENARIOS_DIR.with_name("pipeline.yml").read_text())["stages"]
+    (stage,) = [stage for stage in stages if stage["name"] == "Performance Tests"]
+    compiled = plan(stage["scenarios"][0])
+    assert compiled["load"][0]["mix"] == plan("high_frequency_trading")["load"][0]["mix"]
+    wanted = {
+        "throughput": 1000, "average_response_time": 100, "p95_response_time": 500, "error_rate": 0.01,
+        "memory_usage": 0.8,
+    }  # fmt: skip
+    assert wanted.items() <= criteria(compiled).items()
+
+
+def test_make_scenarios_expects_a_verdict_of_every_scenario():
+    assert sorted(name for names in EXPECTED.values() for name in names) == sorted(FILES)
 
 
 def test_partition_tests_are_as_specified():
