@@ -20,3 +20,4 @@ bugfixes:
   - Through NFQUEUE, TCP messages took much longer than the requested delay, in link faults and in topologies.
   - A link fault that the kernel does not start came some tenths of a second late.
   - Criteria on memory are refused on attached hosts, where they were always ``unknown``.
+  - "``down`` could fail with ``No such file or directory`` when it removed the last lab of a machine without systemd, and left the lab's keys."

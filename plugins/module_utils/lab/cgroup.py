@@ -238,10 +238,16 @@ def _weigh(hierarchy: Hierarchy, group: Path) -> int:
     Otherwise, all nodes together would get as much CPU time as one process of this machine.
     """
     weight = 0
-    for path in (hierarchy.mount_point / group).glob(f"[!_]*/{WEIGHTS[hierarchy.version][0]}"):
+    for member in _members(hierarchy.mount_point / group):
         with contextlib.suppress(OSError):  # another lab may be removed meanwhile
-            weight += int(path.read_text(encoding="utf-8"))
+            weight += int((member / WEIGHTS[hierarchy.version][0]).read_text(encoding="utf-8"))
     return _set_weight(hierarchy, group, weight)
+
+
+def _members(folder: Path) -> list[Path]:
+    """Return the groups of the labs or nodes in a group; none if it is gone, even meanwhile."""
+    _, names, _ = next(os.walk(folder), ("", [], []))
+    return [folder / name for name in names if not name.startswith("_")]
 
 
 def _set_weight(hierarchy: Hierarchy, group: Path, weight: int) -> int:
@@ -257,7 +263,7 @@ def remove_unused(hierarchy: Hierarchy, *labs: Path) -> None:
     for group in labs:
         with contextlib.suppress(OSError):
             (top / group).rmdir()
-    if not any(path.is_dir() for path in (top / LABS_GROUP).glob("[!_]*")):
+    if not _members(top / LABS_GROUP):
         outside = top / INIT_GROUP if (top / INIT_GROUP).is_dir() else top
         for pid in pids_below(top / CONTROLLER_GROUP):  # ssh keeps its connections after a campaign
             with contextlib.suppress(OSError):

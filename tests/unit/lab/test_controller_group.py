@@ -49,3 +49,18 @@ def test_what_a_controller_left_running_is_moved_out_with_the_last_lab(hierarchy
     assert not (tmp_path / "cgroup.procs").exists()
     cgroup.remove_unused(hierarchy, cgroup.LABS_GROUP / "a")
     assert (tmp_path / "cgroup.procs").read_text() == "77"
+
+
+def test_removing_a_lab_survives_another_thread_that_removes_the_group_of_all_labs(tmp_path, monkeypatch):
+    labs = tmp_path / cgroup.LABS_GROUP
+    labs.mkdir()
+    scandir = os.scandir
+
+    def scandir_after_the_other_thread(path):
+        if str(path) == str(labs) and labs.exists():
+            labs.rmdir()
+        return scandir(path)
+
+    monkeypatch.setattr(os, "scandir", scandir_after_the_other_thread)
+    cgroup.remove_unused(cgroup.Hierarchy(tmp_path, 1, frozenset({"pids"})))
+    assert not labs.exists()
