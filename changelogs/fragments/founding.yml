@@ -21,3 +21,4 @@ bugfixes:
   - A link fault that the kernel does not start came some tenths of a second late.
   - Criteria on memory are refused on attached hosts, where they were always ``unknown``.
   - "``down`` could fail with ``No such file or directory`` when it removed the last lab of a machine without systemd, and left the lab's keys."
+  - A removed member of etcd that returned together with other nodes could take an outdated member list, and then failed to start or to join.

@@ -179,6 +179,29 @@ def test_a_member_that_was_removed_takes_a_new_place(cluster, node):
     assert join.join(node) and len(cluster.members) == 2
 
 
+@pytest.mark.parametrize("stays_down", [False, True])
+def test_a_node_joins_once_the_member_that_etcd_asks_first_has_caught_up(
+    cluster, node, monkeypatch, stays_down
+):
+    """A member that is still replaying its log would give the new one an old list, or even its old id."""
+    monkeypatch.setattr(join, "CATCH_UP_S", 0.5 if stays_down else 600)
+    cluster.members.append(Member(9, "http://10.0.0.0:2380", "starting"))
+    node.members["http://10.0.0.0:2380"] = "http://127.0.0.1:2"
+    ask_running, was_added = gateway.latest_listing, []
+
+    def latest_listing(url, timeout_s):
+        if url != cluster.url:
+            was_added.append("/v3/cluster/member/add" in cluster.asked)
+            if stays_down or len(was_added) < 3:
+                raise gateway.Refused("refused")
+        return ask_running(cluster.url, timeout_s)
+
+    monkeypatch.setattr(gateway, "latest_listing", latest_listing)
+    assert join.join(node) and cluster.members[-1].learner
+    assert was_added and not any(was_added)
+    assert stays_down or len(was_added) == 3
+
+
 def test_nothing_is_given_up_where_no_place_is_given(cluster, node, monkeypatch):
     monkeypatch.setattr(join, "PLACE_S", 0.5)
     cluster.refuses["/v3/cluster/member/add"] = "etcdserver: too many learner members in cluster"

@@ -17,6 +17,8 @@ LOOK_S = 1.0
 LEADER_S = 2.0
 PLACE_S = 10.0
 """Seconds to wait while another node is the learner."""
+CATCH_UP_S = 10.0
+"""Seconds to wait for a member that may be starting too."""
 TAKEN = "too many learner"
 
 
@@ -30,6 +32,7 @@ def join(settings: Settings) -> bool:
         return False
     if listing is None or leader is None or step is Step.START:
         return True
+    _await_first_member(settings, listing)
     if step is Step.ADD:
         added, listing = _ask_for_place(leader, settings.peer_url)
         LOG.info("joined as the learner %x", added.id)
@@ -37,6 +40,24 @@ def join(settings: Settings) -> bool:
             raise gateway.Refused(f"this is a different cluster: {listing.cluster_id:x}")
     _take(settings, listing, anew=step is not Step.GO_ON)
     return True
+
+
+def _await_first_member(settings: Settings, listing: Listing) -> None:
+    """Wait until the member with the lowest peer URL has caught up, or seems to stay down.
+
+    A new etcd takes the member list, and its own id, from the first peer that answers in that order. One
+    that is still replaying its log answers with an old list.
+    """
+    voters = {member.peer_url for member in listing.members if not member.learner}
+    first = min(voters & settings.members.keys(), default=None)
+    end = time.monotonic() + CATCH_UP_S
+    while first is not None and time.monotonic() < end:
+        try:
+            gateway.latest_listing(settings.members[first], LEADER_S)
+            return
+        except gateway.Refused as error:
+            LOG.debug("%s has not caught up: %s", first, error)
+        time.sleep(0.2)
 
 
 def _ask_for_place(leader: str, peer_url: str) -> tuple[Member, Listing]:
