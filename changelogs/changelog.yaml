@@ -1257,3 +1257,47 @@ releases:
         name: confirm_attaching
         namespace: ''
     release_date: '2026-12-31'
+  0.19.0:
+    changes:
+      bugfixes:
+        - A link fault that the kernel does not start came some tenths of a second
+          late.
+        - A removed member of etcd that returned together with other nodes could take
+          an outdated member list, and then failed to start or to join.
+        - Criteria on memory are refused on attached hosts, where they were always
+          ``unknown``.
+        - Through NFQUEUE, TCP messages took much longer than the requested delay,
+          in link faults and in topologies.
+        - '``down`` could fail with ``No such file or directory`` when it removed
+          the last lab of a machine without systemd, and left the lab''s keys.'
+      minor_changes:
+        - A role that only has to apply a scenario's options gets ``testbed_options_only``.
+          etcd, foundation and mabeam then skip their installation.
+        - A run says when its own ``users`` were the limit.
+        - An action that is a playbook can run ``twice``. The grid uses that to tell
+          settings that were never saved from tasks that always change.
+        - In the grid, a single host stays cut off for at least 16 s, which shows
+          outages at a failback.
+        - The inventories ``foundation``, ``foundation-5`` and ``local-6`` keep at
+          least five members of etcd.
+        - The scenario ``trading_throughput`` demands 1,000 trading operations a second.
+        - The scenarios of memory pressure have no partition, and their faults last
+          for the whole run. ``foundation_memory_pressure_and_a_partition`` has one.
+        - Without a terminal, a long step prints its current task about every 20 seconds.
+        - '``fault_info`` returns ``enrolled``.'
+        - '``link`` has ``in_order``, with which jitter reorders no packet. The short
+          form ``network_latency`` sets it.'
+        - '``make scenarios`` runs every shipped scenario against its expected verdict,
+          and ``make contracts`` checks the services of a lab.'
+        - '``metrics: false`` in ``cluster.yml`` leaves out the exporters and Prometheus.'
+        - '``testbed status`` shows the nodes, their health, the active faults and
+          the start time, also with ``--json``.'
+        - '``up`` measures the speed of virtual machines, scales the agent''s waits
+          by it, and warns if the host cannot carry the lab.'
+        - mabeam takes asynchronous bids. The workloads ``trading`` and ``consensus_rounds``
+          send those, and whole rounds of voting.
+      release_summary: Slow links are as slow as they say, options apply faster, and
+        ``testbed status`` shows a cluster.
+    fragments:
+      - founding.yml
+    release_date: '2026-12-31'

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-ARGUMENTS = ("testbed_id", "state_dir", "state", "files", "enabled")
+ARGUMENTS = ("testbed_id", "state_dir", "state", "files", "enabled", "stopped")
 MODULE = """\
 from ansible.module_utils.basic import AnsibleModule
 module = AnsibleModule({{name: {{"type": "raw"}} for name in {arguments!r}}})

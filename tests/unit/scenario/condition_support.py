@@ -11,6 +11,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.fault import Cl
 from ansible_collections.foundation.testbed.plugins.module_utils.values import (
     Parameter,
     choice,
+    flag,
     parse_duration,
     percentage,
 )
@@ -46,6 +47,7 @@ class Slow(Fault):
     parameters: ClassVar = {
         "delay": Parameter(parse_duration, "how long"), "jitter": Parameter(parse_duration, "how unsteady"),
         "loss": Parameter(percentage, "share"), "distribution": Parameter(choice("uniform"), "which"),
+        "in_order": Parameter(flag, "whether"),
     }  # fmt: skip
 
 

@@ -117,7 +117,9 @@ def test_a_slow_transaction_does_not_hold_up_the_next():
     assert with_store(scenario, delay_s=SLOW_MACHINE_S) == ("done", False)
 
 
-def test_reads_go_through_the_log_only_while_an_earlier_transaction_is_slow():
+def test_reads_go_through_the_log_only_while_earlier_transactions_are_slow(monkeypatch):
+    monkeypatch.setattr("testbed_service.store.SLOW_UNDER_WAY", 1)
+
     async def scenario(store, etcd):
         slow = asyncio.ensure_future(store.do(get("a")))
         await eventually(lambda: etcd.asked, "the first transaction")

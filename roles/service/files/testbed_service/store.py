@@ -23,6 +23,8 @@ PACE_S = 0.02
 """Minimum seconds between the starts of two transactions."""
 OVERTAKE_S = 0.1
 """Seconds after which the next transaction starts anyway."""
+SLOW_UNDER_WAY = 4
+"""With more transactions under way, the way to a majority is slow, and etcd is not merely busy."""
 NEVER_WRITTEN = [put("/services/never", "")]
 """A branch that is never taken. With it, reads go through etcd's log, where many can be under way at once.
 
@@ -184,7 +186,7 @@ class Store:
         body, places = request(batch)
         began = time.monotonic()
         writes = any(one.writes for one in batch)
-        if not writes and len(self._sent) > 1:
+        if not writes and len(self._sent) > SLOW_UNDER_WAY:
             body["failure"] = NEVER_WRITTEN
         answer = await self.gateway.ask("/v3/kv/txn", body, self.timeout_s, writes)
         try:
