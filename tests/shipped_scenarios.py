@@ -50,7 +50,8 @@ EXPECTED = {
     },
 }
 """The verdict of each scenario, by the inventory on which it runs."""
-FOLDER = Path("runs/scenarios")
+RUNS = SCENARIOS_DIR.with_name("runs")
+FOLDER = RUNS / "scenarios"
 VERDICTS = (ExitStatus.PASS, ExitStatus.VERDICT_FAIL, ExitStatus.VERDICT_UNKNOWN)
 
 
@@ -82,7 +83,7 @@ def run_all(inventory: str, scenarios: list[str]) -> None:
             if not is_ready or testbed(inventory, "run", scenario) not in VERDICTS:
                 click.echo(f"{scenario}: no verdict; see {FOLDER / inventory / 'log'}")
                 return
-            results = Results.read(FOLDER / inventory / "runs/latest")
+            results = Results.read(RUNS / "latest")
             record = {"verdict": results.verdict, "reason": next(iter(results.reasons), "")}
             write_text(record_file(scenario), json.dumps(record))
             click.echo(f"{scenario}: {results.verdict}")
@@ -104,7 +105,7 @@ def main(inventories: tuple[str, ...]) -> None:
         record = recorded(name)
         click.echo(f"{name}: {record['verdict']}, but {verdicts[name]} is expected. {record['reason']}")
     click.echo(
-        f"{len(verdicts) - len(unexpected)} of {len(verdicts)} as expected. The reports are in {FOLDER}."
+        f"{len(verdicts) - len(unexpected)} of {len(verdicts)} as expected. The reports are in {RUNS}."
     )
     sys.exit(1 if unexpected else 0)
 
