@@ -15,6 +15,7 @@
         seed: "{{ seed | default(omit) }}"
         shard: "{{ shard | default(omit) }}"
         resume: "{{ resume | default(omit) }}"
+        fail_fast: "{{ fail_fast | default(omit) }}"
         labs: "{{ labs | default(omit) }}"
         runs_dir: "{{ testbed_runs_dir | default(('.' | realpath) ~ '/runs') }}"
         findings_dir: "{{ testbed_findings_dir | default(('.' | realpath) ~ '/findings') }}"

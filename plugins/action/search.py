@@ -32,6 +32,7 @@ class ActionModule(CampaignAction):
         "seed": {"type": "str"},
         "shard": {"type": "str", "default": "1/1"},
         "resume": {"type": "bool", "default": False},
+        "fail_fast": {"type": "bool", "default": False},
     }
 
     def carry_out(self) -> dict[str, Any]:
@@ -48,7 +49,7 @@ class ActionModule(CampaignAction):
         folder = folder or self.new_folder(f"search-{summary.scenario}{shard}")
         summary.run, summary.inventory = folder.name, self.inventory_option
         with self.labs(folder, space.scenario(FaultPlan(space.short_ms), 1)) as labs:
-            Search(space, summary, folder, self.live).run(labs, self.interrupted)
+            Search(space, summary, folder, self.live, self.options["fail_fast"]).run(labs, self.interrupted)
         from ..plugin_utils.campaign import publish  # a large import would slow down every fork
 
         publish.report_episodes(folder, summary)

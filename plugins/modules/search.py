@@ -38,6 +38,11 @@ options:
     description: Continue the newest search of this scenario and shard.
     type: bool
     default: false
+  fail_fast:
+    description: Stop at the first confirmed finding, without shrinking or certifying it.
+    type: bool
+    default: false
+    version_added: 0.20.0
 seealso:
   - module: foundation.testbed.regress
 """

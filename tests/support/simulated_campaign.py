@@ -99,6 +99,7 @@ def summary_of(campaign, shard=(1, 1), **parts):
     """Return the summary of a campaign that has run to its end."""
     results = {"totals": campaign.totals, "findings": certificates(campaign), "ended_early": ""}
     results |= {"hangs": open_hangs(campaign), "explained_hangs": campaign.hangs.explained}
+    results |= {"suspects": campaign.suspects.listed, "accepted": campaign.accepting.listed}
     about = {
         "run": "r",
         "spent_s": 600.0,

@@ -126,11 +126,14 @@ class Lab:
             if answer.get("objection")
         }
 
-    def run(self, name: str, scenario: ScenarioData, plant: bool, most: int = 1) -> tuple[Outcome, Path]:
+    def run(
+        self, name: str, scenario: ScenarioData, plant: bool, most: int = 1, exploring: bool = False
+    ) -> tuple[Outcome, Path]:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable.
 
         If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
         """
+        self.state = self.state.model_copy(update={"exploring": exploring})
         if self.guard and (objection := self.guard.objection()):
             reason = f"The attached site is not healthy, so it gets no further fault: {objection}"
             raise LabUnusable(printable(reason, 1000), ExitStatus.CLUSTER_NOT_HEALTHY)

@@ -57,10 +57,15 @@ def store(
     outcome, wanted = episode.outcome, {*_wanted_records(campaign), *kept}
     names = {records_name(kind, episode.plan) for kind in (*outcome.failures, *outcome.also)}
     names |= {hang_records_name(episode.plan)} if outcome.hung else set()
+    proved = (finding for finding in campaign.findings if finding.is_first_proof(episode))
+    outdated = {records_name(finding.kind, episode.plan) for finding in proved}
     for name in wanted & {*names, cell_records_name(episode), void_records_name(outcome.void)}:
-        if records and not (folder / RECORDS / name).exists():
+        target = folder / RECORDS / name
+        if records and (name in outdated or not target.exists()):
             part = shutil.copytree(records, folder / RECORDS / f".{records.name}")
-            part.rename(part.with_name(name))
+            if target.exists():
+                target.rename(part.with_name(f"{part.name}-outdated"))
+            part.rename(target)
     with (folder / EPISODES).open("a", encoding="utf-8") as lines:
         lines.write(StoredEpisode.of(episode, campaign.space).model_dump_json(exclude_defaults=True) + "\n")
     for path in folder.glob(f"{RECORDS}/*"):

@@ -37,6 +37,8 @@ class Job:
     plant: bool = False
     chain: int = 1
     """The most episodes between two resets. Above 1, it continues its lab's chain if that is open."""
+    exploring: bool = False
+    """Whether its faults may come late or in another order."""
 
 
 class Work(Protocol):
@@ -72,7 +74,7 @@ class _Slot:
 
     def start(self, job: Job) -> None:
         self.job = job
-        self.process.call("run", job.name, job.scenario, job.plant, job.chain)
+        self.process.call("run", job.name, job.scenario, job.plant, job.chain, job.exploring)
 
 
 class Labs:

@@ -16,6 +16,7 @@ from ..inputs.validation import InputError
 from ..records import run_folder
 from ..strategy.grid_results import GridResults
 from ..strategy.limits import MOST
+from ..strategy.set_aside import Accepted
 from ..strategy.sweep_results import SweepResults
 from ..strategy.totals import Totals
 from .beginning import differences
@@ -111,6 +112,7 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
     findings = (
         each.model_copy(update={"file": "", "secrets": []}) for shard in shards for each in shard.findings
     )
+    suspects = (suspect for shard in shards for suspect in shard.suspects)
     together = {
         "shards": sorted(seen),
         "budget_s": max(shard.budget_s for shard in shards),
@@ -120,6 +122,8 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "grid": GridResults.merged([shard.grid for shard in shards]),
         "findings": simplest_of_each_cause(findings),
         "hangs": [hang for shard in shards for hang in shard.hangs][:MOST_ITEMS],
+        "suspects": sorted(suspects, key=lambda suspect: suspect.passed)[:MOST_ITEMS],
+        "accepted": _added_up([entry for shard in shards for entry in shard.accepted]),
         "explained_hangs": min(sum(shard.explained_hangs for shard in shards), MOST),
         "min_episodes": max(shard.min_episodes for shard in shards),
         "inherited": Inherited(spent_s=min(shard.inherited.spent_s for shard in shards)),
@@ -128,6 +132,17 @@ def merged(by_folder: Mapping[Path, Summary]) -> Summary:
         "ended_early": " ".join(problems),
     }
     return shards[0].model_copy(update=together)
+
+
+def _added_up(accepted: Sequence[Accepted]) -> list[Accepted]:
+    sums: dict[tuple[str, str], Accepted] = {}
+    for entry in accepted:
+        empty = Accepted(failure=entry.failure, fault=entry.fault, reason=entry.reason)
+        total = sums.setdefault((entry.failure, entry.fault), empty)
+        total.seen = min(total.seen + entry.seen, MOST)
+        total.undecided = min(total.undecided + entry.undecided, MOST)
+        total.sentence = total.sentence or entry.sentence
+    return sorted(sums.values(), key=lambda entry: not entry.undecided)[:MOST_ITEMS]
 
 
 def _doubt(shard: Summary) -> str:

@@ -63,6 +63,7 @@ def resumed(
         spent_s=earlier.spent_s,
         findings=earlier.findings,
         hangs=earlier.hangs,
+        suspects=earlier.suspects,
     )
     return fresh.model_copy(update=limits | {"inherited": inherited})
 

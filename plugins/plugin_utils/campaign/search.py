@@ -15,7 +15,8 @@ from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.opening import promised_variants
-from ..strategy.outcome import Outcome
+from ..strategy.outcome import Outcome, finding_name
+from ..strategy.real_times import with_real_times
 from ..strategy.space import Space
 from ..strategy.traced_states import TracedStates
 from . import compared_runs, journal, resuming, words
@@ -23,18 +24,20 @@ from .activity import activity
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
-from .summary import Summary, certificates, finding_name, open_hangs
+from .summary import MOST_ITEMS, Summary, certificates, open_hangs
 
 # Violations are planted in the first passing episodes, and then in every so many.
 PLANT_FIRST, PLANT_EVERY = 2, 25
 # A search ends early if it has nothing but void episodes after so many.
 HOPELESS = 20
+STOPPED = "The search stopped at its first confirmed finding; --resume without --fail-fast continues it."
 
 
 class Search:
     """The work of a search. It continues after the episodes in its folder, if there are any."""
 
-    def __init__(self, space: Space, summary: Summary, folder: Path, live: Live):
+    def __init__(self, space: Space, summary: Summary, folder: Path, live: Live, fail_fast: bool = False):
+        self._fail_fast = fail_fast
         self._summary, self._folder, self._live = summary, folder, live
         certified = [each.kind for each in summary.inherited.findings if each.is_done and each.rate.failed]
         self._campaign = Campaign(space, (summary.shards[0], summary.of_shards), certified)
@@ -53,6 +56,8 @@ class Search:
         try:
             labs.carry_out(self, interrupted)
             summary.ended_early = "The search was interrupted; --resume continues it." * interrupted()
+            if self._has_enough:
+                summary.ended_early = STOPPED
         except LabUnusable as error:
             summary.ended_early = f"The search ended early. {error.reason}"
             summary.early_status = error.status
@@ -67,6 +72,10 @@ class Search:
         self._summary.findings = certificates(self._campaign, self._summary.inherited.findings)
         self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
         self._summary.explained_hangs = self._campaign.hangs.explained
+        self._summary.suspects = [*self._summary.inherited.suspects, *self._campaign.suspects.listed][
+            :MOST_ITEMS
+        ]
+        self._summary.accepted = self._campaign.accepting.listed
         self._summary.timing = self._campaign.space.timing
         self._summary.sweep = self._campaign.sweep.results
         self._summary.grid = self._campaign.grid.results
@@ -95,13 +104,22 @@ class Search:
     def _spent_s(self) -> float:
         return round(time.monotonic() - self._began_s, 2)
 
-    def left_s(self) -> float:
-        """Return what is left of the budget."""
-        is_hopeless = self._void_in_a_row >= HOPELESS and not self._campaign.totals.passed
-        return 0.0 if is_hopeless else self._summary.budget_s - self._spent_s()
+    @property
+    def _has_enough(self) -> bool:
+        return self._fail_fast and any(finding.shrinker for finding in self._campaign.findings)
 
-    def next_job(self, running: Sequence[Job]) -> Job:
-        """Return the episode that the campaign wants next."""
+    def left_s(self) -> float:
+        """Return what is left of the budget. The controls of accepted failures may exceed it."""
+        is_hopeless = self._void_in_a_row >= HOPELESS and not self._campaign.totals.passed
+        if is_hopeless or self._has_enough:
+            return 0.0
+        left_s = self._summary.budget_s - self._spent_s()
+        return max(left_s, 1.0) if self._campaign.accepting.wants_runs else left_s
+
+    def next_job(self, running: Sequence[Job]) -> Job | None:
+        """Return the episode that the campaign wants next; after the budget, only one at a time."""
+        if running and self._spent_s() >= self._summary.budget_s:
+            return None
         campaign = self._campaign
         episode = campaign.next_episode([job.about for job in running], (len(running) + 1) * self.left_s())
         self._started_s[episode.number] = self._spent_s()
@@ -115,7 +133,7 @@ class Search:
         self._doing[name] = (
             f"{episode.trial.purpose}: {campaign.space.plan_words(episode.plan) or 'no fault'}"
         )
-        return Job(name, campaign.scenario(episode), episode, plant, chain)
+        return Job(name, campaign.scenario(episode), episode, plant, chain, campaign.is_exploring(episode))
 
     def _show_measured(self) -> None:
         if (measured := self._campaign.measuring.words) != self._summary.measured:
@@ -131,6 +149,9 @@ class Search:
             "at_s": at_s, "took_s": round(at_s - self._started_s.pop(job.about.number), 2),
         }  # fmt: skip
         episode = job.about.model_copy(update=own)
+        if episode.trial.purpose == "search":  # the other stages know their plans by the planned times
+            real = with_real_times(episode.plan, outcome.real_times, self._campaign.space)
+            episode.trial = episode.trial._replace(plan=real)
         self._campaign.record(episode)
         self._doing.pop(job.name, None)
         inherited = self._summary.inherited

@@ -32,7 +32,8 @@ from ..strategy.hangs import Hang
 from ..strategy.leads import Leads
 from ..strategy.limits import MOST, Amount, Count
 from ..strategy.loads import load_words
-from ..strategy.outcome import title_of
+from ..strategy.outcome import finding_name, title_of
+from ..strategy.set_aside import Accepted, Suspect
 from ..strategy.space import Space
 from ..strategy.statistics import ALPHA, Tally, chance_of_gap
 from ..strategy.sweep_results import SweepResults
@@ -69,12 +70,6 @@ Runs = Annotated[Tally, AfterValidator(_possible)]
 def slug(text: str) -> str:
     """Return a text as a part of a file's name."""
     return re.sub(r"[^a-z0-9_]+", "-", text.lower())[:50].strip("-_") or "unnamed"
-
-
-def finding_name(kind: str) -> str:
-    """Return a kind of failure as a part of a file's name, in the letters of any language."""
-    words = re.sub(r"\W+", "-", title_of(kind).lower())
-    return words.encode()[:100].decode(errors="ignore")[:50].strip("-_") or "unnamed"
 
 
 def checksum(value: object) -> str:
@@ -182,6 +177,7 @@ class Inherited(BaseModel):
     spent_s: Amount = 0.0
     findings: list[Certificate] = []
     hangs: list[OpenHang] = []
+    suspects: list[Suspect] = []
 
 
 class Summary(BaseModel):
@@ -222,6 +218,8 @@ class Summary(BaseModel):
     findings: Annotated[list[Certificate], Field(max_length=MOST_ITEMS)] = []
     hangs: Annotated[list[OpenHang], Field(max_length=MOST_ITEMS)] = []
     explained_hangs: Count = 0
+    suspects: Annotated[list[Suspect], Field(max_length=MOST_ITEMS)] = []
+    accepted: Annotated[list[Accepted], Field(max_length=MOST_ITEMS)] = []
     inherited: Inherited = Inherited()
     ended_early: str = "The campaign was killed, or is still running."
     early_status: ExitStatus = ExitStatus.VERDICT_UNKNOWN
@@ -232,7 +230,9 @@ class Summary(BaseModel):
             raise ValueError(f"shards: given {quoted(self.shards)}; allowed: from 1 to {self.of_shards}")
         if self.early_status == ExitStatus.PASS:
             raise ValueError("early_status: given 0; allowed: a status that is no pass")
-        if not self.findings and self.totals.passed + self.totals.void.total() < self.totals.searched:
+        totals = self.totals
+        accepted = totals.accepted if self.accepted else 0
+        if not self.findings and totals.passed + accepted + totals.void.total() < totals.searched:
             raise ValueError("findings: given none; allowed: at least one, as some episodes failed")
         return self
 
@@ -275,8 +275,15 @@ class Summary(BaseModel):
 
     @property
     def is_mostly_void(self) -> bool:
-        """Whether at least half of its episodes did not pass."""
-        return 2 * self.totals.passed <= self.totals.searched > 0
+        """Whether at least half of its episodes did not pass, apart from those with accepted failures."""
+        searched = self.totals.searched - self.totals.accepted
+        return searched > 0 and self.totals.passed <= searched / 2
+
+    @property
+    def has_undecided_failure(self) -> bool:
+        """Whether a failure was excused or may be accepted, but further runs have not shown that."""
+        is_suspected = any(not suspect.passed for suspect in self.suspects)
+        return is_suspected or any(entry.undecided for entry in self.accepted)
 
     @property
     def verdict(self) -> Verdict:
@@ -284,7 +291,7 @@ class Summary(BaseModel):
         if self.findings:
             return "fail"
         is_open = self.ended_early or self.hangs or self.is_mostly_void or self.is_short or self.unseen
-        return "unknown" if is_open else "pass"
+        return "unknown" if is_open or self.has_undecided_failure else "pass"
 
     @property
     def status(self) -> ExitStatus:

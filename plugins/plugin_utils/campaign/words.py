@@ -34,6 +34,7 @@ def headline(summary: Summary) -> str:
     line += f", {further:,} {further_words(summary)}" if further else ""
     spent_s = summary.spent_s - summary.inherited.spent_s
     line += f"; {round(totals.episodes * 3600 / max(spent_s, 1), -1):,.0f} an hour"
+    line += f"; {counted(totals.faults, 'fault')} proved" if totals.faults else ""
     pairs = f"; {len(totals.pairs)} of {counted(variants * (variants + 1) // 2, 'pair')} of faults tried"
     return line + (pairs if summary.max_faults > 1 else "")
 
@@ -54,7 +55,7 @@ def _targets_line(summary: Summary) -> str:
 
 def further_words(summary: Summary) -> str:
     """Return what the episodes were for that did not search."""
-    return "more for findings" if summary.findings else "more for hangs"  # up to release 0.15.0
+    return "more for findings" if summary.findings else "more as repeats"
 
 
 def inherited(summary: Summary) -> Iterator[str]:
@@ -83,11 +84,14 @@ def sentence(summary: Summary) -> str:
         names = [each.name for each in summary.findings]
         return f"{counted(len(names), 'finding')}: {', '.join(names)}."
     if summary.verdict == "pass":
-        return f"Nothing was found in {counted(totals.passed, 'episode')}."
+        accepted = f"; {totals.accepted:,} more had accepted failures" if totals.accepted else ""
+        return f"Nothing was found in {counted(totals.passed, 'episode')}{accepted}."
     if summary.ended_early:
         return summary.ended_early
     if summary.hangs:
         return f"The system hung in {counted(len(summary.hangs), 'plan')}, and a second wait decided nothing."
+    if summary.has_undecided_failure:
+        return "An episode failed, and further runs have neither confirmed nor explained that."
     if not totals.searched:
         return "The budget ended before the first episode did."
     if summary.unseen and not (summary.is_mostly_void or summary.is_short):
@@ -153,6 +157,8 @@ def remarks(summary: Summary) -> Iterator[str]:
     totals = summary.totals
     if summary.unseen and sentence(summary) != _unseen_sentence(summary):
         yield _unseen_sentence(summary)
+    yield from (suspect.words for suspect in summary.suspects)
+    yield from (entry.words for entry in summary.accepted)
     for topic, count in totals.remarks.most_common():
         yield f"{topic} in {counted(count, 'episode')}, such as: {totals.remark_examples.get(topic, '')}"
     if summary.findings:
@@ -165,14 +171,15 @@ def remarks(summary: Summary) -> Iterator[str]:
             f"{counted(summary.explained_hangs, 'episode')} hung on a busy machine, but answered while the "
             "other labs were idle."
         )
-    if totals.passed and not summary.hangs:
+    if totals.passed and not (summary.hangs or summary.has_undecided_failure):
         percent = math.ceil(1000 * rate_ruled_out(totals.chains)) / 10
         units = "chains" if totals.continued else "plans"
+        otherwise = " in a way that is not accepted" if totals.accepted else ""
         if totals.continued:
             yield f"The episodes formed {counted(totals.chains, 'chain')}, with a reset before each."
         yield (
-            f"With 95 % confidence, fewer than {percent:g} % of such {units} fail. That says nothing about "
-            "void plans, other faults, longer ones, or another load."
+            f"With 95 % confidence, fewer than {percent:g} % of such {units} fail{otherwise}. "
+            "That says nothing about void plans, other faults, longer ones, or another load."
         )
         if untried := [*summary.untried, *(each for each in summary.workloads if not totals.workloads[each])]:
             yield f"Not in any judged episode: {', '.join(untried)}."

@@ -18,6 +18,7 @@ from ..inputs.fields import Duration, RegularExpression, one_of
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Mistakes, Source, as_duration
+from .accepted_failure import AcceptedFailure
 from .commands import Command, ScriptLine, long_form
 from .outage import OutageTerms
 from .url_request import URL_ALONE, Headers, Method, Url, planned_request
@@ -196,6 +197,7 @@ class OwnTests(HandWritten):
     verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
     antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
     no_faults_on: list[str] = Field(default=[])
+    accepted_failures: Annotated[list[AcceptedFailure], Field(max_length=MOST_CHECKS)] = Field(default=[])
     longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None
     outage: OutageTerms = OutageTerms()
     restarts: Annotated[list[str] | None, BeforeValidator(_restarted)] = None

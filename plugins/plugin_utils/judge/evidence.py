@@ -80,7 +80,8 @@ class RunEvidence:
         """The faults of the plan, as the nodes recorded them."""
         if self.refusals:
             return []
-        faults = fault_results(self.plan, self.records.ledger, self.records.start_wall_ns)
+        may_be_late = bool(self.records.run.get("exploring"))
+        faults = fault_results(self.plan, self.records.ledger, self.records.start_wall_ns, may_be_late)
         faults = [
             playbook_proof(planned, self.plan, self.records) if planned.playbook else fault
             for planned, fault in zip(self.plan.faults, faults, strict=True)

@@ -39,6 +39,8 @@ def _lacks_begin(node: NodeActs) -> list[str]:
     felt_s, start = node.felt_s("apply"), start_of(node)
     if node.feels and felt_s is None:
         return ["the start was not observed"]
+    if node.may_be_late and node.seen_for_s() >= SEEN_SHARE * node.for_s:
+        return []
     if start and start.earliest_s - node.start_s > ACT_S:  # also if the kernel got its rules too late
         return [f"it started {start.earliest_s - node.start_s:.2f} s late"]
     if not node.feels or felt_s is None:

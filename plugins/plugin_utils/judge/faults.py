@@ -27,9 +27,11 @@ UNSETTLED_S = 10.0
 """Seconds after a fault in which a system may still refuse an operator's action."""
 
 
-def fault_results(plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None) -> list[JudgedFault]:
+def fault_results(
+    plan: Plan, ledger: Sequence[Entry], start_wall_ns: int | None, may_be_late: bool = False
+) -> list[JudgedFault]:
     """Judge every fault of the plan, in the plan's order."""
-    acts_of = {fault.id: list(_acts(fault, ledger, start_wall_ns)) for fault in plan.faults}
+    acts_of = {fault.id: list(_acts(fault, ledger, start_wall_ns, may_be_late)) for fault in plan.faults}
     swapped = swaps(plan.faults, {name: _targets(acts) for name, acts in acts_of.items()})
     return [
         fault_result(fault, _beside_others(fault, plan.faults, acts_of, ledger), start_wall_ns).model_copy(
@@ -72,7 +74,9 @@ def _targets(own: Sequence[NodeActs]) -> list[NodeActs]:
     return [node for node in own if node.blocked] or list(own)
 
 
-def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | None) -> Iterator[NodeActs]:
+def _acts(
+    fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | None, may_be_late: bool
+) -> Iterator[NodeActs]:
     own = [entry for entry in ledger if entry.get("fault") == fault.id]
     own.sort(key=lambda entry: number(entry.get("t_s"), 0.0))
     programs = fault.nodes | fault.power
@@ -89,6 +93,7 @@ def _acts(fault: PlannedFault, ledger: Sequence[Entry], start_wall_ns: int | Non
             only_receives=program.get("direction") == "in",
             for_s=fault.for_s,
             lasts_until_reverted=fault.kind.lasts_until_reverted,
+            may_be_late=may_be_late,
             entries=entries,
             start_wall_ns=start_wall_ns,
             asked=frozenset((name, *blocked, *program.get("affected", ()))),

@@ -45,6 +45,8 @@ class NodeActs:
     """When a planned boot kept the node from recording evidence of a fault that the boot then restored."""
     may_miss: bool = False
     """Whether another fault can explain that the system refused this one."""
+    may_be_late: bool = False
+    """Whether a late start is accepted, as long as enough of the fault is left."""
 
     def excused(self, at_s: float) -> bool:
         """Whether another fault explains why no probe passed between the end of this one and ``at_s``."""

@@ -292,6 +292,7 @@ with_yes = click.option(
 @click.option("--min-episodes", metavar="N", help="Judged episodes that a pass needs. Default: 20.")
 @click.option("--seed", type=click.IntRange(0), help="Replace the scenario's seed.")
 @click.option("--resume", is_flag=True, help="Continue the newest search of this scenario.")
+@click.option("--fail-fast", is_flag=True, help="Stop at the first confirmed finding.")
 @click.option("--shard", metavar="K/N", help="Run one part of a search that several hosts share.")
 @with_labs
 @click.option("--check", is_flag=True, help="Only show what would be drawn.")

@@ -63,6 +63,8 @@ class RunState(_Record):
     provider: str = ""
     episode: bool = False
     """Whether the run is one of a campaign: it has no probes and metrics."""
+    exploring: bool = False
+    """Whether the episode only looks for failures, so that its faults may come late or in another order."""
     follows: str = ""
     """The episode before it in its chain; empty if it follows a reset."""
     since_wall_ns: dict[str, int] = {}

@@ -10,10 +10,13 @@ from copy import copy
 from typing import Any
 
 from .budget import Budget
+from .cause import cause_of
 from .chains import Chains
 from .failure_kind import FailureKind
+from .fault_plan import FaultPlan
 from .finding import Finding
 from .space import Space
+from .stages.accepting import Accepting
 from .stages.findings import WorkOnFindings
 from .stages.grid import Grid
 from .stages.hangs import Hangs
@@ -22,10 +25,12 @@ from .stages.measuring import Measuring
 from .stages.random_search import RandomSearch
 from .stages.single_faults import ServiceSurvey, SingleFaults
 from .stages.stage import Slot, Stage
+from .stages.suspects import Suspects
 from .stages.sweeping import Sweeping
+from .stages.turns import Turns
 from .sweep import Sweep
 from .totals import Totals
-from .trial import Episode, derive_seed
+from .trial import Episode, Purpose, derive_seed
 
 
 class Campaign:
@@ -53,20 +58,29 @@ class Campaign:
         self.grid = Grid(self.space, self._budget, shard)
         self.sweep = Sweep(self.space, shard)
         self.hangs = Hangs()
+        self.suspects = Suspects(self.space, self.failures.keys())
+        self.accepting = Accepting(self.space)
         self._work_on_findings = WorkOnFindings(
-            self.space, self._budget, self._chains, self.failures, certified
+            self.space, self._budget, self._chains, self.failures, certified, self.accepting.covers
         )
-        self._random_search = RandomSearch(self.space, shard, self.totals, self.failures.keys())
+        self._random_search = RandomSearch(
+            self.space, shard, self.totals, self.failures.keys(), self._has_known_cause
+        )
+        searching: dict[Purpose, Stage] = {
+            "single": SingleFaults(self.space, self.totals),
+            "sweep": Sweeping(self.space, self._budget, self.sweep),
+            "search": self._random_search,  # last, because it always has an episode
+        }
         self._stages: tuple[Stage, ...] = (
+            self.accepting,
+            self.suspects,
             self.inherited,
             self.measuring,
             self.grid,
             ServiceSurvey(self.space, self._budget),
             self._work_on_findings,
-            SingleFaults(self.space, self.totals),
-            Sweeping(self.space, self._budget, self.sweep),
             self.hangs,
-            self._random_search,  # last, because it always has an episode
+            *(searching.values() if self.space.is_application else [Turns(self._budget, searching)]),
         )
 
     @property
@@ -92,7 +106,8 @@ class Campaign:
         services = self.space.services.having_seen(episode.outcome.connections)
         self.space.services = services.having_holders(episode.outcome.holders, self.space.cluster)
         self._chains.record(episode)
-        self.totals.count(self._chains.ending_with(episode), self.space)
+        is_accepted = all(self.accepting.covers(kind, episode.plan) for kind in episode.outcome.failures)
+        self.totals.count(self._chains.ending_with(episode), self.space, is_accepted)
         self._budget.record(episode)
         for stage in self._stages:
             stage.record(episode)
@@ -105,3 +120,13 @@ class Campaign:
     def scenario(self, episode: Episode) -> dict[str, Any]:
         """Return the scenario of an episode."""
         return self.space.scenario(episode.plan, episode.seed)
+
+    def is_exploring(self, episode: Episode) -> bool:
+        """Return whether the faults of an episode may come late. That would shorten a measured outage."""
+        measures_outage = episode.trial.purpose == "cell" or self.space.judges_outage(episode.plan)
+        return episode.trial.searches and not measures_outage
+
+    def _has_known_cause(self, plan: FaultPlan) -> bool:
+        cause = cause_of(plan, self.space)
+        is_explained = any(finding.cause and finding.explains(cause) for finding in self.findings)
+        return is_explained or self.accepting.has_known_cause(plan)

@@ -16,6 +16,7 @@ from itertools import permutations
 from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from .loads import draw_load, within_bytes
 from .pace import AFTER_MS, Band
+from .second_step import with_second_step
 from .space import Space
 
 MIN_GAP_MS = 5
@@ -55,6 +56,8 @@ def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
         if plan.faults:
             plan = _aim_at_leader(space, space.ended(plan), rng)
             plan = _add_burst(space, plan, rng)
+            if not only:
+                plan = with_second_step(space, plan, rng)
             return within_bytes(plan, space.subject)
     return space.sample(only or rng.choice(space.variants))  # there is hardly room for any other
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from .cause import Cause, cause_of, services_of
 from .fault_plan import FaultPlan
-from .finding import SIZES, Finding
+from .finding import CLEAR, Finding
 from .space import Space
 from .trial import Trial
 
@@ -18,7 +18,7 @@ MAX_FINDINGS = 6
 """The most findings that are ever started for one kind."""
 MAX_FINDINGS_PER_SERVICE = 3
 """The most of them on the same services: one bug often shows under faults of many types."""
-HEAD_START_RUNS = SIZES[0].runs + SIZES[0].without
+HEAD_START_RUNS = CLEAR.runs + CLEAR.without
 """The fresh runs of a first finding before a second one starts, unless the system is an application."""
 
 

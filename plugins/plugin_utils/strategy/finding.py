@@ -17,8 +17,10 @@ from .outcome import Description
 from .shrink import RARE_RATE, Shrinker
 from .space import Space
 from .statistics import Tally
-from .trial import WHOLE_PLAN, Purpose, Trial
+from .trial import WHOLE_PLAN, Episode, Purpose, Trial
 
+URGENT_RUNS = 6
+"""So many runs try to confirm a failure before the search goes on."""
 DEFAULT_TIMER_RUNS = 5
 """The most runs that look for the failure with the system's own timers."""
 MIN_RATE_WITHOUT_USELESS_FAULT = 0.1
@@ -53,6 +55,10 @@ SIZES = (
     CertificateSize(runs=20, without=10, min_rate=0.45, max_passes=12),
     CertificateSize(runs=40, without=40, min_rate=0.0, max_passes=40),
 )
+CLEAR = CertificateSize(runs=6, without=3, min_rate=0.8, max_passes=0)
+"""Enough if every run of the plan fails, and none without a fault does.
+
+A stop after fewer than six runs would make the intervals miss the true rate more often."""
 
 
 class Finding:
@@ -158,6 +164,23 @@ class Finding:
         return sum(tally.runs for tally in self._fresh_runs.values())
 
     @property
+    def is_new(self) -> bool:
+        """Whether a few more runs may confirm it, and would show a kind of failure for the first time."""
+        return (
+            self.is_first
+            and self.shrinker is None
+            and self._all_runs.runs + self._all_runs.void < URGENT_RUNS
+        )
+
+    def is_first_proof(self, episode: Episode) -> bool:
+        """Return whether the episode that was just recorded is the first of its certificate to fail.
+
+        Its records replace those of an earlier run, whose scenario may have other times than the plan.
+        """
+        is_of_certificate = episode.trial == self._certifying_trial(WHOLE_PLAN)
+        return is_of_certificate and bool(episode.outcome.shows(self.kind)) and self.certified().failed == 1
+
+    @property
     def can_wait(self) -> bool:
         """Whether it may be the bug of an earlier finding, and has had its chance to be confirmed quickly."""
         has_had_chance = self.shrinker is not None or self._all_runs.runs >= CONFIRMING_RUNS
@@ -220,12 +243,16 @@ class Finding:
     @property
     def size(self) -> CertificateSize:
         """The size of its certificate, which grows if the plan fails less often than expected."""
+        needs_all_faults = not any(self.certified(fault.number).failed for fault in self.plan.faults)
+        return self._first_sufficient((CLEAR, *SIZES) if needs_all_faults else SIZES)
+
+    def _first_sufficient(self, sizes: tuple[CertificateSize, ...]) -> CertificateSize:
         rate = self._expected_rates.get(self.plan, self.rate)
         passes = self.certified().passed
-        for size in SIZES:
+        for size in sizes:
             if rate >= size.min_rate and passes <= size.max_passes:
                 return size
-        return SIZES[-1]
+        return sizes[-1]
 
     @property
     def at_default_timers(self) -> Tally | None:
@@ -328,12 +355,12 @@ class Finding:
         """Count a run of a certificate, and tell the shrinker if the runs show that it was wrong."""
         self._start_certifying(trial.plan)  # a resumed campaign learns only here that shrinking had stopped
         self._expected_rates.setdefault(trial.plan, self.rate)
-        size_before = self.size
+        size_before = self._first_sufficient(SIZES)
         self._fresh_runs[trial].add(failed)
         if self.shrinker is None or self.shrinker.plan != self.plan:
             return
         simpler_plans = self._plans_without_a_useless_fault()
-        is_rarer_than_expected = self.size != size_before
+        is_rarer_than_expected = self._first_sufficient(SIZES) != size_before
         if simpler_plans or is_rarer_than_expected:
             self.shrinker.reconsider(deepcopy({self.plan: self.certified(), **simpler_plans}))
 

@@ -38,12 +38,19 @@ def searching_share(finding: Finding) -> float:
 
 
 def most_useful_trial(
-    findings: Collection[Finding], budget: Budget, running: Counter[Trial], left_s: float
+    findings: Collection[Finding],
+    budget: Budget,
+    running: Counter[Trial],
+    left_s: float,
+    credit_s: float = 0.0,
 ) -> Trial | None:
-    """Return the trial that should run next, after stopping or resuming shrinking to suit the time left."""
+    """Return the trial that should run next, after stopping or resuming shrinking to suit the time left.
+
+    `credit_s` is the time that searching has taken in advance.
+    """
     waiting = [finding for finding in findings if finding.wants_runs]
     share = min((searching_share(finding) for finding in waiting), default=SEARCHING_SHARE)
-    available_s = left_s * (1 - share)
+    available_s = min((left_s + credit_s) * (1 - share), left_s)
 
     unrated = [finding for finding in waiting if _lacks_a_rate(finding)]
     one_run_each_s = sum(budget.cost_s(finding.plan) for finding in unrated)
@@ -55,7 +62,7 @@ def most_useful_trial(
         spare_s = available_s - MARGIN * sum(needed_s[rival] for rival in rivals)
         _stop_or_resume_shrinking(finding, budget, spare_s, is_ending)
 
-    in_order = sorted(findings, key=_urgency)
+    in_order = sorted(findings, key=lambda finding: (not finding.is_new, _urgency(finding)))
     if is_ending:  # a rate for every finding is worth more than the rest of one certificate
         in_order.sort(key=lambda finding: finding not in unrated)
     for finding in in_order:

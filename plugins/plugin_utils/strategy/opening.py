@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The plans that come before any random one. Each has one fault, so it needs little shrinking. Pure.
+"""The plans that every search tries. Each has one fault, so it needs little shrinking. Pure.
 
 A scenario that sets `search.episode` has none of them, because they take their lengths from measurements.
 """
@@ -8,14 +8,16 @@ A scenario that sets `search.episode` has none of them, because they take their 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import cycle
+from itertools import cycle, zip_longest
 from typing import NamedTuple
 
 from ...module_utils.fault_variant import OFTEN, RESTART, Variant
-from .draw import CONTENDED_MS, MIN_WINDOW_MS
+from .choices import weaker_names
+from .draw import CONTENDED_MS
 from .fault_plan import LEADER, USUAL, FaultPlan, Load
 from .loads import loads_of
 from .space import Space
+from .steps import LEAD_MS
 
 
 class OpeningKey(NamedTuple):
@@ -33,7 +35,7 @@ def opening_key(plan: FaultPlan, space: Space) -> OpeningKey:
 
 
 def opening_plans(space: Space) -> Iterator[FaultPlan]:
-    """Yield the common faults on each service, each common fault and outage, and then contention for keys."""
+    """Yield the common faults on each service, and then, in turns, common faults and contention for keys."""
     if space.pace.episode_ms:
         return
     # The variants that cause a failover or a restart come first.
@@ -42,8 +44,9 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
         load for name in space.subject.workloads for load in loads_of(name, space.subject, space.cluster)
     ]
     yield from common_service_plans(space)
-    yield from _common_faults_and_outages(space, variants, loads)
-    yield from _contention_plans(space, variants[0], loads)
+    faults = _common_faults_and_outages(space, _harshest_first(space, variants), loads)
+    for turn in zip_longest(faults, _contention_plans(space, variants[0], loads)):
+        yield from filter(None, turn)
 
 
 def common_service_plans(space: Space) -> Iterator[FaultPlan]:
@@ -65,6 +68,15 @@ def promised_variants(space: Space) -> list[str]:
     plans = (plan for plan in opening_plans(space) if space.judges_outage(plan))
     names = dict.fromkeys(plan.faults[0].variant for plan in plans)
     return [name for name in names if not space.columns or space.is_requested(name)]
+
+
+def _harshest_first(space: Space, variants: list[Variant]) -> list[Variant]:
+    """Put the harshest variant of each family first. Shrinking weakens a fault that was too harsh."""
+    if space.is_application:
+        return variants
+    weaker = {variant.name: list(weaker_names(variant)) for variant in variants}
+    included = {name for names in weaker.values() for name in names}
+    return sorted(variants, key=lambda variant: 0 if variant.name in included else -len(weaker[variant.name]))
 
 
 def _drawn_variants(space: Space) -> list[Variant]:
@@ -144,7 +156,7 @@ def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
     band = space.pace.bands[0] if space.is_outage(sample) else space.pace.beyond_failover
     middle_ms = (band.min_ms + band.max_ms) // 2
     fault = sample.faults[0]._replace(
-        at_ms=space.pace.before_ms + MIN_WINDOW_MS,
+        at_ms=space.pace.before_ms + LEAD_MS,
         for_ms=max(space.shortest_ms(name), min(middle_ms, space.longest_ms(name))),
         level=space.strongest(name),
     )

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
@@ -11,6 +12,7 @@ from pydantic import BaseModel
 
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
+from ..judge.excuses.uncertainty import STARVED_MACHINE
 from ..judge.faults import may_not_have_ended
 from ..judge.outages import longest
 from ..records.anomaly_kinds import KINDS
@@ -20,6 +22,7 @@ from ..records.outage import FaultCost
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
+from .real_times import Window, real_times
 from .redeploying import Redeployed
 from .timing import Timing, observe
 from .traced import Traced, traced_in
@@ -56,6 +59,10 @@ class Outcome(BaseModel):
     headlines: dict[str, str] = {}
     found: dict[str, str] = {}
     """By kind, the first sentence of each failure, and the output of a violated check."""
+    suspected: dict[str, str] = {}
+    """The gravest kind of each failure that a starved machine has excused, with its first sentence."""
+    real_times: dict[str, Window] = {}
+    """By id, when the faults were active, if they strayed from a plan that allows this."""
     void: str = ""
     reason: str = ""
     caught: list[Detection] = []
@@ -112,6 +119,12 @@ def title_of(kind: str) -> str:
     return f"{KINDS.get(name, name)}{of}{check}"
 
 
+def finding_name(kind: str) -> str:
+    """Return a kind of failure as a part of a file's name, in the letters of any language."""
+    words = re.sub(r"\W+", "-", title_of(kind).lower())
+    return words.encode()[:100].decode(errors="ignore")[:50].strip("-_") or "unnamed"
+
+
 def unstarted(state: RunState) -> Outcome | None:
     """Return the outcome of an episode that did not start; None if it did."""
     if state.refused:
@@ -134,7 +147,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
             headlines.setdefault(kind, printable(judgement.summary, LONGEST_SENTENCE))
     if results.verdict == "fail" and not failures:
         failures[MISSED_CRITERION] = printable(results.reasons[0], LONGEST_SENTENCE)
-    void, reason = ("", "") if SERVER_DOWN in failures else _void_cause(results)
+    may_stray = bool(records.run.get("exploring"))
+    void, reason = ("", "") if SERVER_DOWN in failures else _void_cause(results, may_stray)
     return Outcome(
         failures=failures, also=also, headlines=headlines, void=void, reason=printable(reason, 300),
         found={
@@ -149,12 +163,21 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         seen={f"{one.rule}: {one.name}": one.is_seen for one in results.named_checks},
         holders={holding.address: holding.node for holding in reversed(results.holdings[:MAX_HOLDINGS])},
         cost=_cost(results), stayed_down=any(fault.stayed_down for fault in results.faults),
-        redeployed=Redeployed.of(results),
+        redeployed=Redeployed.of(results), suspected=_suspected(results.judgements),
+        real_times=real_times(results.faults) if may_stray else {},
         refused=[
             fault.id for fault in results.faults
             if any("missed" in each.figures for each in fault.evidence.nodes.values())
         ],
     )  # fmt: skip
+
+
+def _suspected(judgements: Sequence[Judgement]) -> dict[str, str]:
+    return {
+        judgement.kinds[0]: printable(judgement.summary, LONGEST_SENTENCE)
+        for judgement in judgements
+        if judgement.kinds and judgement.excuse and judgement.excuse.name == STARVED_MACHINE
+    }
 
 
 def _cost(results: Results) -> FaultCost | None:
@@ -199,12 +222,14 @@ def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[
         yield [(kind, judgement) for judgement in group for kind in judgement.kinds]
 
 
-def _void_cause(results: Results) -> tuple[str, str]:
+def _void_cause(results: Results, may_stray: bool) -> tuple[str, str]:
     """Return the root cause for which an episode says nothing about its plan, and its reason; or nothing."""
     can_hang = results.load.ok and not any(map(may_not_have_ended, results.faults))
     doubts = []
     for judgement in results.judgements:
         doubt = judgement.doubt
+        if doubt == Doubt.OUT_OF_ORDER and may_stray:
+            continue
         if doubt in HANGS and not can_hang:
             doubt = Doubt.UNDECIDED
         if doubt in OF_THE_PLAN or results.verdict == judgement.verdict == "unknown":

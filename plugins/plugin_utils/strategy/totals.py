@@ -25,6 +25,10 @@ class Totals(BaseModel):
     busy: Amount = 0.0
     searched: Count = 0
     passed: Count = 0
+    accepted: Count = 0
+    """The judged episodes whose failures all match `accepted_failures`."""
+    faults: Count = 0
+    """The proved faults of the judged episodes."""
     void: Counter[str] = Counter()
     void_reasons: dict[str, str] = {}
     """The first reason of each cause."""
@@ -58,7 +62,7 @@ class Totals(BaseModel):
         """The chains with an episode that passed; only these are independent of each other."""
         return self.passed - self.continued
 
-    def count(self, chain: Sequence[Episode], space: Space) -> None:
+    def count(self, chain: Sequence[Episode], space: Space, is_accepted: bool = False) -> None:
         """Add the last episode of a chain."""
         *earlier, episode = chain
         outcome = episode.outcome
@@ -85,6 +89,8 @@ class Totals(BaseModel):
             self.passed += 1
             if any(not before.outcome.void for before in earlier):
                 self.continued += 1
+        elif is_accepted:
+            self.accepted += 1
         self._count_judged(episode, space)
 
     def _count_judged(self, episode: Episode, space: Space) -> None:
@@ -99,6 +105,7 @@ class Totals(BaseModel):
             for fault in episode.plan.faults
             if not space.is_swept(fault) and not _was_refused(fault, outcome)
         )
+        self.faults += len(variants)
         self.proved.update(set(variants))
         if space.judges_outage(episode.plan):
             self.outages.update(set(variants))
@@ -125,7 +132,7 @@ class Totals(BaseModel):
         for name, counts in self:
             if isinstance(counts, Counter) and not all(0 <= count <= MOST for count in counts.values()):
                 raise ValueError(f"{name}: given a count out of range; allowed: from 0 to {MOST}")
-        if not self.passed + self.void.total() <= self.searched <= self.episodes:
+        if not self.passed + self.accepted + self.void.total() <= self.searched <= self.episodes:
             raise ValueError(f"searched: given {self.searched}; allowed: from passed and void to episodes")
         if self.continued >= max(self.passed, 1):
             raise ValueError(f"continued: given {self.continued}; allowed: fewer than passed")

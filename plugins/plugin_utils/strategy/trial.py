@@ -14,13 +14,13 @@ from .outcome import Outcome
 
 Purpose = Literal[
     "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
-    "certify", "timers",
+    "certify", "timers", "control",
 ]  # fmt: skip
 """`recheck` runs a broken `cell` of the grid again.
 
 `single` tries one common fault alone. `retry` is for another release's finding.
 
-Only releases up to 0.15.0 had `repeat`, for a hang.
+`repeat` is for a failure on a starved machine. A `control` lacks the fault of an accepted failure.
 """
 WHOLE_PLAN = 0
 """Instead of the number of a fault: a trial leaves none out."""

@@ -198,7 +198,8 @@ def test_searching_keeps_its_share_of_the_time_while_a_finding_is_worked_on(kind
     assert least <= sum(ms for searches, ms in times if searches) / sum(ms for _searches, ms in times) <= most
 
 
-def test_a_line_in_a_log_waits_until_lost_data_is_certified():
+def test_a_line_in_a_log_is_confirmed_and_then_waits_until_lost_data_is_certified():
     system = system_with(**{"log error panic": having("isolate"), "lost": having("isolate")})
-    kinds = [each.trial.kind for each in simulate(Campaign(SPACE), system, 100, labs=1) if each.trial.kind]
+    trials = [episode.trial for episode in simulate(Campaign(SPACE), system, 100, labs=1)]
+    kinds = [trial.kind for trial in trials if trial.purpose in ("shrink", "certify")]
     assert kinds == sorted(kinds, reverse=True) and len(set(kinds)) == 2

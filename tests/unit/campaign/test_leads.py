@@ -58,13 +58,14 @@ def certified(folder, rate):
     ("rate", "is_same_plan", "lines"), [(0.7, True, {"lost"}), (1, False, {"kill", "lost"})]
 )
 def test_runs_without_a_fault_are_compared_only_if_the_whole_plan_never_passed(
-    tmp_path, rate, is_same_plan, lines
+    tmp_path, monkeypatch, rate, is_same_plan, lines
 ):
+    monkeypatch.setattr(compared_runs, "MOST_RUNS", 5)
     finding = certified(tmp_path, rate)
     leads = compared_runs.leads_for(tmp_path, finding)
     assert (leads.is_same_plan, {each.template for each in leads.lines}) == (is_same_plan, lines)
     assert [path.name for path in tmp_path.glob("compared/*")] == [finding.records]
-    assert leads.failing == compared_runs.MOST_RUNS
+    assert leads.failing == 5
     assert len(list(tmp_path.glob("compared/*/failing/*/logs"))) == compared_runs.WHOLE_RUNS
 
 

@@ -147,7 +147,7 @@ def test_a_fault_outlasts_the_timeout_that_the_cluster_gives_to_users():
     assert space_of(cluster={"min_operation_timeout_s": 4.0}).shortest_ms("kill", Load(users=8)) == 6000
 
 
-def test_each_outage_and_contention_for_each_workload_come_before_any_random_plan():
+def test_each_outage_and_contention_for_each_workload_are_among_the_opening_plans():
     plans = list(opening_plans(SPACE))
     assert all(map(compiled, plans)) and sum(map(SPACE.is_outage, plans)) == 4
     assert (

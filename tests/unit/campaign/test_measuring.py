@@ -89,11 +89,11 @@ def test_faults_last_less_than_about_as_long_as_and_much_longer_than_a_failover(
 
 def test_the_common_faults_then_hit_the_leader_alone_for_longer_than_a_failover():
     campaign, running = measured(reacting(8, 2))[0], []
-    for _lab in range(5):
+    for _lab in range(12):
         running.append(campaign.next_episode(running, 1200))
     singles = [each.plan.faults for each in running if each.trial.purpose == "single"]
     assert [(each.variant, each.nodes) for (each,) in singles] == [
-        ("isolate", LEADER), ("pause", LEADER), ("kill", LEADER), ("crash", ("n1",))
+        ("crash", ("n1",)), ("isolate", LEADER), ("pause", LEADER), ("kill", LEADER)
     ]  # fmt: skip
     assert all(each.for_ms > 12_000 for (each,) in singles)
 

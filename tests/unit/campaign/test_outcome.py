@@ -8,7 +8,6 @@ from datetime import UTC, datetime
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_run_name
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import finding_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks import judgement_of, run_checks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide, judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
@@ -22,7 +21,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_rec
     RunRecords,
     read_run,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import outcome_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
+    finding_name,
+    outcome_of,
+)
 from ansible_collections.foundation.testbed.tests.support import small_run
 from ansible_collections.foundation.testbed.tests.support.machine_load import FULL, IDLE, STARVED, readings
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
@@ -95,6 +97,23 @@ def test_faults_in_another_order_make_an_episode_void_and_other_exits_are_counte
     results.exits = [ServerExit(node="n1", server="db", count=3, verdict="pass", reason="It exited.")]
     outcome = outcome_of(results, records)
     assert (outcome.void, outcome.exits, outcome.failures) == ("faults out of order", 3, {})
+
+
+def test_an_exploring_episode_keeps_the_real_times_of_faults_in_another_order(folder):
+    results, records = judge(folder, plant=False)
+    records.run["exploring"] = True
+    assert not outcome_of(results, records).real_times
+    (fault,) = results.faults
+    fault.out_of_order = "Fault a began after fault b."
+    results.judgements.append(note(fault.out_of_order, Doubt.OUT_OF_ORDER))
+    outcome = outcome_of(results, records)
+    assert not outcome.void and outcome.real_times[fault.id] == pytest.approx((2000, 12_000), abs=50)
+
+
+def test_only_a_failure_that_starvation_has_excused_is_suspected(folder):
+    assert list(outcome_with(folder, NO_WRITES, STARVED, STARVED).suspected) == ["no writes"]
+    assert not outcome_with(folder, NO_WRITES, IDLE).suspected
+    assert not outcome_with(folder, {}, STARVED).suspected
 
 
 @given(st.sampled_from(["fail", "unknown"]), st.text(min_size=1))

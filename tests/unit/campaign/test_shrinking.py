@@ -135,7 +135,7 @@ def test_a_system_that_stops_answering_is_a_finding_like_any_other():
     finding, _episodes = worked_out(
         lambda each: stuck if cut_then_kill(each.plan) else Outcome(), kind=NO_ANSWER
     )
-    assert len(finding.faults) == 2 and finding.rate == Tally(10, 10)
+    assert len(finding.faults) == 2 and finding.rate == Tally(6, 6)
 
 
 def test_a_finding_with_short_timers_is_tried_more_slowly_at_the_defaults():

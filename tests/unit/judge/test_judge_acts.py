@@ -61,6 +61,17 @@ def test_a_fault_that_the_agent_holds_is_proved_by_its_acts_and_its_effect():
     assert "n2: its ledger has no entry" in pause(*held("n1")).reason
 
 
+@pytest.mark.parametrize(
+    ("start_s", "effective", "may_be_late", "proved"),
+    [(7.0, True, True, True), (7.0, True, False, False), (8.0, True, True, False), (7.0, False, True, False)],
+)
+def test_a_search_accepts_a_late_fault_only_with_half_of_its_length_and_its_effect(
+    start_s, effective, may_be_late, proved
+):
+    lines = [*held("n1"), *held("n2", start_s, effective=effective)]
+    assert fault_results(plan(faults=[PAUSE]), lines, START_WALL_NS, may_be_late)[0].proved is proved
+
+
 def test_nodes_that_a_state_kept_out_are_told_apart_from_those_that_failed():
     idle = {"node": "n2", "fault": "pause", "event": "idle", "t_s": 5.0, "reason": "its leader was False"}
     fault = pause(*held("n1"), idle)

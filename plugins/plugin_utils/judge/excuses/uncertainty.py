@@ -19,6 +19,7 @@ LATE = [Symptom.NOT_RECOVERED, Symptom.UNANSWERED]
 UNHEALTHY = [Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP]
 AFTER_FAULTS = [*LATE, Symptom.STAYS_DOWN, Symptom.NEEDED_STEP, Symptom.UNSETTLED]
 OF_STARVATION = [*LATE, Symptom.SLOW, Symptom.NEEDED_STEP, Symptom.MISSING_WRITES, Symptom.UNSETTLED]
+STARVED_MACHINE = "a starved machine"
 STILL_ARRIVING = "Writes were still arriving at final_read_timeout; give the system more time."
 
 
@@ -61,7 +62,7 @@ def starved_machine(evidence: RunEvidence) -> Iterator[Excuse]:
             f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its "
             f"CPU time and its hypervisor {load.steal:.0%}; the limit is {MAX_OUTSIDE_SHARE:.0%} together."
         )
-        yield _maybe(evidence, "a starved machine", sentence, covers, doubt)
+        yield _maybe(evidence, STARVED_MACHINE, sentence, covers, doubt)
 
 
 def single_wait(evidence: RunEvidence) -> Iterator[Excuse]:

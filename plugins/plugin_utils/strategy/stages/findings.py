@@ -4,17 +4,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 
 from ...records.judgement import Doubt
 from ..budget import Budget
 from ..chains import Chains, replays
 from ..failure_kind import FailureKind, Sighting
+from ..fault_plan import FaultPlan
 from ..finding import Finding
 from ..finding_schedule import SEARCHING_SHARE, most_useful_trial, searching_share
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot
+
+MAX_LOOKING_AROUND_S = 240.0
 
 
 class WorkOnFindings:
@@ -24,7 +27,11 @@ class WorkOnFindings:
     episodes that search pay off. While there is a debt, this stage leaves free labs to the later stages.
     The debt is dropped when no finding is waiting, so searching cannot save up time in advance.
 
-    It adds to `failures`, which other stages read. It ignores the kinds that another release has `certified`.
+    A failure is confirmed, and loses its useless faults, at once. The rest waits until the search has looked
+    around: searching takes its share of the budget first, and the findings then get that time back.
+
+    It adds to `failures`, which other stages read. It ignores the kinds that another release has `certified`,
+    and a failure that `is_accepted`.
     """
 
     def __init__(
@@ -34,12 +41,14 @@ class WorkOnFindings:
         chains: Chains,
         failures: dict[str, FailureKind],
         certified: Collection[str],
+        is_accepted: Callable[[str, FaultPlan], bool],
     ):
         self._space = space
         self._budget = budget
         self._chains = chains
         self._failures = failures
         self._certified = certified
+        self._is_accepted = is_accepted
         self._search_debt_s = 0.0
 
     @property
@@ -49,11 +58,16 @@ class WorkOnFindings:
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the most useful run of a finding, unless searching is owed time."""
-        trial = most_useful_trial(self.findings, self._budget, slot.running, slot.left_s)
+        findings = self.findings
+        if self._is_looking_around(slot):
+            findings = [finding for finding in findings if finding.cause is None]
+        credit_s = max(-self._search_debt_s, 0.0)
+        trial = most_useful_trial(findings, self._budget, slot.running, slot.left_s, credit_s)
         if trial is None:
             return None
         # Between two runs at the default timers, an episode that searches would cost two deployments.
-        if trial.purpose != "timers" and self._owes_search(slot):
+        is_urgent = trial.purpose == "timers" or self._failures[trial.kind].finding_of(trial).is_new
+        if not is_urgent and self._owes_search(slot):
             return None
         return slot.fill(trial)
 
@@ -64,9 +78,17 @@ class WorkOnFindings:
         if trial.kind:
             self._failures[trial.kind].record(trial, _has_failed(episode))
         for kind in episode.outcome.failures:
-            if kind not in self._certified and kind != trial.kind:
+            if (
+                kind not in self._certified
+                and kind != trial.kind
+                and not self._is_accepted(kind, episode.plan)
+            ):
                 self._note_failure(kind, episode)
         self._keep_descriptions(episode)
+
+    def _is_looking_around(self, slot: Slot) -> bool:
+        until_s = min(SEARCHING_SHARE * self._budget.total_s(slot.left_s), MAX_LOOKING_AROUND_S)
+        return self._budget.spent_s < until_s
 
     def _owes_search(self, slot: Slot) -> bool:
         """Return whether a debt will be left when the running episodes have ended."""
@@ -103,8 +125,10 @@ class WorkOnFindings:
         """Keep the words for what went wrong, if the episode's plan may become that of a finding."""
         outcome = episode.outcome
         for finding in self.findings:
-            if outcome.shows(finding.kind) and episode.plan in finding.candidates:
-                finding.descriptions.setdefault(episode.plan, outcome.describe(finding.kind))
+            if not outcome.shows(finding.kind) or episode.plan not in finding.candidates:
+                continue
+            if finding.is_first_proof(episode) or episode.plan not in finding.descriptions:
+                finding.descriptions[episode.plan] = outcome.describe(finding.kind)
 
 
 def _has_failed(episode: Episode) -> bool | None:

@@ -4,15 +4,21 @@
 
 from __future__ import annotations
 
+import random
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 
 from ..coverage import FREE_EPISODES, MOST_ATTEMPTS
 from ..draw import draw_plan
+from ..fault_plan import FaultPlan
 from ..space import Space
 from ..totals import Totals
 from ..trial import Episode, Trial, derive_seed
 from .stage import Slot
+
+KNOWN_CAUSE_SHARE = 0.25
+"""The share of the plans with a known cause that still run, as a further bug may need the same faults."""
+MAX_REDRAWS = 8
 
 
 class RandomSearch:
@@ -23,9 +29,19 @@ class RandomSearch:
 
     A pass needs every variant to be proved. So after `FREE_EPISODES`, and as long as `seen_kinds` has no
     failure, the variants that chance has left out are drawn on purpose, one in each plan.
+
+    One easy bug must not hide the others. So a plan is mostly drawn again if it `has_known_cause`.
     """
 
-    def __init__(self, space: Space, shard: tuple[int, int], totals: Totals, seen_kinds: Collection[str]):
+    def __init__(
+        self,
+        space: Space,
+        shard: tuple[int, int],
+        totals: Totals,
+        seen_kinds: Collection[str],
+        has_known_cause: Callable[[FaultPlan], bool],
+    ):
+        self._has_known_cause = has_known_cause
         self._space = space
         self._totals = totals
         self._seen_kinds = seen_kinds
@@ -39,7 +55,8 @@ class RandomSearch:
         round_number = self._next_round
         self._next_round += self._shard_count
         seed = derive_seed(self._space.subject.parsed.seed, f"round/{round_number}")
-        plan = draw_plan(self._space, seed, only=self._missing_variant(slot))
+        missing = self._missing_variant(slot)
+        plan = draw_plan(self._space, seed, only=missing) if missing else self._draw(seed)
         return Episode(number=slot.number, trial=Trial("search", plan), seed=seed, round=round_number)
 
     def record(self, episode: Episode) -> None:
@@ -52,6 +69,16 @@ class RandomSearch:
         """Never draw this round again, nor an earlier one."""
         if round_number is not None:
             self._next_round = max(self._next_round, round_number + self._shard_count)
+
+    def _draw(self, seed: int) -> FaultPlan:
+        plan = draw_plan(self._space, seed)
+        if random.Random(derive_seed(seed, "known cause")).random() < KNOWN_CAUSE_SHARE:
+            return plan
+        for number in range(MAX_REDRAWS):
+            if not self._has_known_cause(plan):
+                break
+            plan = draw_plan(self._space, derive_seed(seed, f"redraw/{number}"))
+        return plan
 
     def _missing_variant(self, slot: Slot) -> str:
         """Return the least attempted variant that a pass still needs; empty if there is none."""

@@ -79,7 +79,7 @@ class ServiceSurvey:
 
 
 class SingleFaults:
-    """Tries each opening plan once, before any random plan.
+    """Tries each opening plan once.
 
     An application also has many rarer single faults. These get only every second episode that searches, so
     that random plans start early.

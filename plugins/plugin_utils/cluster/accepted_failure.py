@@ -1,0 +1,31 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""An entry of `accepted_failures` in `system.yml`: a known failure that does not fail a search."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+from pydantic import AfterValidator, BeforeValidator
+
+from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.values import not_allowed, text
+from ..inputs.hand_written import HandWritten
+
+Text = Annotated[str, BeforeValidator(text(r"(?s)\s*\S.{0,299}", "a text of 1 to 300 characters"))]
+
+
+def _fault_name(given: str) -> str:
+    variants = (variant for kind in fault_kinds() for variant in fault_class(kind).variants)
+    names = [*fault_kinds(), *(variant.name for variant in variants if not variant.in_sweep)]
+    if given not in names:
+        raise ValueError(not_allowed(given, names))
+    return given
+
+
+class AcceptedFailure(HandWritten):
+    """A `failure`, named as a search prints it, and the type or variant of the `fault` that may cause it."""
+
+    failure: Text
+    fault: Annotated[str, AfterValidator(_fault_name)]
+    reason: Text
