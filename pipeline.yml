@@ -24,8 +24,8 @@ stages:
     time_limit: 900s
     required: [main, release]
     cluster: inventories/ci
-    # trading_throughput and high_frequency_trading need more than a CI runner's two cores
-    scenarios: [normal_business_operations, steady_state_coordination, agent_coordination_burst]
+    # high_frequency_trading needs more than a CI runner's two cores
+    scenarios: [normal_business_operations, steady_state_coordination, agent_coordination_burst, trading_throughput]
     variables: {time_scale: 0.3}
 
   - name: Chaos Engineering Tests

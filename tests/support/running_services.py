@@ -17,19 +17,20 @@ from typing import Any
 from aiohttp import web
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.served import SETTINGS
+from testbed_service.serve import runner_of
 
 NODES = {"here": "n1", "another": "n2"}
 READY_S = 20.0
 
 
 @contextlib.contextmanager
-def in_thread(*applications: web.Application, background: Any = ()) -> Iterator[list[str]]:
+def in_thread(*applications: Any, background: Any = ()) -> Iterator[list[str]]:
     """Serve applications during the block, and yield their addresses."""
     loop, ready, addresses = asyncio.new_event_loop(), threading.Event(), []
     stop = asyncio.Event()
 
     async def serve() -> None:
-        runners = [web.AppRunner(application, shutdown_timeout=0.1) for application in applications]
+        runners = [runner_of(application, shutdown_timeout=0.1) for application in applications]
         for runner in runners:
             await runner.setup()
             await web.TCPSite(runner, "127.0.0.1", 0).start()

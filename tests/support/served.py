@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from types import SimpleNamespace
 from typing import Any
 
-from aiohttp.test_utils import TestClient, TestServer
+from aiohttp.test_utils import RawTestServer, TestClient
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.waiting import SLOW_MACHINE_S, eventually
 
@@ -26,7 +26,7 @@ async def serving(module: Any, etcd: FakeEtcd, **settings: Any) -> AsyncIterator
     """Serve, and yield `ask(method, path, body)`, which returns status and body."""
     built = module.build({**SETTINGS, **settings}, etcd, check_answers=True)
     tasks = [asyncio.ensure_future(each) for each in built.background]
-    async with TestClient(TestServer(built.application)) as client:
+    async with TestClient(RawTestServer(built.application)) as client:
 
         async def ask(method: str, path: str, body: Any = None) -> Any:
             more = {} if body is None else {"json": body}

@@ -5,3 +5,7 @@ etcd_snapshot_count: 2000
 etcd_memory_target_mib: 180
 # Auctions and bids are never deleted. etcd must refuse more of them before they fill the memory.
 etcd_quota_mib: 128
+# A node has one processor. Further threads would only spin and wake each other.
+etcd_processors: 1
+# Bids change random pages of the database, which fewer commits write less often.
+etcd_backend_batch_interval_ms: 500

@@ -25,5 +25,9 @@ etcd_member_floor: 3
 etcd_memory_target_mib: 0
 # Size of the database in MiB above which etcd refuses writes; 0 keeps etcd's own 2 GiB.
 etcd_quota_mib: 0
+# Processors that etcd uses at once (GOMAXPROCS); 0 uses all of the machine, whatever the node's limit.
+etcd_processors: 0
+# Milliseconds between two commits of the database; 0 keeps etcd's own 100. The log is still synced for every write.
+etcd_backend_batch_interval_ms: 0
 # Seconds within which every member must be healthy.
 etcd_healthy_timeout_s: 60

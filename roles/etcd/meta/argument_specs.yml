@@ -57,6 +57,14 @@ argument_specs:
         type: int
         default: 0
         description: Size of the database in MiB above which etcd refuses writes; 0 keeps etcd's own 2 GiB.
+      etcd_processors:
+        type: int
+        default: 0
+        description: Processors that etcd uses at once (GOMAXPROCS); 0 uses all of the machine, whatever the node's limit.
+      etcd_backend_batch_interval_ms:
+        type: int
+        default: 0
+        description: Milliseconds between two commits of the database; 0 keeps etcd's own 100. The log is still synced for every write.
       etcd_healthy_timeout_s:
         type: float
         default: 60

@@ -23,6 +23,7 @@
       safe_s: "{{ mabeam_safe_ms / 1000 }}"
       # foundation's readers need the history, so foundation decides how much of it stays.
       compacts: "{{ groups['foundation'] | default([]) | length == 0 }}"
+      coalesces: true
       faulty: "{{ mabeam_faulty }}"
 
 - name: Wait until the node is healthy

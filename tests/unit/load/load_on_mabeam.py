@@ -9,7 +9,7 @@ import json
 import random
 from pathlib import Path
 
-from aiohttp.test_utils import TestClient, TestServer
+from aiohttp.test_utils import RawTestServer, TestClient
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import load_client, numbering
 from ansible_collections.foundation.testbed.plugins.module_utils.load.schedule import Choice
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
@@ -50,7 +50,7 @@ async def _loaded(workload_class, share, faulty, mix, count):
     built = service.build({**SETTINGS, "faulty": list(faulty)}, etcd, check_answers=True)
     tasks = [asyncio.ensure_future(each) for each in built.background]
     workload, choice = workload_class(*numbering({"index": 0, "generators": 1})), Choice(mix, "mix")
-    async with TestClient(TestServer(built.application)) as served:
+    async with TestClient(RawTestServer(built.application)) as served:
         client = mabeam.Client({"n1": f"127.0.0.1:{served.port}"}, 5.0, {})
 
         async def has_coordinator():

@@ -9,7 +9,7 @@ import json
 from pathlib import Path
 
 import pytest
-from aiohttp.test_utils import TestClient, TestServer
+from aiohttp.test_utils import RawTestServer, TestClient
 from ansible_collections.foundation.testbed.plugins.module_utils.load.clients import load_client, numbering
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.roles.mabeam.workloads._agreement import check_consensus
@@ -71,7 +71,7 @@ def test_the_client_and_the_service_agree():
 
         built = service.build(SETTINGS, FakeEtcd(), check_answers=True)
         tasks = [asyncio.ensure_future(each) for each in built.background]
-        async with TestClient(TestServer(built.application)) as served:
+        async with TestClient(RawTestServer(built.application)) as served:
             endpoint = {"n1": f"127.0.0.1:{served.port}"}
             client = mabeam.Client(endpoint, 5.0, {})
             done = []
@@ -118,7 +118,7 @@ def test_a_node_says_how_it_is_and_whether_it_coordinates():
 
         built = service.build(SETTINGS, FakeEtcd(), check_answers=True)
         tasks = [asyncio.ensure_future(each) for each in built.background]
-        async with TestClient(TestServer(built.application)) as served:
+        async with TestClient(RawTestServer(built.application)) as served:
             address = f"127.0.0.1:{served.port}"
 
             async def status_of_leader():

@@ -8,7 +8,7 @@ import asyncio
 import json
 
 import pytest
-from aiohttp.test_utils import TestClient, TestServer
+from aiohttp.test_utils import RawTestServer, TestClient
 from hypothesis import given
 from hypothesis import strategies as st
 from jsonschema import Draft202012Validator
@@ -66,7 +66,7 @@ def asked(*requests):
 
     async def go():
         app = application(CONTRACT, {"put": put, "get": get})
-        async with TestClient(TestServer(app)) as client:
+        async with TestClient(RawTestServer(app)) as client:
             answers = []
             for method, path, more in requests:
                 async with client.request(method, path, **more) as response:
@@ -128,7 +128,7 @@ def test_a_defect_is_a_500_and_tells_nothing_of_itself():
             raise KeyError("secret")
 
         app = application(CONTRACT, {"put": broken, "get": broken})
-        async with TestClient(TestServer(app)) as client, client.get("/nothing") as response:
+        async with TestClient(RawTestServer(app)) as client, client.get("/nothing") as response:
             return response.status, await response.text()
 
     status, text = asyncio.run(go())
@@ -183,3 +183,8 @@ def test_the_quick_check_accepts_only_what_the_validator_accepts(kind, limits):
     schema = {"type": kind, **limits}
     for value in (*range(-1, 4), 0.5, True, None, "", "a", "ab", "abc"):
         assert not _plainly_right(schema, value) or Draft202012Validator(schema).is_valid(value)
+
+
+def test_a_client_that_expects_100_continue_gets_to_send_its_body():
+    answers, _seen = asked(("PUT", "/things/a", {"json": {"size": 1}, "expect100": True}))
+    assert answers[0][0] == 200

@@ -11,6 +11,7 @@ from importlib.resources.abc import Traversable
 from typing import Any
 
 import yaml
+from testbed_service.coalescing import coalesce
 from testbed_service.compaction import Compactor
 from testbed_service.contract import Contract, merged
 from testbed_service.etcd import Gateway, Indeterminate, Refused
@@ -97,6 +98,8 @@ class Base:
         faces = {name: with_outcome(handler) for name, handler in {**handlers, **own}.items()}
         app = application(contract, faces, self.metrics.request, check_answers)
         own_work = [self.store.watch_majority(), self.feed.follow(), self.publisher.go_on(self.store.gateway)]
+        if self.settings.get("coalesces"):
+            own_work.append(coalesce(lambda: self.metrics.request_count))
         if self.settings.get("compacts"):
             own_work.append(Compactor(self.store, self.feed).run())
         return Service(app, [*own_work, *background])

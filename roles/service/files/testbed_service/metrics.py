@@ -41,6 +41,7 @@ class Metrics:
         self._gc = Counter(f"{service}_gc_seconds", "Time spent in garbage collection", registry=own)
         self._by_labels: dict[tuple[str, int], tuple[Any, Any]] = {}
         self._gc_began = 0.0
+        self.request_count = 0
         gc.callbacks.append(self._collecting)
 
     def request(self, operation: str, status: int, seconds: float) -> None:
@@ -49,6 +50,7 @@ class Metrics:
         if series is None:
             series = self._requests.labels(operation, status), self._seconds.labels(operation)
             self._by_labels[operation, status] = series
+        self.request_count += 1
         series[0].inc()
         series[1].observe(seconds)
 

@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 
 from aiohttp import web
 from testbed_service.etcd import Gateway
+from testbed_service.web import Application
 
 LOG = logging.getLogger(__name__)
 GRACE_S = 2.0
@@ -29,7 +30,7 @@ GC_THRESHOLD = 10_000
 class Service(NamedTuple):
     """A service: its application and its background tasks."""
 
-    application: web.Application
+    application: Application | web.Application
     background: list[Coroutine[Any, Any, None]]
 
 
@@ -53,7 +54,7 @@ async def serve(build: Build, settings: dict[str, Any], stop: Awaitable[Any] | N
     """Serve until `stop` is done, or until a signal without it; return the exit status."""
     async with Gateway(settings["etcd"]) as gateway:
         service = build(settings, gateway)
-        runner = web.AppRunner(service.application, access_log=None)
+        runner = runner_of(service.application)
         await runner.setup()
         for address in settings["listen"]:
             await web.TCPSite(runner, address, settings["port"], reuse_address=True).start()
@@ -73,6 +74,13 @@ async def serve(build: Build, settings: dict[str, Any], stop: Awaitable[Any] | N
             task.cancel()
         await asyncio.gather(stopping, *tasks, return_exceptions=True)
     return status
+
+
+def runner_of(application: Application | web.Application, **options: Any) -> web.AppRunner | web.ServerRunner:
+    """Return the runner for a plain handler, or for a whole application of aiohttp."""
+    if isinstance(application, web.Application):
+        return web.AppRunner(application, access_log=None, **options)
+    return web.ServerRunner(web.Server(application, access_log=None), **options)
 
 
 async def _wait_for_signal() -> None:

@@ -23,6 +23,8 @@ PACE_S = 0.02
 """Minimum seconds between the starts of two transactions."""
 OVERTAKE_S = 0.1
 """Seconds after which the next transaction starts anyway."""
+SAVING_PACE_S = 0.2
+"""Seconds between two transactions while the store saves work."""
 SLOW_UNDER_WAY = 4
 """With more transactions under way, the way to a majority is slow, and etcd is not merely busy."""
 NEVER_WRITTEN = [put("/services/never", "")]
@@ -157,7 +159,7 @@ class Store:
                 self._sent.add(sent)
                 sent.add_done_callback(self._sent.discard)
                 await asyncio.wait([sent], timeout=OVERTAKE_S)
-            pause_s = OVERTAKE_S if self.saves_work else pace_s(time.monotonic() - began_s)
+            pause_s = SAVING_PACE_S if self.saves_work else pace_s(time.monotonic() - began_s)
             self._next_s = began_s + (PACE_S if backlog else pause_s)
         self._sending = None
 

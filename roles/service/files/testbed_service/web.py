@@ -43,6 +43,8 @@ class Answer(NamedTuple):
 
 
 Handler = Callable[[Arguments], Awaitable[Answer]]
+Application = Callable[[web.BaseRequest], Awaitable[web.StreamResponse]]
+"""A handler for the low-level server of aiohttp."""
 Observer = Callable[[str, int, float], None]
 """Called for every request with the operation, the status and the duration in seconds."""
 
@@ -52,7 +54,7 @@ def application(
     handlers: Mapping[str, Handler],
     observe: Observer = lambda *_: None,
     check_answers: bool = False,
-) -> web.Application:
+) -> Application:
     """Return an application that serves every operation of the contract; each must have a handler."""
     different = set(contract.operations) ^ set(handlers)
     if different:
@@ -61,9 +63,7 @@ def application(
         _Face(operation, handlers[name], observe, check_answers)
         for name, operation in contract.operations.items()
     )
-    app = web.Application(client_max_size=MAX_BODY_BYTES)
-    app.router.add_route("*", r"/{path:[\s\S]*}", router.serve)
-    return app
+    return router.serve
 
 
 class _Router:
@@ -75,17 +75,15 @@ class _Router:
             pattern = re.sub(r"\\{(\w+)\\}", r"(?P<\1>[^/]+)", re.escape(face.operation.path))
             self._paths.setdefault(re.compile(pattern), {})[face.operation.method] = face
 
-    async def serve(self, request: web.Request) -> web.Response:
-        """Answer one request; errors of the framework and unexpected ones become problem documents, too."""
+    async def serve(self, request: web.BaseRequest) -> web.Response:
+        """Answer one request; unexpected errors become problem documents, too."""
         try:
             return await self._route(request)
-        except web.HTTPRequestEntityTooLarge:
-            return _problem(Problem("too-large", f"a body may have at most {MAX_BODY_BYTES} bytes"))
         except Exception:
             LOG.exception("%s %s", request.method, request.path)
             return _problem(Problem("internal", "see the journal of the service"))
 
-    async def _route(self, request: web.Request) -> web.Response:
+    async def _route(self, request: web.BaseRequest) -> web.Response:
         path = request.rel_url.raw_path
         for pattern, faces in self._paths.items():
             if not (match := pattern.fullmatch(path)):
@@ -109,7 +107,7 @@ class _Face:
         self.operation, self.handler = operation, handler
         self.observe, self.check_answers = observe, check_answers
 
-    async def serve(self, request: web.Request, in_path: dict[str, str]) -> web.Response:
+    async def serve(self, request: web.BaseRequest, in_path: dict[str, str]) -> web.Response:
         """Answer one request, given the parameters in its path."""
         began = time.perf_counter()
         try:
@@ -122,10 +120,10 @@ class _Face:
         self.observe(self.operation.name, response.status, time.perf_counter() - began)
         return response
 
-    async def _arguments(self, request: web.Request, in_path: dict[str, str]) -> Arguments:
+    async def _arguments(self, request: web.BaseRequest, in_path: dict[str, str]) -> Arguments:
         try:
             query: dict[str, list[str]] = {}
-            for name, value in request.query.items():
+            for name, value in request.query.items() if "?" in request.raw_path else ():
                 query.setdefault(name, []).append(value)
             parameters = self.operation.arguments(in_path, query)
             body = await self._body(request)
@@ -134,14 +132,14 @@ class _Face:
             raise Problem("invalid-request", str(invalid), errors=errors) from None
         return Arguments(parameters, body)
 
-    async def _body(self, request: web.Request) -> Any:
+    async def _body(self, request: web.BaseRequest) -> Any:
         if self.operation.body is None:
-            if request.can_read_body and await request.read():
+            if request.can_read_body and await _read(request):
                 raise Problem("invalid-request", "this operation accepts no body")
             return None
         if not _says_json(request):
             raise Problem("unsupported-media-type", f"the body is {request.content_type[:100]}")
-        body = _parsed(await request.read())
+        body = _parsed(await _read(request))
         self.operation.check_body(body)
         return body
 
@@ -153,14 +151,26 @@ class _Face:
             raise AssertionError(wrong)
 
 
-def _says_json(request: web.Request) -> bool:
+async def _read(request: web.BaseRequest) -> bytes:
+    """Return the body of a request; raises Problem if it is too large."""
+    if request.headers.get("Expect", "").lower() == "100-continue" and request.transport:
+        request.transport.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+    body = b""
+    while not request.content.at_eof():
+        body += await request.content.readany()
+        if len(body) > MAX_BODY_BYTES:
+            raise Problem("too-large", f"a body may have at most {MAX_BODY_BYTES} bytes")
+    return body
+
+
+def _says_json(request: web.BaseRequest) -> bool:
     """Whether the body is JSON. The parser of `request.content_type` takes a sixth of a request's time."""
     return request.headers.get("Content-Type", "").partition(";")[0].strip().lower() == "application/json"
 
 
 def _parsed(data: bytes) -> Any:
     try:
-        return json.loads(data.decode("utf-8"), parse_constant=_no_constant, parse_float=_number)
+        return _DECODER.decode(data.decode("utf-8"))
     except (ValueError, RecursionError) as error:
         raise Problem("invalid-request", f"the body is not JSON: {str(error)[:100]}") from None
 
@@ -175,6 +185,9 @@ def _number(text: str) -> float | int:
 
 def _no_constant(name: str) -> Any:
     raise ValueError(f"{name} is not JSON")
+
+
+_DECODER = json.JSONDecoder(parse_constant=_no_constant, parse_float=_number)
 
 
 def _json(status: int, body: Any) -> web.Response:
