@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import json
 
 import pytest
@@ -15,12 +14,6 @@ from testbed_service.batch import request
 from testbed_service.etcd import Refused
 from testbed_service.events import Publisher
 from testbed_service.feed import held_of
-
-
-async def going_on(publisher, etcd):
-    """Let a publisher find the position to continue from."""
-    with contextlib.suppress(asyncio.TimeoutError):
-        await asyncio.wait_for(publisher.go_on(etcd), 0.05)
 
 
 async def recorded(etcd, publisher, *steps):
@@ -42,13 +35,13 @@ def test_a_ring_holds_the_latest_also_after_the_service_was_started_anew(monkeyp
 
     async def go():
         etcd, first = FakeEtcd(), Publisher("service", "n1")
-        await going_on(first, etcd)
+        await first.find_positions(etcd)
         await recorded(etcd, first, *"abc")
         assert held(etcd) == ["a", "b", "c"]
         await recorded(etcd, first, *"de")
         assert held(etcd) == ["b", "c", "d", "e"]
         second = Publisher("service", "n1")
-        await going_on(second, etcd)
+        await second.find_positions(etcd)
         await recorded(etcd, second, *"fg")
         return held(etcd)
 
@@ -64,7 +57,7 @@ def test_a_publisher_asks_again_where_the_store_does_not_answer(monkeypatch):
         for _ in range(2):
             etcd.fail(Refused("timeout"))
         later = Publisher("service", "n1")
-        await going_on(later, etcd)
+        await later.find_positions(etcd)
         await recorded(etcd, later, "c")
         assert not etcd.failing
         return held(etcd)

@@ -104,5 +104,9 @@ class Publisher:
 
     async def go_on(self, gateway: Gateway) -> None:
         """Continue the rings of an earlier process of this service, then wait forever."""
-        await asyncio.gather(self._events.go_on(gateway), self._telemetry.go_on(gateway))
+        await self.find_positions(gateway)
         await asyncio.Event().wait()
+
+    async def find_positions(self, gateway: Gateway) -> None:
+        """Find where an earlier process of this service has stopped in each ring."""
+        await asyncio.gather(self._events.go_on(gateway), self._telemetry.go_on(gateway))
