@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 
 import pytest
@@ -71,3 +72,24 @@ def test_regress_fails_a_bug_that_a_longer_timeout_has_moved_and_passes_its_fix(
     timeout = f"{int(fault['for'].removesuffix('ms')) + 550}ms"  # a replica needs 0.4 s more to reconnect
     assert "times as long: " in regress(project, path, {"defects": "complains", "timeout": timeout}, 10)
     assert "of the exact plan" in regress(project, path, {"timeout": timeout}, 0)
+
+
+def test_a_failure_stops_a_fail_fast_search_and_is_only_listed_once_it_is_accepted(project):
+    known = {"name": "known", "options": {"defects": "complains"}}
+    faults = {"search": {"faults": ["isolate", "duplicate"], "max_faults": 1, "episode": "6s"}}
+    (project / "known.yml").write_text(yaml.safe_dump(SCENARIO | known | faults))
+    output = call(project, "search", "known.yml", "--labs=1", "--fail-fast", status=10)
+    assert "stopped at its first confirmed finding" in output
+    name = re.search(r"^(log-error\S+): ", output, re.MULTILINE)[1]
+    (path,) = project.glob("runs/*-search-known/campaign.json")
+    budget_s = 30 + 2 * json.loads(path.read_text())["findings"][0]["first_s"]
+    with (project / "roles/tally/system.yml").open("a") as system:
+        system.write(
+            f"accepted_failures: [{{failure: {name}, fault: partition, reason: It is only a warning.}}]\n"
+        )
+    print(
+        output := call(
+            project, "search", "known.yml", "--labs=1", f"--budget={budget_s:.0f}s", "--min-episodes=1"
+        )
+    )
+    assert "Accepted in " in output and "more had accepted failures" in output
