@@ -98,6 +98,14 @@
   scenario: {workload: {type: register}}
   kinds: [stale]
 
+- id: etcd-cloudflare
+  link: https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/
+  version: "3.4.23"
+  cluster: etcd
+  scenario: {workload: {type: register}, success_criteria: {longest_outage: 5s}}
+  kinds: [outage]
+  note: An outage is this bug only if two members were cut off from each other.
+
 - id: etcd-14370
   link: https://github.com/etcd-io/etcd/issues/14370
   version: "3.4.16"
@@ -189,11 +197,6 @@
   link: https://github.com/etcd-io/etcd/issues/11689
   version: "3.2.21"
   needs: two other versions, leases, and an action that upgrades
-
-- id: etcd-cloudflare
-  link: https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/
-  version: "3.4.23"
-  needs: a check of progress during a fault
 
 - id: ZOOKEEPER-4744
   link: https://issues.apache.org/jira/browse/ZOOKEEPER-4744

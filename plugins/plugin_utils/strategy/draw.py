@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 import random
+from collections.abc import Sequence
 from itertools import permutations
 
 from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
@@ -38,15 +39,18 @@ CONTENDED_MS = 6000
 MAX_CONTENDED_FAULTS = 2
 
 
-def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
-    """Return a plan with at least one fault; with `only`, it has just one, of that variant."""
+def draw_plan(space: Space, seed: int, only: str = "", among: Sequence[str] = ()) -> FaultPlan:
+    """Return a plan with at least one fault; with `only`, it has just one, of that variant.
+
+    `among` takes the place of the random subset of the variants.
+    """
     rng = random.Random(seed)
     for _try in range(TRIES_PER_PLAN):
         if only:
             names = [name for name in space.variants if name == only]
             count = 1
         else:
-            names = [name for name in space.variants if rng.random() < space.choices[name].variant.chance]
+            names = list(among) or _draw_subset(space, rng)
             count = _draw_fault_count(space, rng)
         load = draw_load(space.subject, space.cluster, rng)
         names = [name for name in names if space.shortest_ms(name, load) <= space.longest_ms(name)]
@@ -59,7 +63,11 @@ def draw_plan(space: Space, seed: int, only: str = "") -> FaultPlan:
             if not only:
                 plan = with_second_step(space, plan, rng)
             return within_bytes(plan, space.subject)
-    return space.sample(only or rng.choice(space.variants))  # there is hardly room for any other
+    return space.sample(only or rng.choice(among or space.variants))  # there is hardly room for any other
+
+
+def _draw_subset(space: Space, rng: random.Random) -> list[str]:
+    return [name for name in space.variants if rng.random() < space.choices[name].variant.chance]
 
 
 def _draw_fault_count(space: Space, rng: random.Random) -> int:

@@ -181,7 +181,7 @@ def test_text_of_users_and_nodes_stays_text_in_every_report(tmp_path):
 @pytest.mark.parametrize("seed", range(4))
 def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(seed):
     system, resumed = system_with(seed, lost=lambda plan: 0.7 * having("isolate")(plan)), Campaign(SPACE)
-    for episode in campaign_after(40, system)[1]:
+    for episode in campaign_after(55, system)[1]:
         resumed.record(episode)
     before = certificates(resumed)[0].rate.runs
     simulate(resumed, system, 8)
@@ -190,7 +190,7 @@ def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(
     assert certificates(resumed)[0].is_shrunk
 
 
-@pytest.mark.parametrize(("kind", "least", "most"), [("lost", 0.33, 0.5), ("log error panic", 0.7, 0.85)])
+@pytest.mark.parametrize(("kind", "least", "most"), [("lost", 0.33, 0.6), ("log error panic", 0.7, 0.85)])
 def test_searching_keeps_its_share_of_the_time_while_a_finding_is_worked_on(kind, least, most):
     _campaign, episodes = campaign_after(150, system_with(**{kind: having("isolate")}))
     places = [place for place, each in enumerate(episodes) if each.trial.kind]

@@ -28,7 +28,7 @@ class RandomSearch:
     so no two shards draw the same one.
 
     A pass needs every variant to be proved. So after `FREE_EPISODES`, and as long as `seen_kinds` has no
-    failure, the variants that chance has left out are drawn on purpose, one in each plan.
+    failure, the variants that chance has left out are drawn on purpose. Those that were void run alone.
 
     One easy bug must not hide the others. So a plan is mostly drawn again if it `has_known_cause`.
     """
@@ -55,8 +55,13 @@ class RandomSearch:
         round_number = self._next_round
         self._next_round += self._shard_count
         seed = derive_seed(self._space.subject.parsed.seed, f"round/{round_number}")
-        missing = self._missing_variant(slot)
-        plan = draw_plan(self._space, seed, only=missing) if missing else self._draw(seed)
+        missing = self._missing_variants(slot)
+        if untried := [name for name in missing if not self._attempts[name]]:
+            plan = draw_plan(self._space, seed, among=untried)
+        elif missing:
+            plan = draw_plan(self._space, seed, only=min(missing, key=lambda name: self._attempts[name]))
+        else:
+            plan = self._draw(seed)
         return Episode(number=slot.number, trial=Trial("search", plan), seed=seed, round=round_number)
 
     def record(self, episode: Episode) -> None:
@@ -80,14 +85,13 @@ class RandomSearch:
             plan = draw_plan(self._space, derive_seed(seed, f"redraw/{number}"))
         return plan
 
-    def _missing_variant(self, slot: Slot) -> str:
-        """Return the least attempted variant that a pass still needs; empty if there is none."""
+    def _missing_variants(self, slot: Slot) -> list[str]:
+        """Return the variants that a pass still needs."""
         if self._seen_kinds or self._totals.searched < FREE_EPISODES:
-            return ""
+            return []
         running = {fault.variant for trial in slot.running for fault in trial.plan.faults}
-        missing = [
+        return [
             name
             for name in self._space.variants
             if not self._totals.proved[name] and name not in running and self._attempts[name] < MOST_ATTEMPTS
         ]
-        return min(missing, key=lambda name: self._attempts[name], default="")
