@@ -17,6 +17,7 @@ from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome, finding_name
 from ..strategy.real_times import with_real_times
+from ..strategy.short_waits import after_short_wait
 from ..strategy.space import Space
 from ..strategy.traced_states import TracedStates
 from . import compared_runs, journal, resuming, words
@@ -142,6 +143,8 @@ class Search:
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count and store an episode."""
+        if job.about.short_wait_s:
+            outcome = after_short_wait(outcome, job.about.trial.kind)
         at_s, follows = self._spent_s(), int(outcome.follows.rpartition("-")[2] or 0)
         timing = outcome.timing if job.about.trial.purpose == "measure" else None
         own = {

@@ -15,6 +15,7 @@ from .chains import Chains
 from .failure_kind import FailureKind
 from .fault_plan import FaultPlan
 from .finding import Finding
+from .short_waits import ShortWaits, with_wait
 from .space import Space
 from .stages.accepting import Accepting
 from .stages.findings import WorkOnFindings
@@ -51,6 +52,7 @@ class Campaign:
         self.failures: dict[str, FailureKind] = {}
         self._budget = Budget()
         self._chains = Chains()
+        self._short_waits = ShortWaits(self.space)
         self._episode_number = 0
 
         self.inherited = InheritedFindings(certified, self.failures.keys())
@@ -98,7 +100,9 @@ class Campaign:
             left_s=left_s,
         )
         answers = (stage.next_episode(slot) for stage in self._stages)
-        return next(episode for episode in answers if episode is not None)
+        episode = next(answer for answer in answers if answer is not None)
+        episode.short_wait_s = self._short_waits.wait_s(episode.trial)
+        return episode
 
     def record(self, episode: Episode) -> None:
         """Take the outcome of a finished episode."""
@@ -109,6 +113,7 @@ class Campaign:
         is_accepted = all(self.accepting.covers(kind, episode.plan) for kind in episode.outcome.failures)
         self.totals.count(self._chains.ending_with(episode), self.space, is_accepted)
         self._budget.record(episode)
+        self._short_waits.record(episode)
         for stage in self._stages:
             stage.record(episode)
 
@@ -119,7 +124,8 @@ class Campaign:
 
     def scenario(self, episode: Episode) -> dict[str, Any]:
         """Return the scenario of an episode."""
-        return self.space.scenario(episode.plan, episode.seed)
+        scenario = self.space.scenario(episode.plan, episode.seed)
+        return with_wait(scenario, episode.short_wait_s) if episode.short_wait_s else scenario
 
     def is_exploring(self, episode: Episode) -> bool:
         """Return whether the faults of an episode may come late. That would shorten a measured outage."""

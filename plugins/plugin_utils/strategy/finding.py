@@ -175,7 +175,7 @@ class Finding:
     def is_first_proof(self, episode: Episode) -> bool:
         """Return whether the episode that was just recorded is the first of its certificate to fail.
 
-        Its records replace those of an earlier run, whose scenario may have other times than the plan.
+        Its records replace those of an earlier run, whose scenario may have other times, or a short wait.
         """
         is_of_certificate = episode.trial == self._certifying_trial(WHOLE_PLAN)
         return is_of_certificate and bool(episode.outcome.shows(self.kind)) and self.certified().failed == 1

@@ -57,6 +57,8 @@ class Episode(BaseModel):
     """For how long it kept its lab busy."""
     follows: int = 0
     """The number of the episode before it in its chain; 0 after a reset."""
+    short_wait_s: int = 0
+    """For how long it waits for the system to come back; 0 for the full wait."""
     outcome: Outcome = Outcome()
 
     @property
