@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import LEADER
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.finding import CLEAR, SIZES
@@ -130,6 +131,13 @@ def test_a_fault_follows_an_outage_unless_an_operator_must_help_first(with_step,
     space = space_of(cluster={"allow_outages": True, "with_recovery_step": with_step})
     plans = (draw_plan(space, seed) for seed in range(30))
     assert any(space.is_outage(plan.having(plan.faults[:-1])) for plan in plans) is is_followed
+
+
+def test_the_first_power_cut_of_all_nodes_follows_a_reset():
+    space = space_of(cluster={"allow_outages": True, "chaining": ["etcd"]})
+    episodes = simulate(Campaign(space), system_with(), 20, labs=1)
+    (unchained,) = (episode.plan for episode in episodes if draw_length(space, episode) == 1)
+    assert [fault.variant for fault in unchained.faults] == ["crash-all"]
 
 
 def test_a_late_fault_gets_its_real_place_in_the_plan():
