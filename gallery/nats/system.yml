@@ -16,8 +16,9 @@ chain_episodes: true
 actions:
   update_stream: {operation: update_stream, takes: 6s}
   restart: {command: systemctl restart nats-server.service, stops_node: true, rolling: true, takes: 5s}
-workloads: [set]
-sized_workloads: [set]
+workloads: [set, stream]
+sized_workloads: [set, stream]
+promises: {stream: at least once} # before 2.11, a consumer on a replica that lags starts earlier than asked
 states: [leader]
 options:
   sync_interval:

@@ -117,6 +117,25 @@ class LastValue(_InParts):
         return Loss(len(wrong), f"returned {returned} as the value{_of(part)} instead of {due}")
 
 
+class Items(Retention):
+    """An item stays from its `append` until its `delete`."""
+
+    def kept(self, operations: Sequence[Any], slack_ns: int) -> Kept:
+        """Return the items that must be there, and those that must be gone."""
+        deletes = {one.value["item"]: one.outcome for one in operations if one.f == "delete"}
+        appended = [one.value["item"] for one in operations if one.f == "append" and one.outcome == "ok"]
+        present = [item for item in appended if item not in deletes]
+        deleted = [item for item, outcome in deletes.items() if outcome == "ok"]
+        return Kept(len(present) + len(deleted), {"present": present, "deleted": deleted})
+
+    def loss(self, expected: Any, value: Any) -> Optional[Loss]:
+        """Count the items that are missing, and those that are back."""
+        held = set(value)
+        wrong = [f"did not return item {item}" for item in expected["present"] if item not in held]
+        wrong += [f"returned the deleted item {item}" for item in expected["deleted"] if item in held]
+        return Loss(len(wrong), wrong[0]) if wrong else None
+
+
 class Count(Retention):
     """Every `increment` adds 1."""
 

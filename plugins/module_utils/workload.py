@@ -144,6 +144,10 @@ class Workload:
         """Whether an answered final read is complete, so that it need not be repeated."""
         return True
 
+    def _reads_on_at_once(self, key: str) -> bool:
+        """Whether an answered final read that is not complete is repeated without a pause."""
+        return self.drains
+
     def has_converged(self, key: str, values: Sequence[Any]) -> bool:
         """Whether the nodes have caught up, given what each one returned for a key."""
         return all(value == values[0] for value in values)
@@ -206,6 +210,11 @@ class Workload:
         If empty, the only criterion is that the history is linearizable with `model`.
         """
         return {}
+
+    @classmethod
+    def _own_planter(cls) -> Any:
+        """Return the class that plants violations without `serve`, if any; called on the controller only."""
+        return None
 
     @staticmethod
     def serve(state: Any, f: str, value: Any) -> tuple[Any, Any]:

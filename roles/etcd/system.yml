@@ -29,6 +29,7 @@ reset:
 chain_episodes: true
 actions:
   compact: python3 /opt/etcd/actions.py compact
+  compact_all: python3 /opt/etcd/actions.py compact_all
   defragment: etcdctl defrag
   snapshot: etcdctl snapshot save /var/lib/etcd/backup.db
   restart: {command: systemctl restart etcd.service, stops_node: true, rolling: true, takes: 4s}
@@ -38,8 +39,8 @@ actions:
     changes_members: true
     takes: 6s
 ports: {client: 2379, peer: 2380}
-workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
-sized_workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb]
+workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb, stream]
+sized_workloads: [register, set, queue, counter, unique_ids, lock, bank, list_append, rw_register, ycsb, stream]
 states: [leader, revision, term, lag]
 options:
   heartbeat_interval:

@@ -131,6 +131,21 @@
   kinds: ['log error "level":"(panic|fatal)"']
   note: A panic is this bug only if it says "failed to find local ID".
 
+- id: etcd-18089
+  link: https://github.com/etcd-io/etcd/issues/18089
+  version: "3.4.23"
+  cluster: etcd
+  scenario: {workload: {type: stream}}
+  kinds: [skipped]
+  note: A skipped event is this bug only if it is a delete at the revision of a compaction.
+
+- id: etcd-15271
+  link: https://github.com/etcd-io/etcd/issues/15271
+  version: "3.4.23"
+  cluster: etcd
+  scenario: {options: {snapshot_count: 1000}, workload: {type: stream}} # or no episode has a snapshot
+  kinds: [non-monotonic read]
+
 - id: nats-stream-update
   link: findings.md#unexpected-findings
   version: "2.10.27"
@@ -172,16 +187,6 @@
   link: https://github.com/etcd-io/etcd/issues/11456
   version: "3.4.3"
   needs: another version, and leases
-
-- id: etcd-18089
-  link: https://github.com/etcd-io/etcd/issues/18089
-  version: "3.4.23"
-  needs: watches
-
-- id: etcd-15271
-  link: https://github.com/etcd-io/etcd/issues/15271
-  version: "3.4.23"
-  needs: watches
 
 - id: etcd-18667
   link: https://github.com/etcd-io/etcd/issues/18667

@@ -67,7 +67,7 @@ class FinalRead:
             answered = (await attempt(self._engine, f, key, group, "final")).type == "ok"
             if answered and workload.is_read(f, key, group.name):
                 return True
-            if not (answered and workload.drains):
+            if not (answered and workload._reads_on_at_once(key)):
                 await asyncio.sleep(PAUSE_S)
         return False
 

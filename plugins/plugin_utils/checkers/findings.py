@@ -40,6 +40,8 @@ class Finding:
     """The standard name of the anomaly, such as `lost` (`records/anomaly_kinds.py`)."""
     count: int = 1
     """How many cases it adds to the total of its kind."""
+    unacknowledged: int = 0
+    """How many of these cases are writes that got no answer, and were only read."""
 
 
 def concluded(

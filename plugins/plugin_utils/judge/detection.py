@@ -93,5 +93,7 @@ def _count_excused(planter: Planter, blind_share: float) -> Iterator[ExcusedLoss
 def _planters(plan: Plan, records: RunRecords) -> Iterator[Planter]:
     for name, system in workloads_of(plan):
         workload = promised(name, system, plan)
-        if workload.serve is not Workload.serve:
+        if own_planter := workload._own_planter():
+            yield own_planter(workload, *history_of(name, plan, records))
+        elif workload.serve is not Workload.serve:
             yield Planter(workload, *history_of(name, plan, records))

@@ -34,6 +34,8 @@ KINDS = {
     "long fork": "long forks",
     "G-nonadjacent": "cycles of non-adjacent anti-dependencies",
     "G2": "write skew",
+    "inconsistent position": "two events at one position",
+    "skipped": "skipped events",
     "duplicate": "duplicates",
     "reordered": "reordering",
     "non-monotonic read": "reads that went back in time",

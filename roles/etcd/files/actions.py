@@ -40,10 +40,15 @@ def own_member(address: str, peers: str) -> Any:
     return next((each for each in members if f"http://{address}:2380" in each["peerURLs"]), None)
 
 
-def compact(address: str, _peers: str) -> None:
+def compact(address: str, _peers: str, kept: int = KEPT_REVISIONS) -> None:
     """Discard all but the latest revisions."""
     revision = etcdctl(address, "get", "health")["header"]["revision"]
-    etcdctl(address, "compact", "--physical", str(max(revision - KEPT_REVISIONS, 1)), accepted="compacted")
+    etcdctl(address, "compact", "--physical", str(max(revision - kept, 1)), accepted="compacted")
+
+
+def compact_all(address: str, peers: str) -> None:
+    """Compact at the newest revision, as etcd's guide to maintenance does to free space."""
+    compact(address, peers, kept=0)
 
 
 def leave(address: str, peers: str) -> None:
@@ -65,5 +70,5 @@ def join(address: str, peers: str) -> None:
 
 
 if __name__ == "__main__":
-    action = {"compact": compact, "leave": leave, "join": join}[sys.argv[1]]
+    action = {"compact": compact, "compact_all": compact_all, "leave": leave, "join": join}[sys.argv[1]]
     action(os.environ["TESTBED_ADDRESS"], os.environ["TESTBED_PEERS"])

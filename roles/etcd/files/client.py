@@ -27,7 +27,9 @@ from ansible_collections.foundation.testbed.roles.etcd.files.client_steps import
     encode,
     with_filler,
 )
+from ansible_collections.foundation.testbed.roles.etcd.files.client_streams import STREAMS
 from ansible_collections.foundation.testbed.roles.etcd.files.client_transactions import TRANSACTIONS
+from ansible_collections.foundation.testbed.roles.etcd.files.client_watch import Watch
 from ansible_collections.foundation.testbed.roles.observer.files.client_connection import (
     Completion,
     NoAnswer,
@@ -39,12 +41,16 @@ from ansible_collections.foundation.testbed.roles.observer.files.client_connecti
 )
 
 CLIENT_PORT = 2379
-OPERATIONS = {**OBJECTS, **RECORDS, **TRANSACTIONS}
+OPERATIONS = {**OBJECTS, **RECORDS, **STREAMS, **TRANSACTIONS}
 """Operations of several requests."""
 PEER_TIMEOUT_S = 0.25
 """Timeout for reading another member's revision; short, so that an isolated member delays nothing."""
 PEERS_FOR_S = 10.0
 """Seconds for which the other members' addresses are cached."""
+CATCH_UP_S = 0.2
+"""How long a new watch waits for past events; etcd sends these every 100 ms."""
+_WATCHES: dict[tuple[str, str], Watch] = {}
+"""By key and session. Any client of this process may get the next operation of a session."""
 
 
 def classify(f: str, error: str) -> str:
@@ -117,6 +123,8 @@ class Client(StickyClient):
         """Send one operation to one member, once."""
         if f in OPERATIONS:
             return await self._carry_out(OPERATIONS[f](key, value), value)
+        if f == "watch":
+            return await self._watch(key, value)
         node = self.node
         path, body = with_filler(*request_of(f, key, value, self._serializable), self._value_size)
         try:
@@ -146,6 +154,48 @@ class Client(StickyClient):
             word = "bad-answer"
         self.leave(node)
         return Completion("fail" if path == RANGE or word in CERTAIN else "info", value, word, node)
+
+    async def _watch(self, key: str, request: dict[str, Any]) -> Completion:
+        """Return the next events of a session.
+
+        A member that is cut off sends nothing, like one that has nothing to send. So an empty answer needs a
+        successful read. If that fails, the session moves to another member, or waits if it has only this one.
+        """
+        until_s = asyncio.get_running_loop().time() + self._timeout_s
+        watch = self._continued_watch(key, request)
+        node = watch.node if watch else self.node
+        try:
+            watch = watch or await self._new_watch(node, key, request)
+            if not watch.has_news:
+                path, body = request_of("read", key, None, self._serializable)
+                body_of(*await self.exchange(node, "POST", path, body, until_s=until_s))
+            if watch.is_closed and not watch.has_news:
+                raise NoAnswer("connection-lost")
+        except NoAnswer as error:
+            self.leave(node)
+            if watch and len(self.hosts) > 1:
+                watch.close()
+            return Completion("fail", request, error.word, node)
+        return Completion("ok", watch.answer(request), None, node)
+
+    def _continued_watch(self, key: str, request: dict[str, Any]) -> Watch | None:
+        """Return the watch of a session if it can answer a request; otherwise close it."""
+        watch = _WATCHES.get((key, request["session"]))
+        if watch is None:
+            return None
+        is_exhausted = watch.is_closed and not watch.has_news
+        if is_exhausted or watch.position != request["after"] or watch.node not in self.hosts:
+            _WATCHES.pop((key, request["session"])).close()
+            return None
+        watch.keep_open()
+        return watch
+
+    async def _new_watch(self, node: str, key: str, request: dict[str, Any]) -> Watch:
+        watch = Watch(node, request["after"])
+        await watch.open(*self._places[node], key, self._timeout_s / 2)
+        _WATCHES[key, request["session"]] = watch
+        await watch.await_first_news(min(CATCH_UP_S, self._timeout_s / 4))
+        return watch
 
 
 STATUS = "/v3/maintenance/status"
