@@ -8,6 +8,8 @@ import asyncio
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..difference import Difference, difference
+from .client_variables import without_values
 from .duties import duties
 from .engine import Engine
 from .probes import Probes, error_of
@@ -29,7 +31,7 @@ class Comparison(Retrying[str]):
         self._leaders: list[str] = []
         self._open = dict.fromkeys(keys)
         self._key_count = len(self._open)
-        self._differing: dict[str, list[str]] = {}
+        self._differing: dict[str, dict[str, Difference]] = {}
         """For each open key, the nodes that returned something else than the others in its last round."""
         self._errors: dict[str, dict[str, str]] = {}
         """For each open key, the nodes that did not answer its last round."""
@@ -37,15 +39,12 @@ class Comparison(Retrying[str]):
     async def run(self, deadline_s: float) -> dict[str, Any]:
         """Return the number of keys, of those that were not agreed on, and the nodes that are the cause."""
         failed = await self.retry(deadline_s)
-        differing = {node: key for key in failed for node in self._differing[key]}
+        differing = {node for key in failed for node in self._differing[key]}
         silent = {node: key for key in failed for node in self._errors[key]}
         return {
             "keys": self._key_count,
             "open": len(self._open),
-            "differing": {
-                node: {"keys": self._count(node, self._differing), "example": key}
-                for node, key in differing.items()
-            },
+            "differing": {node: self._differences_of(node) for node in sorted(differing)},
             "silent": {
                 node: {
                     "keys": self._count(node, self._errors),
@@ -81,11 +80,17 @@ class Comparison(Retrying[str]):
         del self._open[task]
         return True
 
+    def _differences_of(self, node: str) -> dict[str, Any]:
+        """Return on how many keys a node differs, the worst of them, and how it differs there."""
+        by_key = {key: nodes[node] for key, nodes in self._differing.items() if node in nodes}
+        worst = max(by_key, key=lambda key: by_key[key].size)
+        return {"keys": len(by_key), "example": worst, "difference": without_values(by_key[worst].words)}
+
     def _count(self, node: str, nodes_by_key: Mapping[str, Iterable[str]]) -> int:
         return sum(node in nodes for nodes in nodes_by_key.values())
 
-    def _outliers(self, key: str, values: Mapping[str, Any]) -> list[str]:
-        """Return the nodes that differ from the leader, or else from the largest group that agrees."""
+    def _outliers(self, key: str, values: Mapping[str, Any]) -> dict[str, Difference]:
+        """Return how nodes differ from the leader, or else from the largest group that agrees."""
         sides: list[list[str]] = []
         for node, value in values.items():
             side = next((side for side in sides if self._agree(key, values[side[0]], value)), None)
@@ -94,7 +99,7 @@ class Comparison(Retrying[str]):
             else:
                 side.append(node)
         sides.sort(key=lambda side: (any(node in self._leaders for node in side), len(side)), reverse=True)
-        return [node for side in sides[1:] for node in side]
+        return {node: difference(values[node], values[sides[0][0]]) for side in sides[1:] for node in side}
 
     def _agree(self, key: str, value: Any, other: Any) -> bool:
         try:

@@ -9,6 +9,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.difference import difference
 from ...module_utils.words import listed
 from ...module_utils.workload import CONVERGE, OVERDUE, REWRITE
 from ..records.history import Operation
@@ -39,12 +40,22 @@ class Round:
         """The read that was answered last."""
         return max(self.reads, key=ended_ns)
 
-    def divergence(self, words: Callable[[Any], str] = str) -> Iterator[Finding]:
-        """Yield a finding if the nodes differ; `words` describes a value."""
-        if len(self.sides) > 1:
-            held = (f"{listed([who(one) for one in side])} had {words(side[0].value)}" for side in self.sides)
-            sentence = f"the nodes still differed at {ended_at(self.last)}: {'; '.join(held)}"
-            yield Finding(self.last.key, sentence, self.reads, kind="diverged")
+    def divergence(self) -> Iterator[Finding]:
+        """Yield a finding if the nodes differ. The others are compared with the largest side."""
+        largest, *others = sorted(self.sides, key=len, reverse=True)
+        if not others:
+            return
+        differences = [(_nodes(side), difference(side[0].value, largest[0].value)) for side in others]
+        held = "; ".join(f"{nodes} {own.words}" for nodes, own in differences)
+        sentence = (
+            f"the nodes still differed at {ended_at(self.last)}: compared with {_nodes(largest)}, {held}"
+        )
+        size = max(own.size for _names, own in differences)
+        yield Finding(self.last.key, sentence, self.reads, kind="diverged", difference=size)
+
+
+def _nodes(side: Sequence[Operation]) -> str:
+    return listed([who(read) for read in side])
 
 
 def last_rounds(

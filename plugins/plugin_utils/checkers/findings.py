@@ -16,6 +16,8 @@ from .anomaly import anomaly, ended_ns
 
 MOST_OPERATIONS = 12
 """The most operations that one anomaly lists."""
+LOST_UNACKNOWLEDGED = "lost_unacknowledged"
+"""The figure of a check that counts the lost writes that had only been read."""
 
 
 class Checker(Protocol):
@@ -42,6 +44,8 @@ class Finding:
     """How many cases it adds to the total of its kind."""
     unacknowledged: int = 0
     """How many of these cases are writes that got no answer, and were only read."""
+    difference: int = 0
+    """By how much the nodes differ, if they have diverged."""
 
 
 def concluded(
@@ -87,6 +91,9 @@ def result_of(
     for finding in findings:
         by_key[finding.key].append(finding)
     anomalies = [anomaly_of(own, value_of) for _key, own in sorted(by_key.items())]
+    losses = (finding for own in by_key.values() for finding in own if finding.kind == "lost")
+    if unacknowledged := sum(loss.unacknowledged for loss in losses):
+        figures[LOST_UNACKNOWLEDGED] = unacknowledged
     undecided = {key: why for key, why in doubts.items() if key not in by_key}
     if undecided:
         key, why = min(undecided.items())
@@ -110,7 +117,9 @@ def anomaly_of(
     if len(proof) > MOST_OPERATIONS:
         proof = [*proof[: MOST_OPERATIONS - 1], proof[-1]]
     kinds = (one.kind for one in ordered for _ in range(one.count))
-    return anomaly(example.key, example.sentence, proof, value_of, kinds)
+    result = anomaly(example.key, example.sentence, proof, value_of, kinds)
+    result.difference = example.difference
+    return result
 
 
 def _invoke_ns(operation: Operation) -> int:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from ..records.anomaly_kinds import KINDS, UNNAMED
 from ..records.results import JudgedCheck
+from .findings import LOST_UNACKNOWLEDGED
 
 CLAUSES = {
     "lost": "{count} of {total} acknowledged {things} {were} lost",
@@ -19,14 +20,17 @@ def total_of(check: JudgedCheck) -> str:
     """Return the clause, such as `549 of 965 acknowledged writes were lost`."""
     kind, count = next(iter(check.kinds.items()), (UNNAMED, 0))
     figures = check.detail.model_extra or {}
+    only_read = figures.get(LOST_UNACKNOWLEDGED, 0) if kind == "lost" else 0
+    acknowledged = count - only_read
     for name, total in figures.items():
         is_total = name.startswith("acknowledged_") and isinstance(total, int)
-        if is_total and kind in CLAUSES and (count <= total or kind == "duplicate"):
-            were, duplicates = ("was", "duplicate") if count == 1 else ("were", "duplicates")
+        if is_total and kind in CLAUSES and (acknowledged <= total or kind == "duplicate"):
+            were, duplicates = ("was", "duplicate") if acknowledged == 1 else ("were", "duplicates")
             things = name.removeprefix("acknowledged_").replace("_", " ")
-            return CLAUSES[kind].format(
-                count=count, total=total, things=things, were=were, duplicates=duplicates
+            clause = CLAUSES[kind].format(
+                count=acknowledged, total=total, things=things, were=were, duplicates=duplicates
             )
+            return clause + _only_read_words(only_read, acknowledged)
     keys = sum(one.kind == kind for one in check.anomalies)
     if kind == UNNAMED:
         keys = len(check.detail.failed_keys) or keys
@@ -34,3 +38,12 @@ def total_of(check: JudgedCheck) -> str:
     if {"reached", "promised"} <= figures.keys():
         return f"{clause} (reached {figures['reached']}, promised {figures['promised']})"
     return f"{clause} ({count} in total)" if count > keys else clause
+
+
+def _only_read_words(only_read: int, acknowledged: int) -> str:
+    """Return the end of the clause, about lost writes that got no answer but that a read had returned."""
+    if not only_read:
+        return ""
+    if acknowledged:
+        return f", and {only_read} more that had only been read"
+    return f", but {only_read} that had been read {'was' if only_read == 1 else 'were'}"

@@ -79,7 +79,13 @@ def _findings(source: EarlierKeys, workload: type[Workload], lacking: Sequence[L
             )
             proof = [each for _loss, each in losses]
             if len(losses) < _readers(source):
-                yield Finding(read.key, f"{sentence}, unlike other nodes", proof, kind="diverged")
+                yield Finding(
+                    read.key,
+                    f"{sentence}, unlike other nodes",
+                    proof,
+                    kind="diverged",
+                    difference=loss.writes,
+                )
             else:
                 yield Finding(read.key, sentence, proof, kind="lost", count=loss.writes)
 

@@ -95,6 +95,8 @@ class Anomaly(Part):
     counts: str = ""
     """The end of the message that counts each kind of anomaly, such as ` (3 lost, 1 stale)`."""
     explanation: Explanation | None = None
+    difference: int = 0
+    """By how much the nodes differ on this key, if its kind is `diverged`."""
 
     @property
     def cause(self) -> str:
@@ -112,9 +114,9 @@ class Anomaly(Part):
         return [*self.explanation.others, self.explanation.first] if self.explanation else self.operations
 
     @property
-    def order(self) -> tuple[float, float]:
-        """The sort key that puts the gravest kind first, and of these the earliest."""
-        return rank(self.kind), self.at_s
+    def order(self) -> tuple[float, ...]:
+        """The sort key that puts the gravest kind first, then the largest difference, then the earliest."""
+        return rank(self.kind), -self.difference, self.at_s
 
 
 class CheckDetail(Part):
@@ -151,7 +153,7 @@ class JudgedCheck(Part):
         return gravest_first(totals)
 
     @property
-    def order(self) -> tuple[float, float]:
+    def order(self) -> tuple[float, ...]:
         """The sort key that puts the check with the gravest anomaly first."""
         return min((one.order for one in self.anomalies), default=(math.inf, 0.0))
 

@@ -18,6 +18,8 @@ from .focus import Facts, Focus, circumstances
 
 MOST_EVENTS, MOST_NAMING, MOST_MESSAGES = 30, 20, 25
 """The rows of a story: faults and roles, lines that name the key or value, and other kinds of lines."""
+FEW_LINES = 40
+"""If a run has no more log lines than this, its story has them all."""
 MOST_LINES, MOST_OPERATIONS = 2000, 500
 """The rows of a page's timeline."""
 _CHANGE = re.compile(
@@ -65,6 +67,9 @@ def trail_of(course: Course, focus: Focus, lines: Sequence[LogLine]) -> Trail:
     shown, named = {row.event for row in rows}, set(naming)
     notable = [each for each in logged if each not in shown and (each in named or _is_notable(each))]
     messages = _grouped(notable, around)
+    if len(logged) <= FEW_LINES:
+        rows += [Row(event, "names" if event in named else LOG) for event in logged if event not in shown]
+        messages = []
     rows += [*(Row(event, event.kind) for event in events[:MOST_EVENTS]), *messages[:MOST_MESSAGES]]
     more = [*(Row(event, event.kind) for event in events[MOST_EVENTS:]), *messages[MOST_MESSAGES:]]
     first = shown | {row.event for row in messages}

@@ -71,6 +71,18 @@ def test_a_replica_that_skipped_some_writes_differs_and_nothing_is_rewritten(
     assert not rewrites(records)
 
 
+@pytest.mark.parametrize("worst", [0, 1])
+def test_the_example_of_a_replica_that_differs_is_its_worst_key(store, after_the_faults, worst):
+    def invent_elements():
+        for place, key in enumerate(store.old_keys[:2]):
+            store.own["n3", key] = store.states[key] + ((-2, -1) if place == worst else (-1,))
+
+    after_the_faults(invent_elements)
+    entry = store.load([LEADER]).summary["recovery"]["comparison"]["differing"]["n3"]
+    assert f"run/{entry['example']}" == store.old_keys[worst]
+    assert entry["difference"] == "had 2 more (-2, -1)"
+
+
 def test_two_replicas_that_agree_are_blamed_if_they_differ_from_the_leader(store, after_the_faults):
     after_the_faults(lambda: store.own.update({(node, store.old_keys[0]): () for node in ("n2", "n3")}))
     assert sorted(store.load([LEADER]).summary["recovery"]["comparison"]["differing"]) == ["n2", "n3"]

@@ -62,9 +62,16 @@ def test_warnings_changes_of_state_and_lines_with_the_key_are_told_and_others_on
         f"put a/{course.results.anomalies[0].key}",
         "saved a snapshot",
     ]
+    texts += ["served a request"] * 40
     trail = story(course, "", *enumerate(texts))
     assert [row.event.text for row in trail.rows if row.event.kind == "log"] == texts[:3]
     assert [event.text for event in trail.timeline if event.kind == "log"] == texts
+
+
+def test_all_log_lines_are_told_if_there_are_few(course):
+    texts = [f"opened segment {number}" for number in range(40)]
+    rows = story(course, "", *enumerate(texts)).rows
+    assert [row.event.text for row in rows if row.event.kind == "log"] == texts
 
 
 def test_a_line_about_dropped_data_is_told_however_late_it_comes(course):

@@ -178,7 +178,9 @@ def _too_low(key: str, one: History) -> Iterator[Finding]:
     for place, (read, (least, before)) in enumerate(limits[: last_right + 2]):
         if place > last_right:
             last, (due, _before) = limits[-1]
-            yield replace(_missed(key, one, before, read, least, "lost"), count=due - last.number)
+            acknowledged = sum(increment.end_ns < last.start_ns for increment in one.increments)
+            loss = _missed(key, one, before, read, least, "lost")
+            yield replace(loss, count=due - last.number, unacknowledged=due - max(acknowledged, last.number))
         elif read.number < least:
             yield _missed(key, one, before, read, least, "stale")
 

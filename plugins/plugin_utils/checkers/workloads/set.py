@@ -48,21 +48,18 @@ def check_set(operations: Sequence[Operation], clock_error_ns: int = 0, gaps: bo
     sets = sets_of(operations, gaps)
     slack_ns = 2 * clock_error_ns  # two clocks may be off in opposite directions
     findings, doubts, delay_ns = [], {}, 0  # type: list[Finding], dict[str, str], int
-    acknowledged = _acknowledged(sets)
     for key, one in sets.items():
         if not is_linearizable(one, slack_ns):
             missing = list(_missing(key, one, slack_ns))
             own = [*_impossible(key, one, slack_ns), *(finding for finding, _ in missing)]
             findings += own or [_fork(key, one)]
-            # An addition without an answer is acknowledged by the read that returns it.
-            acknowledged += sum(each.kind == "lost" and each.operations[0].outcome != "ok" for each in own)
             delay_ns = max([delay_ns, *(delay for _, delay in missing)])
         elif one.unread:
             doubts[key] = f"no read began after {_least(one.unread)} had been added"
     return result_of(
         NAME, len(sets), len(operations), findings, doubts, "" if sets else "there was no operation to check",
         _drawn, elements=sum(len(one.adds) for one in sets.values()), stable_after_s=delay_ns / 1e9,
-        acknowledged_writes=acknowledged,
+        acknowledged_writes=_acknowledged(sets),
     )  # fmt: skip
 
 
@@ -79,7 +76,7 @@ def check_eventual_set(
         absent = _absent(one, last) if last else []
         if last:
             own += (_lost(add, last) for add in absent if _ended_before(add, last.start_ns - slack_ns))
-            own += last.divergence(lambda elements: f"{len(elements)} elements")
+            own += last.divergence()
         if absent or not last:
             doubts[key] = NOT_READ
         if not own and not is_linearizable(one, slack_ns):
@@ -218,7 +215,8 @@ def _missing(
         lost = not lost_is_stale and returned_ns.get(element, NEVER) < reads[-1].invoke_ns
         sentence, proof = _proof(one, element, evidence[element], reads[0])
         if lost:
-            yield Finding(key, sentence, proof, kind="lost"), 0
+            unacknowledged = int(one.adds[element].outcome != "ok")
+            yield Finding(key, sentence, proof, kind="lost", unacknowledged=unacknowledged), 0
         else:
             uncounted = set(map(id, reads)) - stale
             stale |= uncounted

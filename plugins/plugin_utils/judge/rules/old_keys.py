@@ -34,11 +34,16 @@ class _Keys(BaseModel):
     keys: int
     example: str
     error: str = ""
+    difference: str = ""
 
     def out_of(self, total: int) -> str:
-        """Return their number and an example, with the error if there is one."""
+        """Return their number and an example, with the error or the difference if there is one."""
+        keys = f"{self.keys} of {total} keys of the load"
+        example = printable(self.example, 100)
+        if self.difference:
+            return f"{keys}; most on {example}, where it {printable(self.difference, 200)}"
         error = f" ({printable(self.error, 200)})" if self.error else ""
-        return f"{self.keys} of {total} keys of the load, such as {printable(self.example, 100)}{error}"
+        return f"{keys}, such as {example}{error}"
 
 
 class _Comparison(BaseModel):
