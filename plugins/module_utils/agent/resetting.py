@@ -6,14 +6,21 @@ from __future__ import annotations
 
 import contextlib
 import os
+import resource
+import subprocess
+from pathlib import Path
 from typing import Optional, Union
 
 from ..checks.executing import run_step
+from ..linux import service_units
+from ..paths import STATE
 from .claim import NodeBusy, claimed
 from .heal import heal
 from .problems import TaskFailed
 
 COMMAND_S = 300.0
+IO_ACCOUNTING = Path("/proc/self/io")
+"""Exists if the kernel counts what each process writes."""
 
 Step = Union[list[str], dict[str, list[str]]]
 """Words in which `$NAME` and `~` are expanded, as by Ansible; or exact ones, as `{"argv": words}`."""
@@ -32,11 +39,29 @@ def require_free(run: str, previous: Optional[str]) -> None:
         return
 
 
-def take_step(command: Step, rest: list[Step]) -> None:
-    """Run one command, and remember the rest; raises TaskFailed."""
+def take_step(command: Step, rest: list[Step]) -> bool:
+    """Run one command, and remember the rest; raises TaskFailed.
+
+    Returns whether the command may have written to a file. A server that it starts through systemd is no
+    child of it, and does not count.
+    """
     _LEFT.clear()
+    before = _blocks_written_by_children()
     _run(command)
     _LEFT.extend(rest)
+    return _blocks_written_by_children() > before or not IO_ACCOUNTING.exists()
+
+
+def _blocks_written_by_children() -> int:
+    return resource.getrusage(resource.RUSAGE_CHILDREN).ru_oublock
+
+
+def sync_if_stopped(units: list[str]) -> bool:
+    """Sync the node's disk if none of these units runs or is about to; returns whether it did."""
+    states = service_units.show(units)
+    if not states or any(state.wanted or state.job for state in states):
+        return False
+    return subprocess.run(["sync", "--file-system", str(STATE)], check=False).returncode == 0
 
 
 def finish() -> None:

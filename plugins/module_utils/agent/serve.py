@@ -28,7 +28,7 @@ from .heartbeat import beating, end_frozen
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.
 IDLE_S = 600.0
 # Tasks that only use files and commands, and would cost less than their fork.
-WITHOUT_FORK = ("vacant", "reset", "arm", "progress", "fetch", "collected")
+WITHOUT_FORK = ("vacant", "reset", "sync_if_stopped", "arm", "progress", "fetch", "collected")
 
 
 def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:

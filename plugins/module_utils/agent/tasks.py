@@ -169,8 +169,12 @@ def vacant(check: bool, run: str, previous: Optional[str]) -> Answer:
 def reset(check: bool, command: resetting.Step, rest: list[resetting.Step]) -> Answer:
     """Take one step of a reset."""
     require_own_host()
-    resetting.take_step(command, rest)
-    return {"changed": True}
+    return {"changed": True, "wrote": resetting.take_step(command, rest)}
+
+
+def sync_if_stopped(check: bool, units: list[str]) -> Answer:
+    """Between two steps of a reset, sync the disk unless a server runs."""
+    return {"synced": resetting.sync_if_stopped(units)}
 
 
 def survey(check: bool, named: list[str]) -> Answer:
@@ -421,7 +425,7 @@ def collected(check: bool, run: str) -> Answer:
 
 
 AD_HOC = (fault, fault_info, ledger)
-OF_A_CAMPAIGN = (objection, vacant, reset, mark_second_wait, resume_load)
+OF_A_CAMPAIGN = (objection, vacant, reset, sync_if_stopped, mark_second_wait, resume_load)
 OF_A_TWIN = (addresses, survey, start_site, try_load)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, ask_checks,

@@ -8,7 +8,7 @@ import subprocess
 import time
 from typing import Any
 
-from ..linux.files import write_json
+from ..linux.files import sync, write_json
 from ..management import controller_address, ssh_connection
 from ..paths import AGENT, CONTROLLER_FILE, agent_python, run_dir, unit_name
 from ..slowness import scaled
@@ -75,9 +75,11 @@ def start_unit(program: dict[str, Any], forked: bool = False) -> None:
     """Stage a host's part of a run and start its unit; raises TaskFailed."""
     folder, durable = run_dir(program["run"]), program.get("durable", True)
     folder.mkdir(parents=True, exist_ok=forked)
-    write_json(folder / CONTROLLER_FILE, controller_address(ssh_connection()))
+    write_json(folder / CONTROLLER_FILE, controller_address(ssh_connection()), durable=durable)
     write_json(folder / (PROGRAM if "start_wall_ns" in program else STAGED), program, durable=durable)
-    if durable:  # a power cut during the run must not lose data that was written before it
+    if program.get("synced_at_reset"):  # what the servers have left unsynced since then must stay so
+        sync(folder.parent)
+    elif durable:  # a power cut during the run must not lose data that was written before it
         subprocess.run(["sync", "-f", str(folder)], check=False)
     done = subprocess.run(unit_command(program, forked=forked), capture_output=True, text=True, check=False)
     if done.returncode != 0:

@@ -1,6 +1,11 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Before an episode: erase the data of every system, and start it again."""
+"""Before an episode: erase the data of every system, and start it again.
+
+A power cut must not lose what the deployment and the reset have written. But a sync after the start would
+also save what a server forgot to sync, and hide that bug. So a node is synced while its servers are stopped.
+If they never are, or a later step writes files itself, the node is synced when the run is staged.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +15,7 @@ from functools import partial
 
 from ...module_utils.agent.resetting import Step
 from ..inputs.printable import printable
+from ..plan.programs import provider_faults
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts
 from .run import Run
@@ -36,12 +42,30 @@ def reset(run: Run, hosts: Hosts, steps: Sequence[ResetStep], previous: str | No
     for name, answer in answers.items():
         if answer.get("taken"):
             raise Taken(f"{name}: {printable(answer['taken'])}")
+    synced: set[str] = set()
     for place, step in enumerate(steps):
         for names in [[name] for name in step.commands] if step.in_order else [list(step.commands)]:
             if not any(map(problem_of, answers.values())):
+                synced |= _sync_stopped_nodes(run, hosts, names)
                 answers = hosts.each(partial(_take_first, steps[place:]), run, names)
+                synced -= {name for name, answer in answers.items() if answer.get("wrote", True)}
+    if steps and provider_faults(run.plan):
+        with run.editing() as state:
+            state.synced_at_reset = sorted(synced)
     what = "was not reset" if steps else "is not ready"
     return [f"{name} {what}: {problem_of(each)}" for name, each in answers.items() if problem_of(each)]
+
+
+def _sync_stopped_nodes(run: Run, hosts: Hosts, names: Sequence[str]) -> set[str]:
+    """Return the nodes that were synced; none unless the plan has a power or disk fault."""
+    if not provider_faults(run.plan):
+        return set()
+    answers = hosts.each(_sync_if_stopped, run, [name for name in names if name in run.plan.logs.nodes])
+    return {name for name, answer in answers.items() if answer.get("synced")}
+
+
+def _sync_if_stopped(run: Run, host: Host) -> Answer:
+    return host.ask("sync_if_stopped", {"units": run.plan.logs.units_on(host.name)})
 
 
 def _take_first(steps: Sequence[ResetStep], _run: Run, host: Host) -> Answer:

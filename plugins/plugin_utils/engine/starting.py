@@ -84,6 +84,8 @@ def stage(run: Run, host: Host) -> Answer:
         program["checks"]["test_commands"] = state.test_commands
     if state.episode:
         program = as_episode(program, run.plan, run.earlier)
+    if host.name in state.synced_at_reset and not state.test_commands:  # a `first_` one may write files
+        program["synced_at_reset"] = True
     return host.ask("stage", {"program": program})
 
 

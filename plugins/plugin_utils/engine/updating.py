@@ -25,6 +25,8 @@ def update(run: Run, hosts: Hosts, answers: Mapping[str, Answer]) -> dict[str, A
     """Update the agents, and return new answers of `preflight`; none if roles must be deployed first."""
     outdated = {name: answer["outdated"] for name, answer in answers.items() if answer.get("outdated")}
     if old_agents := [name for name in outdated if outdated[name].get("agent")]:
+        with run.editing() as state:  # the new agent has to survive a power cut
+            state.synced_at_reset = [name for name in state.synced_at_reset if name not in old_agents]
         request = {"run": run.name, "archive": base64.b64encode(hosts.agent()).decode()}
         updated = hosts.each(lambda _run, host: host.ask("update", request), run, old_agents)
         if failed := {name: answer for name, answer in updated.items() if problem_of(answer)}:

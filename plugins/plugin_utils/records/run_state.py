@@ -69,6 +69,8 @@ class RunState(_Record):
     """The episode before it in its chain; empty if it follows a reset."""
     since_wall_ns: dict[str, int] = {}
     """By node, until when that episode has judged the logs and exits."""
+    synced_at_reset: list[str] = []
+    """The nodes whose disks were synced before their servers started, and are not synced again."""
     records_exits: bool = False
     """Whether its nodes must record the exits of their servers; those of earlier releases did not."""
     warnings: list[str] = []

@@ -24,8 +24,20 @@ from own_project import call, cluster
 from support import PLAYBOOK_TIMEOUT_S, ROOT
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-OWN = {"testbed_id": "ichains", "subnet": "10.93.1.0/24"}
+OWN = {
+    "testbed_id": "ichains",
+    "subnet": "10.93.1.0/24",
+    "resource_limits": {"memory": "512M", "disk": "256M"},
+}
 KILL = {"type": "process", "action": "kill", "at": "1s", "for": "1s"}
+POWER_CUT = {
+    "type": "power",
+    "action": "crash",
+    "lose_unsynced": True,
+    "nodes": ["n2"],
+    "at": "1s",
+    "for": "2s",
+}
 CUT = {"type": "partition", "shape": "alone", "nodes": ["n3"], "at": "1s", "for": "1s"}
 
 
@@ -86,6 +98,19 @@ def test_the_loss_of_only_old_data_fails_the_episode_and_is_judged_the_same_late
     ]
     assert "written in the earlier episode e0" in outcomes[1].failures["lost"]
     assert "of earlier episodes were lost" in call(project, "report", str(tmp_path / "e1"), status=10)
+
+
+def test_a_power_cut_loses_what_a_server_left_unsynced_at_its_start_but_only_after_a_reset(project, tmp_path):
+    correct = {"defects": "needs_identity"}
+    careless = {"defects": "never_syncs_identity"}
+    control, after_reset, _first, chained = run(
+        project, tmp_path,
+        job(POWER_CUT, chain=1, options=correct), job(POWER_CUT, chain=1, options=careless),
+        job(options=careless), job(POWER_CUT, options=careless),
+    )  # fmt: skip
+    assert (control.failures, control.void) == ({}, "")
+    assert "the identity file is empty" in str(after_reset.failures)
+    assert (chained.follows, chained.failures, chained.void) == ("e2", {}, "")
 
 
 def test_what_happens_to_a_server_between_two_episodes_counts(project, tmp_path):

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import forking, resetting
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.unit import unit_command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import resetting as engine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.resetting import (
     ResetStep,
@@ -29,7 +31,10 @@ def reset_with(answers, commands):
 
     hosts = {name: host(name) for name in ("n1", "n2", "o1")}
     return reset(
-        SimpleNamespace(name="r", plan=SimpleNamespace(hosts=hosts)), Hosts(hosts, None, bytes), STEPS, None
+        SimpleNamespace(name="r", plan=SimpleNamespace(hosts=hosts, faults=[])),
+        Hosts(hosts, None, bytes),
+        STEPS,
+        None,
     )
 
 
@@ -46,6 +51,47 @@ def test_nothing_is_erased_while_any_host_is_taken_or_silent():
 def test_a_step_that_fails_is_the_last():
     problems = reset_with({("n2", "reset"): {"failed": True, "msg": "no"}}, commands := [])
     assert (problems, commands) == (["n2 was not reset: no"], ["stop", "stop"])
+
+
+class Node:
+    """Knows the commands stop, start and write, and notes them together with its syncs."""
+
+    name = "n1"
+
+    def __init__(self):
+        self.is_running = True
+        self.done = []
+
+    def ask(self, task, arguments):
+        if task == "sync_if_stopped" and not self.is_running:
+            self.done.append("sync")
+            return {"synced": True}
+        command = arguments.get("command", [])
+        self.done += command
+        self.is_running = "start" in command or (self.is_running and "stop" not in command)
+        return {"wrote": "write" in command}
+
+
+@pytest.mark.parametrize(
+    ("steps", "done", "synced"),
+    [
+        ("stop, write, start, wait", "stop sync write sync start wait", ["n1"]),
+        ("stop start", "stop start", []),
+        ("stop, write start", "stop sync write start", []),
+        ("stop, start, write", "stop sync start write", []),
+    ],
+)
+def test_the_sync_before_the_start_is_the_last_unless_a_step_writes_after_it(
+    monkeypatch, steps, done, synced
+):
+    monkeypatch.setattr(engine, "provider_faults", lambda _plan: ["a power cut"])
+    node = Node()
+    state = SimpleNamespace()
+    plan = SimpleNamespace(hosts=["n1"], logs=SimpleNamespace(nodes=["n1"], units_on=lambda _node: ["kv"]))
+    run = SimpleNamespace(name="r", plan=plan, editing=lambda: contextlib.nullcontext(state))
+    commands = [ResetStep({"n1": step.split()}) for step in steps.split(",")]
+    assert reset(run, Hosts({"n1": node}, None, bytes), commands, None) == []
+    assert (node.done, state.synced_at_reset) == (done.split(), synced)
 
 
 def test_a_reset_is_finished_when_the_controller_is_gone(tmp_path):

@@ -35,7 +35,8 @@ options:
     variable: tally_defects
     type: words
     words: [segfault, leak, exits, complains, unavailable, stops_applying, read_only, hang, large_reads_hang, drops, repeats, forgets, never_syncs,
-            skips, locks, forwards, stops_forwarding, stalls, drops_queues, wedges, segfaults_on_wake, segfaults_on_stop, needs_seal]
+            skips, locks, forwards, stops_forwarding, stalls, drops_queues, wedges, segfaults_on_wake, segfaults_on_stop, needs_seal,
+            needs_identity, never_syncs_identity]
 client:
   type: http
   failures: [503]

@@ -15,7 +15,9 @@ read of a set with over ten elements, which the probes after a run do not notice
 `stalls` (serves no read from 0.2 to 4 s after the last write); `drops_queues` (empties them).
 A replica also: `wedges` (is unhealthy until it is restarted).
 From the start: `segfaults_on_wake`; `segfaults_on_stop`; `needs_seal` (no defect: a replica stops serving
-if its file `seal` is damaged); `never_syncs`; `forwards` (no defect: replicas pass writes on to the primary).
+if its file `seal` is damaged); `never_syncs`; `forwards` (no defect: replicas pass writes on to the primary);
+`needs_identity` (no defect: a node writes a file at its first start, and exits if that is empty later);
+`never_syncs_identity` (the same, but without an fsync).
 """
 
 import ctypes
@@ -203,6 +205,18 @@ def watch_seal():
     active.update(["wedges", "unavailable"])
 
 
+def check_identity():
+    identity = DATA.with_name("identity")
+    if not identity.exists():
+        identity.write_text(OWN)
+        if "never_syncs_identity" not in DEFECTS:
+            os.fsync(os.open(identity, os.O_RDONLY))
+    if identity.read_text() != OWN:
+        sys.exit("error: the identity file is empty")
+
+
+if "needs_identity" in DEFECTS or "never_syncs_identity" in DEFECTS:
+    check_identity()
 if "needs_seal" in DEFECTS:
     threading.Thread(target=watch_seal, daemon=True).start()
 for name, number in (("segfaults_on_wake", signal.SIGCONT), ("segfaults_on_stop", signal.SIGTERM)):
