@@ -98,6 +98,8 @@ class Workload:
     `rewrite` after the final read, which is then repeated. It is not inherited."""
     retention: ClassVar[Any] = None
     """What a key must still hold in later episodes (`retention.py`); with None, it is not read again."""
+    _request_fields: ClassVar[Sequence[str]] = ()
+    """If answers repeat their requests, the fields that were sent."""
 
     def __init_subclass__(cls) -> None:
         """Keep a subclass with checks of its own from inheriting promises that they would ignore."""

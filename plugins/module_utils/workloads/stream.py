@@ -93,6 +93,7 @@ class Stream(Workload):
     can_be_chained = True
     can_be_revisited = True
     retention = Items()
+    _request_fields = ("item", "session", "after")
     criteria = {
         "ordered-stream": "Streams with an event that was lost, skipped, repeated, out of order or never "
         "written. Unknown if a session has not read to the end."

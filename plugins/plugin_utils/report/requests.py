@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shlex
 from collections.abc import Iterator, Mapping
@@ -13,11 +14,12 @@ from urllib.parse import quote
 
 from ...module_utils.load.placeholders import PLACEHOLDER, as_text, filled, parts_of
 from ...module_utils.words import duration
+from ...module_utils.workload import workload_class
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
 from ..plan.programs import namespace_of
 from ..records.history import Operation
-from ..records.plan import PlannedCheck
+from ..records.plan import PlannedCheck, PlannedLoad
 from ..records.run_records import RunRecords
 
 LONGEST_REQUEST, LONGEST_ANSWER = 600, 240
@@ -30,13 +32,22 @@ def request_of(operation: Operation, records: RunRecords, is_read: bool) -> str:
     if part and part.command:
         return _shown(_command(part.command))
     key = (namespace_of(str(records.run.get("run")), part) if part else "") + operation.key
-    value = None if is_read else operation.value
+    value = _sent_value(operation, part, is_read)
     try:
         requests = records.run["requests"]
         text = _request(requests.get(operation.client, requests[""])[operation.f], key, value)
     except (LookupError, TypeError, AttributeError):
         text = f"{operation.f} {key} {'' if value is None else as_text(value)}".rstrip()
     return _shown(text)
+
+
+def _sent_value(operation: Operation, part: PlannedLoad | None, is_read: bool) -> Any:
+    """Return the value of a request; an operation has only that of its answer."""
+    if part and isinstance(operation.value, dict):
+        with contextlib.suppress(LookupError):
+            if fields := workload_class(part.workload, part.system)._request_fields:
+                return {name: operation.value[name] for name in fields if name in operation.value}
+    return None if is_read else operation.value
 
 
 def answer_of(operation: Operation, has_value: bool) -> str:

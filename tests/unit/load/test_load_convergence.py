@@ -62,7 +62,7 @@ def test_a_node_that_lags_is_read_until_it_has_caught_up(judged, name):
 def test_a_node_that_never_catches_up_has_diverged(judged, name):
     result, final = judged(name, lag=float("inf"), timeout_s=0.5)
     assert (result.verdict, list(result.kinds), final["read"] > 0) == ("fail", ["diverged"], True)
-    assert "n1 and n2 had " in result.reason and "; n3 had " in result.reason
+    assert "compared with n1 and n2, n3 " in result.reason
 
 
 def test_a_node_that_never_answers_leaves_the_keys_unread_and_undecided(judged):

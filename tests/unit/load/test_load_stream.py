@@ -58,7 +58,7 @@ def test_a_correct_store_passes_and_gets_the_violations_that_its_promise_forbids
     operations = read_history(tmp_path / f"history.{GENERATOR}.jsonl")
     *_earlier, counts = detection.detections([store.workload._own_planter()(store.workload, operations)])
     shares = {count.violation: count.share for count in counts}
-    assert shares["two swapped events"] == 1
+    assert shares["two swapped events"] == shares["a skipped event"] == 1
     assert shares.get("a repeated event") == (1 if promise == "exactly once" else None)
 
 

@@ -101,7 +101,7 @@ def test_a_failure_is_described_with_its_fault_and_harmless_log_lines(run):
     _, results, folder, _ = run
     at_s = min(one.explanation.at_s for one in results.anomalies)
     texts = [(0, f"{EVIL}\x1b\u202e"), (0.1, "[" * 9999), (0.2, "[5]")]
-    texts += [(0.3, json.dumps({"msg": f"term {term}", "level": "warn"})) for term in (1, 2)]
+    texts += [(0.3, json.dumps({"msg": f"term {term}", "level": "warn"})) for term in range(1, 42)]
     (folder / "logs/n4").mkdir(parents=True)
     with (folder / "logs/n4/etcd.service.log").open("wb") as log:
         for after_s, text in texts:
@@ -110,7 +110,7 @@ def test_a_failure_is_described_with_its_fault_and_harmless_log_lines(run):
     page = Page(write_report(folder).read_text(encoding="utf-8"))
     assert "The first impossible answer was “read " in page.text and f"at {at_s:.3f} s" in page.text
     assert "During these operations n4 and n5 were cut off from n1, n2 and n3 (from 15.0" in page.text
-    assert "term 1 · level warn (and 1 like it" in page.text
+    assert "term 1 · level warn (and 40 like it" in page.text
     assert EVIL in page.text and "img" not in dict(page.tags)
     assert not any(text in page.text for text in ("\x1b", "\u202e", "[" * 999))
 

@@ -172,6 +172,20 @@ def test_a_request_is_shown_as_its_client_sent_it_but_for_secrets(described, val
     assert request_of(replace(operation, key="k/1"), records, is_read=False) == sent
 
 
+@pytest.mark.parametrize(
+    ("f", "answer", "sent"),
+    [
+        ("delete", {"item": 3, "position": 9}, '{"item": 3}'),
+        ("watch", {"session": "a", "after": 6, "events": []}, '{"session": "a", "after": 6}'),
+    ],
+)
+def test_a_request_to_a_stream_is_shown_without_what_its_answer_added(f, answer, sent):
+    part = SimpleNamespace(generator="o-0", command=None, workload="stream", system="etcd")
+    records = RunRecords(run={"run": "r"}, plan=SimpleNamespace(load=[part]))
+    (operation,) = history((f, answer, 0, 1))
+    assert request_of(operation, records, is_read=f == "watch") == f"{f} r/stream/r0-1 {sent}"
+
+
 def test_the_merged_log_has_every_operation_in_order_and_can_be_filtered(failed, capsys):
     def shown(nodes=(), level=None, grep=""):
         show_merged(folder.parent, folder.name, nodes, level, grep)

@@ -16,7 +16,7 @@ from functools import partial
 from typing import Any
 
 from ....module_utils.workload import Workload
-from ....module_utils.workloads.stream import AT_LEAST_ONCE, position_after
+from ....module_utils.workloads.stream import AT_LEAST_ONCE, REPLAY, position_after
 from ...records.history import Operation
 from ..anomaly import ended_ns
 from ..planting import MS, History
@@ -45,7 +45,7 @@ class StreamPlanter:
         self.violations: dict[str, Violation] = {
             "one lost write": partial(self._lose, 0),
             "a loss of 50 ms": partial(self._lose, 50),
-            "a skipped event": partial(self._misdeliver, watches, self._skip),
+            "a skipped event": partial(self._misdeliver, list(filter(_has_successor, watches)), self._skip),
             "a loss of 5 ms": partial(self._lose, 5),
             "a loss of 500 ms": partial(self._lose, 500),
             "two swapped events": partial(self._misdeliver, batches, self._swap),
@@ -88,7 +88,7 @@ class StreamPlanter:
         return [list(_resumed(history, edited))]
 
     def _skip(self, events: Events) -> None:
-        del events[self._rng.randrange(len(events))]
+        del events[self._rng.randrange(max(len(events) - 1, 1))]
 
     def _swap(self, events: Events) -> None:
         place = self._rng.randrange(len(events) - 1)
@@ -102,6 +102,11 @@ def _only_advances(watch: Operation) -> bool:
     """Return whether a watch has events, and no repeated ones: editing those would break no promise."""
     positions = [watch.value["after"], *(position for position, _f, _item in watch.value["events"])]
     return len(positions) > 1 and positions == sorted(set(positions))
+
+
+def _has_successor(watch: Operation) -> bool:
+    """Return whether a session goes on after the first event of a watch; to omit its last one is only lag."""
+    return len(watch.value["events"]) > 1 or (watch.value["session"] != REPLAY and watch.phase == "main")
 
 
 def _with(watch: Operation, **fields: Any) -> Operation:
