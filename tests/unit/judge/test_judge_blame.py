@@ -318,6 +318,14 @@ def test_old_keys_that_do_not_recover_fail_and_name_their_nodes(run, report, kin
     assert judged().verdict == "unknown"
 
 
+def test_a_replica_that_differs_is_described_by_its_worst_key(run):
+    records, judged = run
+    probed(records)
+    worst = {"keys": 29, "example": "r0-1", "difference": "had 3 instead of 7"}
+    records.load[0]["recovery"]["comparison"] = COMPARED | {"open": 29, "differing": {"n2": worst}}
+    assert "29 of 89 keys of the load; most on r0-1, where it had 3 instead of 7." in judged().reasons[0]
+
+
 @pytest.mark.parametrize(
     ("report", "note"),
     [
