@@ -151,5 +151,5 @@ def test_each_outage_and_contention_for_each_workload_are_among_the_opening_plan
     plans = list(opening_plans(SPACE))
     assert all(map(compiled, plans)) and sum(map(SPACE.is_outage, plans)) == 4
     assert (
-        len({plan.load.type for plan in plans if plan.load.users}) == len(SPACE.subject.workloads) - 1
-    )  # not ycsb
+        len({plan.load.type for plan in plans if plan.load.users}) == len(SPACE.subject.workloads) - 2
+    )  # not ycsb and stream, which choose their own keys
