@@ -71,6 +71,7 @@ class Consumer {
   name = randomUUID();
   messages = [];
   received = 0;
+  passedElsewhere = 0; // how far its session has got through other servers
   isClosed = false;
   onChange = () => {};
 
@@ -173,7 +174,7 @@ const operations = {
     const id = `${subject} ${session}`;
     let consumer = server.sessions.get(id);
     try {
-      if (!consumer || consumer.isClosed || consumer.position !== after) {
+      if (!consumer || consumer.isClosed || consumer.position > after) {
         consumer?.close();
         consumer = new Consumer(server, after);
         server.sessions.set(id, consumer);
@@ -186,7 +187,9 @@ const operations = {
       consumer.close();
       throw error;
     }
-    const events = eventsOf(consumer.messages.splice(0));
+    // A session may take turns among the servers. A new consumer for each turn would overload them.
+    if (after > consumer.position) consumer.passedElsewhere = after;
+    const events = eventsOf(consumer.messages.splice(0)).filter(([position]) => position > consumer.passedElsewhere);
     consumer.position = Math.max(after, ...events.map(([position]) => position));
     consumer.idle.refresh();
     return { session, after, events };
