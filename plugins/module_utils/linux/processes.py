@@ -85,17 +85,37 @@ def parse_unit(text: str) -> str:
 def read_process(pid: int) -> Optional[Process]:
     """Return a running process, or None."""
     try:
-        name, state, start = parse_stat((PROC / str(pid) / "stat").read_text(errors="replace"))
-        unit = parse_unit((PROC / str(pid) / "cgroup").read_text())
+        name, state, start = _read_stat(pid)
+        thread = pid
+        if state in ENDED:
+            thread = live_thread(pid)
+            _, state, _ = _read_stat(thread)
+        unit = parse_unit((PROC / str(thread) / "cgroup").read_text())
     except (OSError, ValueError):
         return None
     return None if state in ENDED else Process(pid, start, name, state, unit)
+
+
+def live_thread(pid: int) -> int:
+    """Return a thread of a process that has not ended, or else its PID. Others may outlive the first."""
+    with contextlib.suppress(OSError):
+        for folder in (PROC / str(pid) / "task").iterdir():
+            with contextlib.suppress(OSError, ValueError):
+                _, state, _ = _read_stat(int(folder.name))
+                if state not in ENDED:
+                    return int(folder.name)
+    return pid
+
+
+def _read_stat(thread: int) -> tuple[str, str, int]:
+    return parse_stat((PROC / str(thread) / "stat").read_text(errors="replace"))
 
 
 def command_line(pid: int) -> str:
     """Return the command line of a process, separated by spaces; empty for a kernel thread."""
     try:
         raw = (PROC / str(pid) / "cmdline").read_bytes()
+        raw = raw or (PROC / str(live_thread(pid)) / "cmdline").read_bytes()
     except OSError:
         return ""
     return raw.rstrip(b"\0").replace(b"\0", b" ").decode(errors="replace")

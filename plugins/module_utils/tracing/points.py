@@ -8,12 +8,11 @@ import functools
 import re
 from collections import Counter
 from collections.abc import Sequence
-from typing import Optional
+from typing import Callable, Optional
 
 from ..values import described, quoted
 
-CALLS = ("rename", "link", "unlink", "truncate", "create", "write", "allocate", "mkdir", "sync")
-"""Calls that change which files exist come first, as recovery most often misreads their effects."""
+CALLS = ("rename", "link", "unlink", "truncate", "create", "write", "allocate", "mkdir", "sync", "xattr")
 # The most points that are listed, files whose last call is remembered, and characters of a file's name.
 MOST_POINTS, MOST_FILES, LONGEST_FILE = 200, 10_000, 200
 
@@ -22,11 +21,28 @@ _POINT = re.compile(rf"{_CALL} {_FILE}(?: to {_FILE})?(?: after {_CALL})?")
 _UUID = re.compile(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 _HEX = re.compile(r"(?=.*[0-9])([0-9a-f]+|[0-9A-F]+)")
 _WORDS = re.compile(r".{1,5}|([A-Z]?[a-z]{2,}([A-Z][a-z]{2,})*|[A-Z]+)[0-9]*")
+# Generated parts that can look like words, and are recognised by their place in a name.
+_GENERATED = re.compile(
+    r"""(
+        (?<=(?<![A-Za-z])tmp) ([a-z0-9_]{8} | [A-Za-z0-9]{6})  # Python's tempfile, and mkstemp
+      | ((?<=tmp[._-]) | (?<=temp[._-])) [A-Za-z0-9]{6} (?![^/])  # mkstemp
+      | (?<=[._-]) (?=[a-z0-9]*[A-Z]) [A-Za-z0-9]{6} (?![^/])
+      | (?<=(?<![^/])_) [a-z0-9]{1,4} (?=[._])  # counters in base 36, as in _1z.cfs
+      | (?<=[a-z]_) ([a-z0-9]{1,2} | [0-9][a-z0-9]{2,4}) $  # and in segments_1z
+    )(?![A-Za-z0-9])""",
+    re.VERBOSE,
+)
 
 
 @functools.lru_cache(maxsize=1024)
 def pattern_of(path: str) -> str:
     """Return a path with `*` for numbers and random parts, and `?` for unusual characters."""
+    return _plain_pattern_of(_GENERATED.sub("*", _UUID.sub("*", path)))
+
+
+@functools.lru_cache(maxsize=1024)
+def _plain_pattern_of(path: str) -> str:
+    """Return the pattern that releases up to 0.19.0 gave a path. It leaves every pattern as it is."""
     pattern = re.sub(r"[A-Za-z0-9]+", _stable_part, _UUID.sub("*", path))
     pattern = re.sub(r"[^A-Za-z_.*$@%+=~/-]", "?", pattern)
     return pattern if len(pattern) <= LONGEST_FILE else re.sub(r"^.[A-Za-z]*", "*", pattern[-LONGEST_FILE:])
@@ -37,9 +53,14 @@ def _stable_part(part: re.Match[str]) -> str:
     return "*" if is_random else re.sub(r"[0-9]+", "*", part[0])
 
 
-def point_name(call: str, files: Sequence[str], previous: Optional[str] = None) -> str:
+def point_name(
+    call: str,
+    files: Sequence[str],
+    previous: Optional[str] = None,
+    pattern: Callable[[str], str] = pattern_of,
+) -> str:
     """Return the name of a call on some files; `previous` is the last call on the first file."""
-    return f"{call} {' to '.join(map(pattern_of, files))}" + (f" after {previous}" if previous else "")
+    return f"{call} {' to '.join(map(pattern, files))}" + (f" after {previous}" if previous else "")
 
 
 @described({"type": "string", "examples": ["write wal/*.wal after sync", "rename meta.tmp to meta"]})
@@ -52,27 +73,49 @@ def parse_point(value: object) -> str:
             "data path, such as 'write wal/*.wal after sync' or 'rename meta.tmp to meta'; `action: trace` "
             "lists them"
         )
-    return point_name(match[1], list(filter(None, match.group(2, 3))), match[4])
+    return point_name(match[1], list(filter(None, match.group(2, 3))), match[4], _plain_pattern_of)
 
 
 class Points:
-    """Names and counts the calls of a server. Without its `after`, the `wanted` point follows any call."""
+    """Names and counts the calls of a server, and recognises one `occurrence` of the `wanted` point.
+
+    Without its `after`, the wanted point follows any call. A call that has no effect is not listed in
+    `counts`. It can still be wanted, and counts as an occurrence, because stored findings rely on both.
+    """
 
     def __init__(self, wanted: str = "", occurrence: int = 1):
-        self._wanted, self._occurrence = wanted, occurrence
+        self._wanted = wanted
+        self._occurrence = occurrence
         self._previous: dict[str, str] = {}
         self.counts = Counter[str]()
         self.occurred = 0
 
-    def count(self, call: str, files: Sequence[str]) -> bool:
-        """Count a call, and return whether it is the wanted occurrence."""
-        name = point_name(call, files, self._previous.pop(files[0], None))
+    def count(
+        self, call: str, files: Sequence[str], has_effect: bool = True, becomes_previous: bool = True
+    ) -> bool:
+        """Count a call, and return whether the tracer is to act at it."""
+        previous = self._previous.get(files[0])
+        if becomes_previous:
+            self._remember(call, files)
+        name = point_name(call, files, previous)
+        if has_effect and (name in self.counts or len(self.counts) < MOST_POINTS):
+            self.counts[name] += 1
+        return self._is_chosen(call, files, previous, has_effect)
+
+    def _remember(self, call: str, files: Sequence[str]) -> None:
+        self._previous.pop(files[0], None)
         if call != "unlink":
             self._previous[files[-1]] = call
         if len(self._previous) > MOST_FILES:
             del self._previous[next(iter(self._previous))]
-        if name in self.counts or len(self.counts) < MOST_POINTS:
-            self.counts[name] += 1
-        is_wanted = self._wanted in (name, point_name(call, files))
-        self.occurred += is_wanted
-        return is_wanted and self.occurred == self._occurrence
+
+    def _is_chosen(self, call: str, files: Sequence[str], previous: Optional[str], has_effect: bool) -> bool:
+        names = (
+            point_name(call, files, after, pattern)
+            for after in (previous, None)
+            for pattern in (pattern_of, _plain_pattern_of)
+        )
+        if not self._wanted.startswith(call) or self._wanted not in names:
+            return False
+        self.occurred += 1
+        return self.occurred == self._occurrence

@@ -72,7 +72,7 @@ def attach(pid: int) -> bool:
                 if _ptrace(SEIZE, thread, 0, OPTIONS) == 0:
                     _ptrace(INTERRUPT, thread, 0, 0)
             tried |= threads
-    return tracer_of(pid) == os.getpid()
+    return any(tracer_of(thread) == os.getpid() for thread in tried)  # the first one may have ended
 
 
 def wait() -> list[tuple[int, int]]:

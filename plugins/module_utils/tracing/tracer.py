@@ -22,7 +22,7 @@ from typing import Any
 from ..linux import processes, service_units
 from ..linux.files import write_json
 from . import ptrace
-from .data_files import SYSTEM_CALLS, DataFiles
+from .data_files import NEVER_PREVIOUS, SYSTEM_CALLS, DataFiles, has_no_effect
 from .points import Points
 
 # Seconds between two looks for new processes, and between two reports.
@@ -145,11 +145,17 @@ class Tracer:
         files = call and call[0] in SYSTEM_CALLS and self._files.changed_by(thread, *call)
         if files and self._caller and self._program["action"].startswith("kill"):
             return  # the data stays as it is at the point, while other threads may still answer
-        if call and files and self._points.count(SYSTEM_CALLS[call[0]][0], files):
+        if call and files and self._count(thread, call, files):
             self._first_argument = call[1]
             self._at_point(thread, files)
         else:
             ptrace.resume(thread)
+
+    def _count(self, thread: int, call: tuple[int, ...], files: list[str]) -> bool:
+        """Count a call, and return whether it is at the point."""
+        number = call[0]
+        has_effect = not has_no_effect(thread, *call)
+        return self._points.count(SYSTEM_CALLS[number][0], files, has_effect, number not in NEVER_PREVIOUS)
 
     def _at_point(self, thread: int, files: list[str]) -> None:
         now_s = time.monotonic()

@@ -7,14 +7,21 @@ from __future__ import annotations
 import ctypes
 import mmap
 import os
+import random
+import string
+import struct
 from dataclasses import replace
 
+import numpy as np
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.crash_point import CrashPoint
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.planned import PlannedContainer
 from ansible_collections.foundation.testbed.plugins.module_utils.tracing import points, ptrace
-from ansible_collections.foundation.testbed.plugins.module_utils.tracing.data_files import DataFiles
+from ansible_collections.foundation.testbed.plugins.module_utils.tracing.data_files import (
+    DataFiles,
+    has_no_effect,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
 from hypothesis import given
@@ -25,6 +32,7 @@ CLUSTER = ClusterView(
     data_paths={"kv": ["/var/lib/kv/"]}, max_down=1,
 )  # fmt: skip
 WRITE, OPENAT, RENAMEAT = 1, 257, 264
+MSYNC, MKDIR, UNLINK, SYMLINK, FSETXATTR, SYNCFS, OPENAT2 = 26, 83, 87, 88, 190, 306, 437
 FILES = st.lists(st.text("abfXY019-._ {é\n", min_size=1, max_size=90), min_size=1, max_size=6).map("/".join)
 
 
@@ -41,6 +49,8 @@ def program(cluster=CLUSTER, **keys):
         ("S-R3F-x7KqWm2B/msgs/1.blk", "S-R*F-*/msgs/*.blk"),
         ("snap/tmp123456", "snap/tmp*"),
         ("0a1b2c3d-abcd-4fff-beef-0123456789ab.db", "*.db"),
+        ("pg_wal/archive_status/db.backup", "pg_wal/archive_status/db.backup"),
+        ("base/5/1259_vm", "base/*/*_vm"),
         ("{{ x }}", "???x???"),
     ],
 )
@@ -52,6 +62,69 @@ def test_a_name_has_nothing_that_changes_between_runs(path, pattern):
 def test_a_scenario_accepts_every_listed_name_as_it_is(call, file, other, previous):
     name = points.point_name(call, [file, other][: 1 + (call in ("rename", "link"))], previous)
     assert points.parse_point(name) == name
+
+
+def generated(template, alphabet, length):
+    rng = random.Random(1)
+    return [template.format("".join(rng.choices(alphabet, k=length))) for _ in range(1000)]
+
+
+def in_base_36(template):
+    return [template.format(np.base_repr(number, 36).lower()) for number in range(0, 12000, 12)]
+
+
+@pytest.mark.parametrize(
+    ("names", "most"),
+    [
+        (in_base_36("index/_{}.cfs"), 1),
+        (in_base_36("index/_{}_Lucene90_0.doc"), 1),
+        (in_base_36("index/pending_segments_{}"), 1),
+        (generated("tmp{}.json", string.ascii_lowercase + string.digits + "_", 8), 1),
+        (generated("state.tmp.{}", string.ascii_letters + string.digits, 6), 1),
+        (generated(".tmp{}", string.ascii_letters + string.digits, 6), 1),
+        (generated("state.{}", string.ascii_letters + string.digits, 6), 15),  # some look like words
+    ],
+)
+def test_a_thousand_generated_names_give_few_patterns(names, most):
+    assert len(set(map(points.pattern_of, names))) <= most
+
+
+@pytest.mark.parametrize("name", ["write _*z.cfs", "write _*.cfs"])
+def test_the_name_of_an_earlier_release_matches_like_the_present_one(name):
+    assert points.parse_point(name) == name
+    assert points.Points(name).count("write", ["_1z.cfs"])
+
+
+def test_a_call_without_an_effect_is_not_listed_but_can_still_be_named():
+    seen = points.Points("mkdir logs")
+    assert seen.count("mkdir", ["logs"], has_effect=False)
+    assert not seen.counts
+
+
+def test_making_an_existing_folder_and_removing_a_missing_file_have_no_effect(tmp_path):
+    texts = [ctypes.create_string_buffer(bytes(path)) for path in (tmp_path, tmp_path / "missing")]
+    existing, missing = map(ctypes.addressof, texts)
+    pid = os.getpid()
+    assert has_no_effect(pid, MKDIR, existing) and has_no_effect(pid, UNLINK, missing)
+    assert not has_no_effect(pid, MKDIR, missing) and not has_no_effect(pid, UNLINK, existing)
+
+
+def test_the_rarer_forms_of_a_call_name_their_files_too(tmp_path):
+    files = DataFiles([str(tmp_path)])
+    pid = os.getpid()
+    contents = bytes(tmp_path / "db"), struct.pack("Q", os.O_CREAT), struct.pack("Q", os.O_RDONLY)
+    buffers = [ctypes.create_string_buffer(content) for content in contents]
+    path, creating, reading = map(ctypes.addressof, buffers)
+    assert files.changed_by(pid, OPENAT2, 0, path, creating) == ["db"]
+    assert files.changed_by(pid, OPENAT2, 0, path, reading) == []
+    assert files.changed_by(pid, SYMLINK, 0, path) == ["db"]
+    (tmp_path / "db").write_text("x")
+    with (tmp_path / "db").open("r+") as file, mmap.mmap(file.fileno(), 1) as mapping:
+        assert files.changed_by(pid, SYNCFS, file.fileno()) == ["db"]
+        assert files.changed_by(pid, FSETXATTR, file.fileno()) == ["db"]
+        address = ctypes.addressof(ctypes.c_char.from_buffer(mapping))
+        assert files.changed_by(pid, MSYNC, address, 1, 4) == ["db"]
+        assert files.changed_by(pid, MSYNC, address, 1, 1) == []  # MS_ASYNC does nothing
 
 
 def test_a_point_may_be_typed_with_real_numbers_and_spare_spaces():

@@ -85,3 +85,27 @@ thread.join()
 def test_the_first_process_of_a_container_ends_as_it_would_without_the_tracer(program, ending, tmp_path):
     command = [sys.executable, "-c", TRACE_FIRST_PROCESS, program, tmp_path / "report.json"]
     assert subprocess.check_output(command, text=True).splitlines()[-1] == str(ending)
+
+
+WITHOUT_FIRST_THREAD = """
+import pathlib, subprocess, sys, time
+from ansible_collections.foundation.testbed.plugins.module_utils.linux import processes
+from ansible_collections.foundation.testbed.plugins.module_utils.tracing import ptrace
+server = subprocess.Popen([sys.executable, "-c", (
+    "import ctypes, threading, time;"
+    "threading.Thread(target=time.sleep, args=[60]).start(); ctypes.CDLL(None).pthread_exit(0)"
+)])
+try:
+    while ") Z " not in pathlib.Path(f"/proc/{server.pid}/stat").read_text():
+        time.sleep(0.01)
+    assert processes.read_process(server.pid).pid == server.pid
+    assert "pthread_exit" in processes.command_line(server.pid)
+    assert ptrace.attach(server.pid)
+finally:
+    server.kill()
+"""
+
+
+@pytest.mark.skipif(bool(ptrace.obstacle()), reason="needs ptrace")
+def test_a_process_whose_first_thread_has_ended_is_alive_and_can_be_traced():
+    subprocess.run([sys.executable, "-c", WITHOUT_FIRST_THREAD], check=True, timeout=60)
