@@ -11,7 +11,7 @@ from typing import Any, Callable, Optional
 Keys = Mapping[str, Any]
 OFTEN, SOMETIMES, RARELY = 0.7, 0.2, 0.1
 FAILOVER, RESTART = "failover", "restart"
-LISTS, ACTS, BEFORE_POWER_CUT = "lists", "acts", "before a power cut"
+ACTS, BEFORE_POWER_CUT, BEFORE_RESTART = "acts", "before a power cut", "before a restart"
 ROUND, BOOTS, ISOLATES, COLD = "round", "boots", "isolates", "cold"
 REDEPLOYS = "redeploys"
 
@@ -38,8 +38,9 @@ class Variant:
     - `is_pair`: it hits the connection between two nodes; in an application, only one that is used.
     - `is_action`: it is an operator's action, during which the sweep looks for crash points.
     - `is_promised`: a system's `longest_outage` must hold under it.
-    - `in_sweep`: only the sweep uses it. It `LISTS` the crash points, or `ACTS` at the `point` and the
-      `occurrence` that the sweep adds, possibly `BEFORE_POWER_CUT`. The sweep tries them in their order.
+    - `in_sweep`: only the sweep uses it. It `ACTS` at the `{points}` that the sweep adds, possibly
+      `BEFORE_POWER_CUT` or `BEFORE_RESTART`. The sweep tries them in their order.
+    - `first_round`: the keys with which the sweep tries its first level before all others; None if it waits.
     """
 
     name: str
@@ -61,6 +62,7 @@ class Variant:
     in_sweep: str = ""
     is_pair: bool = False
     is_promised: bool = False
+    first_round: Optional[Keys] = None
 
     def with_outages(self) -> tuple[Variant, Variant, Variant]:
         """Return this variant of one node, and the same for a majority and for all members."""

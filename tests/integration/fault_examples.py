@@ -66,6 +66,8 @@ EXAMPLES: dict[str, dict[str, Any]] = dict(
             "crash_point",
             trace={"action": "trace"},
             held_down={"action": "kill_before", "point": "write testbed/member/wal/*-*.wal", "hold": "true"},
+            series={"action": "kill_before", "point": "any", "during": "defragment"},
+            series_of_errors={"action": "fail", "point": "any", "calls": "sync"},
         ),
         *_kind("action", defragment={"name": "defragment"}, restart={"name": "restart"}),
         *_kind(

@@ -13,16 +13,21 @@ from pathlib import Path
 from typing import Any, ClassVar, Optional
 
 from ..fault import ERRORS_BESIDE_IO, PROGRAM_ERRORS, ClusterView, Context, Row, Targets
-from ..fault_variant import ACTS, BEFORE_POWER_CUT, LISTS, Variant, levels
+from ..fault_variant import ACTS, BEFORE_POWER_CUT, BEFORE_RESTART, Variant, levels
 from ..linux import processes
 from ..linux.files import read_all, read_json, write_json
 from ..oci.planned import PROVIDED
 from ..paths import UNIT_PREFIX, VOLATILE_UNDO
 from ..tracing import ptrace, tracer
 from ..tracing.data_files import DataFiles
-from ..tracing.points import MOST_POINTS, parse_point
-from ..values import Parameter, choice, closest, flag, many, parse_fault_duration, whole
+from ..tracing.hits import ANY, MAX_HITS, Hit, parse_hits, parse_point_or_any
+from ..tracing.points import CALLS, MOST_POINTS
+from ..values import Parameter, choice, closest, flag, many, not_allowed, parse_fault_duration, whole
+from ..values import name as parse_name
 from ..words import counted, listed
+from . import _action_commands as commands
+from ._crash_series import Series, end_series
+from ._crash_server import Server
 from ._process_words import unit
 from ._with_helper import WithHelper, end_helper
 from .process import ProcessFault
@@ -45,13 +50,16 @@ ONLY_FOR = {
     "error": ("fail",),
     "hold": KILLS,
 }
+ONLY_FOR_ANY = ("during", "calls", "skip", "only")
 # Seconds by which the tracer ends before the fault, so that the last evidence is complete.
 EARLY_S = 0.1
+# The same for a series, which has to collect its last hit.
+SERIES_EARLY_S = 0.3
 # Seconds for a server to exit after the point, and for systemd to notice.
 EXITING_S = 2.0
 # Only so many entries of evidence list the points, and the last one.
 LISTING_ENTRIES = 30
-_AT = '"{point}" (occurrence {occurrence}), traced'
+_AT = "{points}, traced"
 _swept = partial(Variant, shortest_s=2.5, in_sweep=ACTS)
 
 
@@ -64,22 +72,30 @@ class CrashPoint(WithHelper):
         "also while they start. What ran before runs again at the end.",
         "C(trace) only lists the points. C(kill_before) and C(kill_after) send SIGKILL to the services. "
         "C(stall) holds the call for O(delay), and C(fail) makes it return O(error).",
+        "With O(point=any), it acts at the first untried point, restarts the services, and goes on.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(choice(*HAPPENED), "what to do at the point", required=True, phrase="{}"),
-        "point": Parameter(parse_point, "the call, such as 'write wal/*.wal after sync'", phrase='"{}"'),
+        "point": Parameter(
+            parse_point_or_any, "the call, such as 'write wal/*.wal after sync', or any", phrase='"{}"'
+        ),
         "occurrence": Parameter(whole(1, 10**9), "which of these calls since the start; 1 by default"),
         "delay": Parameter(parse_fault_duration, "stall, kill_before: how long the call is held first"),
         "error": Parameter(choice("EIO", "ENOSPC"), "fail: the call's error; EIO by default"),
         "hold": Parameter(flag, "keep the killed services down until the end", False),
         "unit": Parameter(many(unit), "systemd services; by default those of the node's systems"),
         "path": Parameter(many(absolute), "folders of the data; by default the systems' data_paths"),
+        "during": Parameter(
+            many(parse_name), "any point: actions of system.yml to run, and to repeat after a hit"
+        ),
+        "calls": Parameter(many(choice(*sorted(CALLS))), "any point: only those of these calls"),
+        "skip": Parameter(parse_hits, "any point: the hits that count as tried, such as 'start: sync log'"),
+        "only": Parameter(parse_hits, "any point: just these hits, all of which must come"),
     }
     variants: ClassVar[Sequence[Variant]] = (
-        _swept("point-trace", "{nodes} traced", [{"action": "trace"}], in_sweep=LISTS),
         _swept(
             "point-hold", f"{{nodes}} killed after {{delay}} of waiting at {_AT}",
-            [{"action": "kill_before", "delay": "100ms"}], "point-before",
+            [{"action": "kill_before", "delay": "100ms"}], "point-before", first_round={},
         ),
         _swept(
             "point-power", f"{{nodes}} killed and kept down after {_AT}",
@@ -87,7 +103,8 @@ class CrashPoint(WithHelper):
         ),
         _swept(
             "point-error", f"{{nodes}} given {{error}} at {_AT}",
-            levels("error", "EIO", "ENOSPC", action="fail"), "point-before",
+            levels("error", "EIO", "ENOSPC", action="fail"), "point-before", in_sweep=BEFORE_RESTART,
+            first_round={"calls": ("sync", "rename")},
         ),
         _swept("point-after", f"{{nodes}} killed after {_AT}", [{"action": "kill_after"}], "kill"),
         _swept("point-before", f"{{nodes}} killed before {_AT}", [{"action": "kill_before"}], "kill"),
@@ -115,12 +132,19 @@ class CrashPoint(WithHelper):
             "the tracer holds the call, or replaces it with an error",
             "the file, the time, for how long it was held",
         ),
+        Row(
+            "crash point: one point after the other",
+            "action: kill_before, point: any, during: [defragment], nodes: [n1]",
+            "the same at whichever untried point comes first; the server is restarted under a new tracer",
+            "each hit, with its file, its time and the processes killed",
+        ),
     )
 
     def __init__(self, context: Context):
         super().__init__(context, "crash point")
         self._report = REPORTS / self.name / "report.json"
         self._tracer: Optional[processes.Process] = None
+        self._series: Optional[Series] = None
         self._began_s = self._acted_s = 0.0
         self._entries, self._unseen = 0, set[str]()
 
@@ -135,6 +159,14 @@ class CrashPoint(WithHelper):
             yield f"point: is required but missing for {action}; `action: trace` lists the points"
         if action == "stall" and "delay" not in params:
             yield "delay: is required but missing for stall"
+        if params.get("point") == ANY:
+            yield from _problems_of_series(params)
+        else:
+            yield from (
+                f"{key}: given without `point: any`; allowed: only with it"
+                for key in ONLY_FOR_ANY
+                if key in params
+            )
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
@@ -170,6 +202,8 @@ class CrashPoint(WithHelper):
     def happened(params: Mapping[str, Any], nodes: str, were: str) -> str:
         """Describe the fault for the report."""
         point = f' "{params["point"]}"' if "point" in params else ""
+        if params.get("point") == ANY:
+            point = " one call" if params.get("hold") else " a series of calls"
         return f"the system on {nodes} was {HAPPENED[params['action']]}{point}"
 
     @staticmethod
@@ -182,6 +216,11 @@ class CrashPoint(WithHelper):
                 **own,
                 "units": _units(targets.cluster, node, params.get("unit")),
                 "files": _files(targets.cluster, node, params.get("path")),
+                **(
+                    _series(targets.cluster, node, params.get("during", ()))
+                    if params.get("point") == ANY
+                    else {}
+                ),
             }
             for node in targets.chosen
         }
@@ -200,12 +239,24 @@ class CrashPoint(WithHelper):
         self._report.parent.mkdir(parents=True)
         write_json(self._report.with_name("undo.json"), undo)
         program = {**self.program, "units": list(undo["units"])}  # without aliases
+        if program.get("point") == ANY:
+            self._begin_series(program, self._began_s + self.for_s - late_s - SERIES_EARLY_S)
+            return
         self.mark(pid := tracer.start(program, self._report, self.for_s - late_s - EARLY_S))
         self._tracer = processes.read_process(pid)
         while not self._report.exists() and self._is_tracing():
             time.sleep(0.005)
         if error := (read_json(self._report) or {}).get("error"):
             raise RuntimeError(f"tracing is impossible, as {error}")
+
+    def _begin_series(self, program: dict[str, Any], end_s: float) -> None:
+        self.mark()
+        self._series = Series(
+            program, Server(self.undo(), program["systems"]), self._report, end_s, self.mark
+        )
+        self._series.begin()
+        if self._series.error:
+            raise RuntimeError(f"tracing is impossible, as {self._series.error}")
 
     def _is_tracing(self) -> bool:
         return self._tracer is not None and processes.lives(self._tracer)
@@ -218,24 +269,48 @@ class CrashPoint(WithHelper):
 
     def evidence(self) -> dict[str, Any]:
         """Return the tracer's report."""
+        if self._series:
+            return self._evidence_of_series(self._series)
         is_tracing, report = self._is_tracing(), read_json(self._report) or {}
         if not (report.pop("ended", False) or is_tracing) or "error" in report:
-            died = f"the tracer was killed, or got no CPU time for {tracer.WATCHDOG_S:g} s"
-            return {"present": False, "effective": False, "reason": report.get("error", died)}
+            return {"present": False, "effective": False, "reason": report.get("error", tracer.DIED)}
         points = report.pop("points")
         if call := report.pop("call", None):
             self._acted_s = self._began_s + call["after_s"] + call["held_ms"] / 1000
-            is_settled = self.program["hold"] and time.monotonic() > self._acted_s + EXITING_S
-            is_back = is_settled and processes.of_units(self.undo()["units"])
-            return {"present": not is_back, "effective": True, **call, **report}
-        self._entries += 1
-        if self._entries <= LISTING_ENTRIES or time.monotonic() > self._began_s + self.for_s - 1:
+            return {"present": not self._is_back_despite_hold(), "effective": True, **call, **report}
+        if self._is_listing_due():
             report["points"] = points
         if note := self._note(points):
             report["note"] = note
         if "point" in self.program:
             report["missed"] = _not_reached(self.program, report["occurred"], points)
         return {"present": True, "effective": "missed" not in report, **report}
+
+    def _evidence_of_series(self, series: Series) -> dict[str, Any]:
+        if series.error:
+            return {"present": False, "effective": False, "reason": series.error}
+        lists = series.evidence()
+        self._acted_s = series.acted_s
+        figures: dict[str, Any] = {"occurred": len(lists["hits"])}
+        if self._is_listing_due():
+            figures.update(lists)
+        if note := self._note({}):
+            figures["note"] = note
+        if lists["pending"]:
+            figures["missed"] = f"the point {lists['pending'][0]!r} was not reached"
+        elif not lists["hits"]:
+            figures["missed"] = "no untried point was reached"
+        is_present = self.marker.exists() and not (lists["hits"] and self._is_back_despite_hold())
+        return {"present": is_present, "effective": "missed" not in figures, **figures}
+
+    def _is_back_despite_hold(self) -> bool:
+        is_settled = self.program["hold"] and time.monotonic() > self._acted_s + EXITING_S
+        return bool(is_settled and processes.of_units(self.undo()["units"]))
+
+    def _is_listing_due(self) -> bool:
+        """Count an entry of evidence, and return whether it lists the points."""
+        self._entries += 1
+        return self._entries <= LISTING_ENTRIES or time.monotonic() > self._began_s + self.for_s - 1
 
     def _note(self, points: Mapping[str, int]) -> str:
         """Return what the list of points lacks."""
@@ -248,6 +323,7 @@ class CrashPoint(WithHelper):
     @staticmethod
     def revert(undo: dict[str, Any]) -> None:
         """End the tracer, and start the units that ran before."""
+        end_series(REPORTS / undo["name"])
         end_helper(undo["name"])
         ProcessFault.revert(undo)
         shutil.rmtree(REPORTS / undo["name"], ignore_errors=True)
@@ -263,6 +339,53 @@ class CrashPoint(WithHelper):
             await asyncio.sleep(left_s)
             await asyncio.get_running_loop().run_in_executor(None, self.revert, self.undo())
         return await super().recovered()
+
+
+def _problems_of_series(params: Mapping[str, Any]) -> Iterable[str]:
+    if "occurrence" in params:
+        yield "occurrence: given for `point: any`; allowed: for a named point"
+    only = params.get("only", ())
+    for key in ("skip", "calls"):
+        if only and key in params:
+            yield f"{key}: given together with only; allowed: one of them"
+    if len(only) > (1 if params.get("hold") else MAX_HITS):
+        yield f"only: given {len(only)} points; allowed: at most {MAX_HITS}, or one with hold"
+    for action in sorted({Hit.parse(text).action for text in only} - {"", *params.get("during", ())}):
+        yield f"only: given a point of the action {action}; allowed: those of the actions in `during`"
+
+
+def _series(cluster: ClusterView, node: str, during: Sequence[str]) -> dict[str, Any]:
+    """Return what a node needs to know for `point: any`; raises ValueError."""
+    systems = list(cluster.systems.get(node, ()))
+    repeatable = {
+        name: {
+            "command": commands.planned(declared, system, node, cluster)["command"],
+            "takes_s": declared["takes"],
+        }
+        for system in systems
+        for name, declared in cluster.actions.get(system, {}).items()
+        if is_repeatable(declared) and node in declared.get("nodes", [node])
+    }
+    for name in during:
+        if name not in repeatable:
+            raise ValueError(
+                f"during: {not_allowed(name, repeatable)}, the actions on {node} "
+                "without undo, stops_node or playbook"
+            )
+    has_roles = any(
+        "leader" in cluster.states.get(system, ()) and len(cluster.endpoints(system)) > 1
+        for system in systems
+    )
+    return {
+        "systems": systems,
+        "has_roles": has_roles,
+        "commands": {name: repeatable[name] for name in during},
+    }
+
+
+def is_repeatable(declared: Mapping[str, Any]) -> bool:
+    """Return whether an action of `system.yml` can run again and again, with nothing to revert."""
+    return not any(declared.get(key) for key in ("playbook", "undo", "stops_node"))
 
 
 def _units(cluster: ClusterView, node: str, given: Optional[list[str]]) -> list[str]:

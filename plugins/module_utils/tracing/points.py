@@ -7,10 +7,10 @@ from __future__ import annotations
 import functools
 import re
 from collections import Counter
-from collections.abc import Sequence
-from typing import Callable, Optional
+from collections.abc import Collection, Mapping, Sequence
+from typing import Callable, NamedTuple, Optional
 
-from ..values import described, quoted
+from ..values import quoted
 
 CALLS = ("rename", "link", "unlink", "truncate", "create", "write", "allocate", "mkdir", "sync", "xattr")
 # The most points that are listed, files whose last call is remembered, and characters of a file's name.
@@ -63,7 +63,11 @@ def point_name(
     return f"{call} {' to '.join(map(pattern, files))}" + (f" after {previous}" if previous else "")
 
 
-@described({"type": "string", "examples": ["write wal/*.wal after sync", "rename meta.tmp to meta"]})
+def without_previous(name: str) -> str:
+    """Return the name of a point without its `after`."""
+    return re.sub(rf" after {_CALL}$", "", name)
+
+
 def parse_point(value: object) -> str:
     """Return the name of a point; raises ValueError."""
     match = _POINT.fullmatch(" ".join(value.split())) if isinstance(value, str) else None
@@ -89,6 +93,8 @@ class Points:
         self._previous: dict[str, str] = {}
         self.counts = Counter[str]()
         self.occurred = 0
+        self.chosen: Optional[tuple[str, int]] = None
+        """The point and its occurrence, if one of several armed points was chosen."""
 
     def count(
         self, call: str, files: Sequence[str], has_effect: bool = True, becomes_previous: bool = True
@@ -119,3 +125,34 @@ class Points:
             return False
         self.occurred += 1
         return self.occurred == self._occurrence
+
+
+class Armed(NamedTuple):
+    """The points at which a tracer may act.
+
+    `named` has the first occurrence that counts of some points, or None if none does. Every other point is
+    armed if its call is among `calls`.
+    """
+
+    named: Mapping[str, Optional[int]]
+    calls: Collection[str] = ()
+
+
+class ArmedPoints(Points):
+    """Chooses whichever armed point comes first. It numbers the occurrences as `Points` would."""
+
+    def __init__(self, armed: Armed):
+        super().__init__()
+        self._armed = armed
+        self._occurrences = Counter[str]()
+
+    def _is_chosen(self, call: str, files: Sequence[str], previous: Optional[str], has_effect: bool) -> bool:
+        name = point_name(call, files, previous)
+        if self.chosen or (name not in self._occurrences and len(self._occurrences) > MOST_FILES):
+            return False
+        self._occurrences.update({name, point_name(call, files)})
+        first = self._armed.named.get(name, 1 if call in self._armed.calls else None)
+        if not has_effect or first is None or self._occurrences[name] < first:
+            return False
+        self.chosen = name, self._occurrences[name]
+        return True

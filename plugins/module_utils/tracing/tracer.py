@@ -23,7 +23,7 @@ from ..linux import processes, service_units
 from ..linux.files import write_json
 from . import ptrace
 from .data_files import NEVER_PREVIOUS, SYSTEM_CALLS, DataFiles, has_no_effect
-from .points import Points
+from .points import ArmedPoints, Points
 
 # Seconds between two looks for new processes, and between two reports.
 TICK_S, REPORT_EVERY_S = 0.004, 0.2
@@ -33,6 +33,8 @@ WATCHDOG_S, KILLING_S = 2.0, 20.0
 PAUSING_S = 0.1
 # The most seconds to wait for a crashed thread to end; it may be writing a core dump.
 DYING_S = 0.5
+FINISH = signal.SIGUSR1
+DIED = f"the tracer was killed, or got no CPU time for {WATCHDOG_S:g} s"
 
 
 def start(program: dict[str, Any], report: Path, for_s: float) -> int:
@@ -53,11 +55,17 @@ def start(program: dict[str, Any], report: Path, for_s: float) -> int:
 
 
 class Tracer:
-    """Carries out the `program` of a crash point."""
+    """Carries out the `program` of a crash point, which has one `point` or several that are `armed`.
+
+    It acts at most once. The signal `FINISH` makes it end early, unless it is already at a point.
+    """
 
     def __init__(self, program: dict[str, Any], report: Path, for_s: float):
         self._program, self._report_path, self._watchdog = program, report, ptrace.Watchdog()
         self._points = Points(program.get("point", ""), program.get("occurrence", 1))
+        if "armed" in program:
+            self._points = ArmedPoints(program["armed"])
+        self._must_finish = False
         self._files, self._groups = DataFiles(**program["files"]), processes.UnitGroups(program["units"])
         self._traced = set[int]()
         self._began_s = self._ticked_s = time.monotonic()
@@ -70,9 +78,10 @@ class Tracer:
     def run(self) -> None:
         """Trace until the action is done, or the time is up."""
         signal.signal(signal.SIGALRM, lambda *_: None)
+        signal.signal(FINISH, self._finish)
         signal.setitimer(signal.ITIMER_REAL, TICK_S, TICK_S)
         self._tick()
-        while not self._has_acted and self._ticked_s < self._end_s:
+        while not self._is_done():
             events = ptrace.wait()
             crashes = [event for event in events if ptrace.is_fatal_fault(*event)]
             if crashes:  # first, or a kill at the point would hide them
@@ -83,6 +92,12 @@ class Tracer:
             if not events or time.monotonic() > self._ticked_s + TICK_S:
                 self._tick()
         self._report(ended=True)
+
+    def _finish(self, *_signal: object) -> None:
+        self._must_finish = True
+
+    def _is_done(self) -> bool:
+        return self._has_acted or self._ticked_s >= self._end_s or (self._must_finish and not self._caller)
 
     def _tick(self) -> None:
         if self._has_acted:
@@ -161,6 +176,8 @@ class Tracer:
         now_s = time.monotonic()
         self._caller = thread
         self._call = {"file": ascii(files[-1])[1:-1], "after_s": round(now_s - self._began_s, 4)}
+        if self._points.chosen:
+            self._call["chosen"] = self._points.chosen
         if self._program["action"] == "fail":
             ptrace.replace_call(thread)
             self._end_s += WATCHDOG_S  # the thread's argument has to be restored

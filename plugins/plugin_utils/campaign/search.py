@@ -192,7 +192,7 @@ def notes_of(space: Space) -> list[str]:
     load = f"{space.short_ms / 1000:g} s of load and " * bool(space.pace.episode_ms)
     most = counted(space.subject.search.max_faults, "fault")
     drawn = f"An episode has {load}up to {most}: {', '.join(space.variants)}."
-    if any(TracedStates(space).groups()):
+    if TracedStates(space).of_series():
         drawn += (
             f" Crash points get {100 * (space.subject.search.crash_points or SWEEPING):g} % of the searching."
         )

@@ -15,6 +15,7 @@ from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from ..strategy.grid import CELL_PARAMETERS
 from ..strategy.limits import Count
 from ..strategy.outcome import Outcome
+from ..strategy.series import point_parameters
 from ..strategy.space import Space
 from ..strategy.trial import Episode, Purpose, Trial
 
@@ -44,9 +45,13 @@ class StoredFault(BaseModel):
         """Return the fault at the level that has its values; raises LookupError if the space has none."""
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
         (sample,) = space.sample(self.variant).faults
-        extra = tuple((key, self.parameters[key]) for key, _value in sample.extra_parameters)
+        extra = tuple(
+            (key, self.parameters[key]) for key, _value in sample.extra_parameters if key in self.parameters
+        )
         if isinstance(space.choices[self.variant].variant, Cell):
             extra = tuple((key, self.parameters[key]) for key in CELL_PARAMETERS if key in self.parameters)
+        if space.is_swept(sample):
+            extra = point_parameters(self.parameters)
         for level in range(len(space.choices[self.variant].variant.levels)):
             fault = DrawnFault(
                 self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, extra

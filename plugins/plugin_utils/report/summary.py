@@ -127,6 +127,18 @@ def _points(results: Results) -> list[str]:
     ]
 
 
+def _hits(results: Results) -> list[str]:
+    """Return a line for each hit of a series of crash points."""
+    return [
+        printable(f"hit     {name}: {hit.get('at')}")
+        for fault in results.faults
+        for name, node in fault.evidence.nodes.items()
+        if isinstance(hits := node.figures.get("hits"), list)
+        for hit in hits[:MOST_POINTS]
+        if isinstance(hit, dict)
+    ]
+
+
 def _notes(results: Results) -> list[str]:
     lines = [f"note    {printable(note, 300)}" for note in results.notes[:NOTES]]
     if more := results.notes[NOTES:]:

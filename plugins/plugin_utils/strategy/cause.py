@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from .fault_plan import LEADER, FaultPlan
+from .series import implied_types
 from .space import Space
 
 
@@ -28,7 +29,8 @@ def cause_of(plan: FaultPlan, space: Space) -> Cause:
     for fault in plan.faults:
         nodes = servers if fault.nodes == LEADER else fault.nodes
         for node in nodes:
-            hits.add(Hit(space.choices[fault.variant].type, space.services.name([node])))
+            for fault_type in (space.choices[fault.variant].type, *implied_types(fault)):
+                hits.add(Hit(fault_type, space.services.name([node])))
     return frozenset(hits)
 
 

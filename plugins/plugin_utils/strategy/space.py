@@ -12,7 +12,7 @@ from itertools import permutations
 from typing import Any, NamedTuple
 
 from ...module_utils.fault import NETWORK, POWER, ClusterView
-from ...module_utils.fault_variant import FAILOVER, LISTS, Cell
+from ...module_utils.fault_variant import FAILOVER, Cell
 from ...module_utils.services import short_name
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, joined, parse_model, reasons_of
@@ -28,6 +28,7 @@ from .loads import workload_of
 from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, MAX_PATIENCE_S, Pace, fixed_pace, measured_pace
 from .redeploying import redeploys, with_time_limit
+from .series import points_words
 from .subject import Subject
 from .timing import Timing
 
@@ -261,7 +262,7 @@ class Space:
     def _sample_fault(self, name: str, among: Sequence[str] = ()) -> DrawnFault:
         variant = self.choices[name].variant
         nodes = tuple((among or self.nodes_for(name))[: variant.count(len(self.members))])
-        extra: ExtraParameters = () if variant.in_sweep in ("", LISTS) else ANY_POINT
+        extra: ExtraParameters = ANY_POINT if variant.in_sweep else ()
         if self.cluster.terms and isinstance(variant, Cell) and variant.hits_unit:
             extra = tuple(("unit", unit) for unit in self.cluster.terms.free_units(nodes[0])[:1])
         return DrawnFault(
@@ -454,6 +455,7 @@ class Space:
         """Return the keys of a fault's condition, except for its id, type, `nodes` and times."""
         variant = self.choices[fault.variant].variant
         parameters = {**variant.levels[fault.level], **dict(fault.extra_parameters)}
+        parameters |= {key: list(value) for key, value in fault.extra_parameters if isinstance(value, tuple)}
         if variant.aim:
             others = [node for node in self._running if node not in fault.nodes]
             parameters.update(variant.aim(list(fault.nodes), others))
@@ -497,6 +499,8 @@ class Space:
         nodes = "the leader" if fault.nodes == LEADER else listed(names)
         if isinstance(variant, Cell) and "unit" in parameters:
             nodes = f"{short_name(parameters['unit'])} on {nodes}"
+        if variant.in_sweep:
+            parameters["points"] = points_words(fault)
         words = variant.words.format(nodes=nodes, **parameters)
         return f"{words} during a burst of load" if fault.burst else words
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator
 from itertools import combinations
 
+from .bisection import narrower
 from .choices import weaker_names
 from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from .space import SHORT_MS, Space
@@ -57,6 +58,8 @@ def fewer(plan: FaultPlan, space: Space) -> Steps:
     shorter = _without_idle_time(plan, space)
     if shorter.duration_ms <= EARLY_SHORTENING * plan.duration_ms:
         yield ("idle", count), shorter
+    for narrow in narrower(plan, space):
+        yield ("narrower", narrow), narrow
     if count > FEW_FAULTS:
         for half in (plan.faults[count // 2 :], plan.faults[: count // 2]):
             yield half, _without_idle_time(plan.having(half), space)

@@ -1,93 +1,76 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The sweep: list the crash points of a system in each state, then try them one by one. Pure."""
+"""The sweep: act at every point of a system, many in each episode. Pure."""
 
 from __future__ import annotations
 
-import zlib
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
-from ...module_utils.tracing.points import CALLS
+from ...module_utils.fault_variant import BEFORE_POWER_CUT
+from ...module_utils.tracing.hits import ANY, LOAD, MAX_LISTED, MAX_OCCURRENCE, START, Hit
+from ...module_utils.tracing.points import without_previous
+from ..records.judgement import Doubt
 from .fault_plan import DrawnFault, FaultPlan
 from .outcome import Outcome
+from .point_table import PointTable
+from .series import is_series, pinned_hits, point_parameters
 from .space import Space
-from .sweep_results import PointResult, SweepResults
+from .sweep_results import SweepResults
 from .traced import Traced
-from .traced_states import CATCHING_UP, FOLLOWING, LEADING, RESTARTING, PointAction, TracedState, TracedStates
+from .traced_states import CATCHING_UP, LEADING, SERIES_HITS, PointAction, TracedState, TracedStates
 
-FEW_OCCURRENCES = 5
-"""Every occurrence of a point is tried if it has no more than these."""
-MAX_ATTEMPTS = 3
-"""The most episodes for one target."""
-MAX_MISSES = 2
-"""A point that was never reached is given up after so many episodes."""
-SIMILAR_ROLES = {FOLLOWING: LEADING, CATCHING_UP: RESTARTING}
-"""A point of the first role can wait if the second has it too."""
-
-# The rounds of a sweep. Each further action at a point gets a round of its own, from the last of these on.
-FIRST_ROUND = 0
-ROUND_OF_POINTS_THAT_CAN_WAIT = 1
-ROUND_OF_OCCURRENCES = 2
-ROUND_OF_THE_REST = 3
-
-
-class Point(NamedTuple):
-    """A crash point in one role. Its name, such as `write log after sync`, starts with a call and a file."""
-
-    role: str
-    name: str
-
-    @property
-    def call(self) -> str:
-        """The file system call."""
-        return self.name.split()[0]
-
-    @property
-    def file(self) -> str:
-        """The file of the call."""
-        return self.name.split()[1]
+MAX_FRUITLESS = 2
+"""A target is given up after so many episodes in a row without a judged hit."""
+MAX_EPISODES = 100
+"""The most episodes of one target: names that never come again must not make a sweep endless."""
+LATER_ROUND = 2
+"""The round in which the actions begin that are not part of the first one."""
 
 
 class Target(NamedTuple):
-    """One action at one occurrence of a point. With only a state, it stands for listing its points."""
+    """One action at the points of one state. One that `is_narrow` has only the points of the first round."""
 
     state: TracedState
-    point: str = ""
-    occurrence: int = 0
-    action: PointAction | None = None
+    action: PointAction
+    is_narrow: bool = False
 
 
-class _Queued(NamedTuple):
-    """A target and its place in the queue. `rank` is that of its point among the points of its state."""
+@dataclass
+class _Progress:
+    """The `episodes` of a target, how many of the last were `fruitless`, and the hits to make room for."""
 
-    round: int
-    rank: int
-    target: Target
+    episodes: int = 0
+    fruitless: int = 0
+    expected_hits: int = SERIES_HITS
 
 
 class Sweep:
-    """Lists the crash points of a system, and tries each.
+    """Tries the points of a system without knowing them in advance.
 
-    It first traces a server in each state, to list the points that occur there and count them. Then it acts
-    at the points in rounds: once at every point, then at their other occurrences, then in other states and
-    with other actions. Within a round, the states take turns. An attempt that decides nothing moves its
-    target to the next round. A point that has failed once is left to its finding.
+    Each episode has one series, which is told the hits that were tried, and acts at any other. The targets
+    take turns in rounds, each until its episodes reach nothing new. The hits of a void episode stay untried.
 
-    Each shard lists all points, and tries only its own share of them.
+    A failure is left to its finding, which bisects the hits. Once a point has failed alone, no series acts
+    at it again. Shards divide the targets.
     """
 
     def __init__(self, space: Space, shard: tuple[int, int] = (1, 1)):
         self._space = space
         self._shard = shard
-        self._counts: dict[Point, dict[TracedState, int]] = {}
-        """How often each point occurred in each state."""
-        self._results: dict[Point, PointResult] = {}
-        self._attempts = Counter[Target]()
-        self._done: set[Target] = set()
+        self._progress = defaultdict[Target, _Progress](_Progress)
+        self._tried = defaultdict[Target, dict[Hit, int]](dict)
+        """For each group of targets, the last occurrence that was tried of each point."""
+        self._seen: set[Hit] = set()
+        """The points that have occurred in plain states."""
+        self._failed_points: set[str] = set()
+        self._traced: set[TracedState] = set()
+        self._table = PointTable()
         self._notes: set[str] = set()
+        self._survives_kills = True
 
     @cached_property
     def _states(self) -> TracedStates:
@@ -97,163 +80,158 @@ class Sweep:
     @property
     def results(self) -> SweepResults:
         """The points so far, and what became of each."""
-        states = [state for group in self._states.groups() for state in group]
+        states = self._states.of_series()
+        if states:
+            states += [
+                self._states.usual._replace(action=variant) for variant in self._states.repeated.values()
+            ]
         return SweepResults(
-            points=[result.model_copy() for result in self._results.values()],
-            unlisted=[state.words for state in states if Target(state) not in self._done],
+            points=self._table.results(),
+            hits=self._table.hits,
+            unlisted=[state.words for state in states if state not in self._traced],
             notes=sorted(self._notes),
         )
 
     def next_plan(self, running: Sequence[FaultPlan]) -> FaultPlan | None:
         """Return the most useful plan besides those that are running; None if there is none."""
-        busy = {_target_of(state, fault) for plan in running for state, fault in self._states.of(plan)}
-        given_up = {target for target, attempts in self._attempts.items() if attempts >= MAX_ATTEMPTS}
-        skipped = busy | given_up | self._done
-        for plans in (self._listing_plans(skipped), self._acting_plans(skipped)):
-            for plan in plans:
-                if self._space.fits(plan):
-                    return plan
+        busy = {self._group_of(target) for plan in running for target, _fault in self._targets_in(plan)}
+        rounds = self._first_rounds
+        for target in sorted(rounds, key=lambda target: rounds[target] + self._progress[target].episodes):
+            progress = self._progress[target]
+            is_open = progress.fruitless < MAX_FRUITLESS and progress.episodes < MAX_EPISODES
+            if (
+                is_open
+                and self._group_of(target) not in busy
+                and self._space.fits(plan := self._plan(target))
+            ):
+                return plan
         return None
 
     def record(self, plan: FaultPlan, outcome: Outcome) -> None:
         """Take the outcome of one of the sweep's plans."""
-        for state, fault in self._states.of(plan):
-            target = _target_of(state, fault)
-            self._attempts[target] += 1
-            traced = outcome.traced.get(fault.id)
-            if traced is None:
-                continue
-            if state.role == FOLLOWING and traced.led:  # the next attempt takes another node
-                continue
-            if traced.note:
-                self._notes.add(traced.note)
-            if target.point:
-                self._record_attempt(target, traced, outcome)
-            else:
-                self._add_points(state, traced.points)
-                if not _was_refused(state.action, plan, outcome):
-                    self._done.add(target)
+        for target, fault in self._targets_in(plan):
+            traced = outcome.traced.get(fault.id, Traced())
+            self._record_seen(target.state, traced)
+            is_judged = bool(outcome.failures) or not outcome.void
+            if is_judged or outcome.void == Doubt.UNREACHED:
+                self._traced.add(target.state)
+            hits = [Hit.parse(text) for text in traced.hits] if is_judged else []
+            tried = self._tried[self._group_of(target)]
+            for hit in hits:
+                tried[hit.first] = max(hit.occurrence, tried.get(hit.first, 0))
+                self._table.count(self._states.state_at(hit, target.state), hit.point, bool(outcome.failures))
+            progress = self._progress[target]
+            progress.episodes += 1
+            progress.fruitless = 0 if hits else progress.fruitless + 1
+            progress.expected_hits = min(4 * len(hits), SERIES_HITS) or SERIES_HITS
 
-    def _listing_plans(self, skipped: set[Target]) -> Iterator[FaultPlan]:
-        """Yield a plan for each group of states whose points are not listed yet."""
-        states = self._states
-        for group in states.groups():
-            unlisted = [
-                state
-                for state in group
-                if Target(state) not in skipped and self._space.fits(states.plan([state], states.listing))
-            ]
-            if unlisted:
-                yield states.plan(unlisted, states.listing, attempt=self._attempts[Target(unlisted[0])])
+    def learn_from_failure(self, plan: FaultPlan) -> None:
+        """Take a plan of any stage that has failed, so that the sweep does not find the same again."""
+        if {fault.variant for fault in plan.faults} == {self._states.kill}:
+            self._survives_kills = False
+        swept = [fault for fault in plan.faults if self._space.is_swept(fault)]
+        if len(swept) != 1:
+            return
+        (fault,) = swept
+        state = self._states.state_of(fault, plan)
+        hits = pinned_hits(fault)
+        if not is_series(fault):
+            self._blame(state, dict(fault.extra_parameters)["point"])
+        elif len(hits) == 1:
+            self._blame(self._states.state_at(hits[0], state), hits[0].point)
 
-    def _acting_plans(self, skipped: set[Target]) -> Iterator[FaultPlan]:
-        """Yield a plan for each target at a point, the most useful first."""
-        queue = [queued for queued in self._queue() if queued.target not in skipped]
-        queue.sort(key=lambda queued: (queued.round, queued.rank))
-        for _round, _rank, target in queue:
-            parameters = (("point", target.point), ("occurrence", target.occurrence))
-            action = target.action or self._states.listing
-            yield self._states.plan([target.state], action, parameters, self._attempts[target])
+    def _blame(self, state: TracedState, point: str) -> None:
+        self._failed_points.add(point)
+        self._table.blame(state, point)
 
-    def _queue(self) -> Iterator[_Queued]:
-        """Yield the targets at this shard's open points."""
-        ranks = Counter[tuple[TracedState, bool]]()
-        for point in sorted(self._counts, key=self._order):
-            # A point is first tried without an operator's action, if it also occurs without one.
-            states = sorted(self._counts[point], key=lambda state: bool(state.action))
-            can_wait = self._can_wait(point, states[0])
-            ranks[states[0], can_wait] += 1
-            if not self._is_in_shard(point) or not self._is_open(point):
-                continue
-            for round_number, target in self._targets_at(point, states, can_wait):
-                yield _Queued(round_number + self._attempts[target], ranks[states[0], can_wait], target)
-
-    def _targets_at(
-        self, point: Point, states: Sequence[TracedState], can_wait: bool
-    ) -> Iterator[tuple[int, Target]]:
-        """Yield the targets at a point, each with its round. Each differs from the first in one respect."""
-        counts = self._counts[point]
-        state, *other_states = states
-        occurrence, *other_occurrences = occurrences(counts[state])
-        action, *other_actions = self._states.point_actions(state)
-        first = Target(state, point.name, occurrence, action)
-        yield ROUND_OF_POINTS_THAT_CAN_WAIT if can_wait else FIRST_ROUND, first
-        for number in other_occurrences:
-            yield ROUND_OF_OCCURRENCES, first._replace(occurrence=number)
-        for other_state in other_states:
-            for number in occurrences(counts[other_state]):
-                yield ROUND_OF_THE_REST, first._replace(state=other_state, occurrence=number)
-        for round_number, other_action in enumerate(other_actions, ROUND_OF_THE_REST):
-            yield round_number, first._replace(action=other_action)
-
-    def _order(self, point: Point) -> tuple[int, int]:
-        """Sort points by their calls, and then the most frequent first."""
-        return CALLS.index(point.call), -max(self._counts[point].values())
-
-    def _is_in_shard(self, point: Point) -> bool:
+    @cached_property
+    def _first_rounds(self) -> dict[Target, int]:
+        """This shard's targets, each with the round of its first episode, in their order within a round."""
+        rounds = dict(self._all_targets())
+        in_order = sorted(rounds, key=lambda target: rounds[target])
+        groups = list(dict.fromkeys(map(self._group_of, in_order)))
         number, count = self._shard
-        return zlib.crc32(f"{point.role} {point.name}".encode()) % count == number - 1
+        own = groups[number - 1 :: count]
+        return {target: rounds[target] for target in in_order if self._group_of(target) in own}
 
-    def _is_open(self, point: Point) -> bool:
-        """Return whether a point has neither failed, nor been given up as unreachable."""
-        result = self._results[point]
-        is_unreachable = result.unreached >= MAX_MISSES and not result.tried
-        return not result.failed and not is_unreachable
+    def _all_targets(self) -> Iterator[tuple[Target, int]]:
+        """Yield the targets with their first rounds. Only the first action begins in all states at once."""
+        states = self._states.of_series()
+        for place, action in enumerate(self._states.point_actions(self._states.usual)):
+            first_round = None if action.level else self._space.choices[action.variant].variant.first_round
+            for state in states:
+                if action not in self._states.point_actions(state):
+                    continue
+                can_wait = bool(state.action) or (place > 0 and state != self._states.usual)
+                delay = 1 if can_wait else 0
+                if first_round is not None:
+                    yield Target(state, action, is_narrow=bool(first_round)), delay
+                if first_round != {}:
+                    yield Target(state, action), LATER_ROUND + delay
 
-    def _can_wait(self, point: Point, state: TracedState) -> bool:
-        """Return whether a point is also tried in a similar role, or is on a scratch file."""
-        similar_role = SIMILAR_ROLES.get(point.role, "")
-        similar_states = self._counts.get(Point(similar_role, point.name), {})
-        return TracedState(similar_role, state.action) in similar_states or self._is_scratch(point)
+    def _group_of(self, target: Target) -> Target:
+        """Return what stands for all targets that can reach the same hits."""
+        state = self._states.usual if self._states.is_plain(target.state) else target.state
+        return Target(state, target.action)
 
-    def _is_scratch(self, point: Point) -> bool:
-        """Return whether a point is on a file that the server removes again without ever syncing it."""
-        removals = (Point(point.role, f"unlink {point.file} after {call}") for call in ("create", "write"))
-        return any(removal in self._counts for removal in removals)
+    def _targets_in(self, plan: FaultPlan) -> Iterator[tuple[Target, DrawnFault]]:
+        for fault in filter(is_series, plan.faults):
+            first_round = self._space.choices[fault.variant].variant.first_round or {}
+            is_narrow = any(key in first_round for key, _value in fault.extra_parameters)
+            action = PointAction(fault.variant, fault.level)
+            yield Target(self._states.state_of(fault, plan), action, is_narrow), fault
 
-    def _record_attempt(self, target: Target, traced: Traced, outcome: Outcome) -> None:
-        """Count an episode that was to act at a point. A void one counts only if it failed."""
-        result = self._results[Point(target.state.role, target.point)]
-        if not traced.reached:
-            result.unreached += 1
-        elif outcome.failures or not outcome.void:
-            self._done.add(target)
-            result.tried += 1
-            if outcome.failures:
-                result.failed += 1
+    def _plan(self, target: Target) -> FaultPlan:
+        """Return the next plan of a target. Each has another node, and another action first."""
+        states = self._states
+        progress = self._progress[target]
+        variant = self._space.choices[target.action.variant].variant
+        actions = _rotated(list(states.repeated), progress.episodes) if states.is_plain(target.state) else []
+        keys = {"point": ANY, "during": actions, "skip": self._skipped(target)}
+        if target.is_narrow:
+            keys.update(variant.first_round or {})
+        node = _rotated(states.servers[::-1], progress.episodes)[0]
+        for_ms = states.series_ms(
+            actions, 1 if variant.in_sweep == BEFORE_POWER_CUT else progress.expected_hits
+        )
+        plan = states.series_plan(target.state, target.action, node, point_parameters(keys), for_ms)
+        # The kill is left out once it has failed alone, and after an episode that it may have made void.
+        if target.state.role == LEADING or progress.fruitless or not self._survives_kills:
+            return plan
+        return states.with_leader_removed(plan)
 
-    def _add_points(self, state: TracedState, counts: dict[str, int]) -> None:
-        """Add the points that a tracer has listed in a state."""
-        names = [*counts, *(point.name for point in self._counts if point.role == state.role)]
-        for name, count in counts.items():
-            # A call lacks its `after` if the tracer came too late to see the call before it.
-            if any(other.startswith(f"{name} after ") for other in names):
-                continue
-            point = Point(state.role, name)
-            self._counts.setdefault(point, {})[state] = count
-            if point not in self._results:
-                self._results[point] = PointResult(point=name, role=state.role, action=state.action)
-            if not state.action:  # so the point needs none
-                self._results[point].action = ""
+    def _skipped(self, target: Target) -> list[str]:
+        """Return the hits that a target's series is to take as tried."""
+        known = {*self._seen, *(hit for tried in self._tried.values() for hit in tried)}
+        exhausted = {hit for hit in known if hit.point in self._failed_points} | self._tried_elsewhere(
+            target.state
+        )
+        last = self._tried[self._group_of(target)] | dict.fromkeys(exhausted, MAX_OCCURRENCE)
+        return sorted(str(hit._replace(occurrence=number)) for hit, number in last.items())[:MAX_LISTED]
+
+    def _tried_elsewhere(self, state: TracedState) -> set[Hit]:
+        """Return the points of plain states that would only keep a series from those of its own state."""
+        of_load = {hit.point for hit in self._seen if hit.phase == LOAD}
+        of_start = {hit.point for hit in self._seen if hit.phase == START}
+        if state.role == CATCHING_UP:
+            return {Hit(START, point) for point in of_start - of_load}
+        if not state.action:
+            return set()
+        points = of_start | of_load | set(map(without_previous, of_load))
+        phases = ((START, False), (LOAD, False), (LOAD, True))
+        return {Hit(phase, point, led=led) for point in points for phase, led in phases}
+
+    def _record_seen(self, state: TracedState, traced: Traced) -> None:
+        if traced.note:
+            self._notes.add(traced.note)
+        for name in traced.actions_done:
+            self._traced.add(self._states.usual._replace(action=self._states.repeated[name]))
+        for hit in map(Hit.parse, traced.seen):
+            self._table.add(self._states.state_at(hit, state), hit.point)
+            if self._states.is_plain(state) and len(self._seen) < MAX_LISTED:
+                self._seen.add(hit.first)
 
 
-def occurrences(count: int) -> list[int]:
-    """Return which occurrences of a point are tried. The next run may have far fewer than the listed one."""
-    if count <= FEW_OCCURRENCES:
-        return list(range(1, count + 1))
-    late = count // 4
-    early = min(late, FEW_OCCURRENCES)
-    return list(dict.fromkeys([early, 1, late]))
-
-
-def _target_of(state: TracedState, fault: DrawnFault) -> Target:
-    parameters = dict(fault.extra_parameters)
-    if not parameters:
-        return Target(state)
-    action = PointAction(fault.variant, fault.level)
-    return Target(state, parameters["point"], parameters["occurrence"], action)
-
-
-def _was_refused(variant: str, plan: FaultPlan, outcome: Outcome) -> bool:
-    """Return whether the system refused an operator's action of a plan."""
-    return any(fault.variant == variant and fault.id in outcome.refused for fault in plan.faults)
+def _rotated(items: list[str], steps: int) -> list[str]:
+    first = steps % len(items) if items else 0
+    return items[first:] + items[:first]

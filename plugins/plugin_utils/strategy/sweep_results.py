@@ -18,30 +18,35 @@ SHOWN_NOTES = 3
 
 
 class PointResult(BaseModel):
-    """A point in one role: the judged episodes that `tried` it, and those in which it was `unreached`."""
+    """A point in one role: how often it was `tried`, `failed` alone, or was one of several `suspected`."""
 
     point: str
     role: Annotated[str, AfterValidator(choice(*ROLES))]
     action: str = ""
     tried: Count = 0
     failed: Count = 0
+    suspected: Count = 0
     unreached: Count = 0
+    """Only releases up to 0.19.0 aimed at a point, and so could miss it."""
 
     @property
     def words(self) -> str:
         """What became of the point."""
+        if self.suspected and not self.failed:
+            return f"{self.suspected} of {self.tried} in a failed episode"
         if self.tried:
             return f"{self.failed} of {self.tried} failed" if self.failed else f"{self.tried} passed"
         return "not reached" if self.unreached else "not tried"
 
 
 class SweepResults(BaseModel):
-    """What a sweep has listed and tried.
+    """What a sweep has seen and tried, with the `hits` of all its judged episodes.
 
     `unlisted` are the states that were not traced; `notes` say what the tracers could not see.
     """
 
     points: list[PointResult] = []
+    hits: Count = 0
     unlisted: list[str] = []
     notes: list[str] = []
 
@@ -66,6 +71,8 @@ class SweepResults(BaseModel):
         tried = {result.point for result in self.points if result.tried}
         unreached = {result.point for result in self.points if result.unreached} - tried
         line = f"{len(tried)} of {counted(len(self.table), 'crash point')} tried"
+        if self.hits:
+            line += f", with {counted(self.hits, 'proved hit')}"
         return f"{line}, {len(unreached)} not reached" if unreached else line
 
     def gaps(self) -> Iterator[str]:
@@ -85,9 +92,11 @@ class SweepResults(BaseModel):
                 total = points.setdefault((result.role, result.point), empty)
                 total.tried = min(total.tried + result.tried, MOST)
                 total.failed = min(total.failed + result.failed, MOST)
+                total.suspected = min(total.suspected + result.suspected, MOST)
                 total.unreached = min(total.unreached + result.unreached, MOST)
         return cls(
             points=list(points.values()),
+            hits=min(sum(shard.hits for shard in shards), MOST),
             unlisted=sorted(set.intersection(*(set(shard.unlisted) for shard in shards))),
             notes=sorted({note for shard in shards for note in shard.notes}),
         )

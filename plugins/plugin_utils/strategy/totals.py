@@ -14,6 +14,7 @@ from ..records.judgement import Doubt
 from .fault_plan import DrawnFault
 from .limits import MOST, Amount, Count
 from .outcome import REDEPLOYED, Outcome
+from .series import pinned_hits
 from .space import Space
 from .trial import Episode
 
@@ -107,6 +108,8 @@ class Totals(BaseModel):
         )
         self.faults += len(variants)
         self.proved.update(set(variants))
+        for fault in episode.plan.faults:
+            self.proved.update(fault.variant for _hit in pinned_hits(fault))
         if space.judges_outage(episode.plan):
             self.outages.update(set(variants))
         drawn = [name for name in variants if name in space.variants]

@@ -1,56 +1,60 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the tracers of an episode have seen. Pure."""
+"""What the series of an episode have seen and done. Pure."""
 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
-from itertools import islice
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from pydantic import BaseModel
 
-from ...module_utils.tracing.points import MOST_POINTS, parse_point
-from ...module_utils.values import whole
+from ...module_utils.tracing.hits import ANY, MAX_HITS, MAX_LISTED, Hit
 from ..inputs.printable import printable
-from ..records.ledger_entry import number
 from ..records.results import Results
 from ..records.run_records import RunRecords
 
 
 class Traced(BaseModel):
-    """The `points` that a tracer has listed, with their counts, or whether it `reached` its own."""
+    """The `hits` of a series in order, the points that it has `seen`, and the actions that succeeded."""
 
-    points: dict[str, int] = {}
-    reached: bool = False
-    led: bool = False
-    """Whether its node was the leader when the fault started."""
+    hits: list[str] = []
+    seen: list[str] = []
+    actions_done: list[str] = []
     note: str = ""
+
+    @classmethod
+    def of(cls, figures: Mapping[str, Any], actions: list[str]) -> Traced:
+        """Return what is valid in the evidence of a series with these actions; a node may report anything."""
+        hits = [hit.get("at") for hit in _items(figures.get("hits"), MAX_HITS) if isinstance(hit, dict)]
+        return cls(
+            hits=_valid_hits(hits, actions),
+            seen=_valid_hits(_items(figures.get("seen"), MAX_LISTED), actions),
+            actions_done=[
+                name for name in actions if name in _items(figures.get("actions_done"), len(actions))
+            ],
+            note=printable(figures.get("note", ""), 300),
+        )
 
 
 def traced_in(results: Results, records: RunRecords) -> dict[str, Traced]:
-    """Return the report of each tracer, by the id of its fault."""
+    """Return the report of each series, by the id of its fault."""
     return {
-        fault.id: Traced(
-            points={} if "missed" in each.figures else dict(_valid_points(each.figures.get("points"))),
-            reached="missed" not in each.figures,
-            led=_led(records, node, each.applied_s or 0.0),
-            note=printable(each.figures.get("note", ""), 300),
-        )
+        fault.id: Traced.of(node.figures, records.plan.fault(fault.id).params.get("during", []))
         for fault in results.faults
-        for node, each in fault.evidence.nodes.items()
-        if "occurred" in each.figures
+        for node in fault.evidence.nodes.values()
+        if records.plan and records.plan.fault(fault.id).params.get("point") == ANY
     }
 
 
-def _valid_points(given: object) -> Iterator[tuple[str, int]]:
-    """Yield the points that a scenario accepts; a node may report anything."""
-    for point, count in islice(given.items(), MOST_POINTS) if isinstance(given, dict) else ():
+def _items(given: object, most: int) -> list[object]:
+    return given[:most] if isinstance(given, list) else []
+
+
+def _valid_hits(texts: Sequence[object], actions: list[str]) -> list[str]:
+    hits = []
+    for text in texts:
         with contextlib.suppress(ValueError):
-            yield parse_point(point), whole(1, 10**9)(count)
-
-
-def _led(records: RunRecords, node: str, at_s: float) -> bool:
-    own = (each for each in records.samples if each.get("node") == node)
-    before = [each for each in own if number(each.get("t_s"), 0.0) <= at_s]
-    return bool(before and before[-1].get("leader"))
+            hits.append(Hit.parse(text))
+    return [str(hit) for hit in hits if not hit.action or hit.action in actions]

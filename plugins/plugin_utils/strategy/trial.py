@@ -11,6 +11,7 @@ from pydantic import BaseModel
 from ..inputs.seeds import sub_seed
 from .fault_plan import FaultPlan
 from .outcome import Outcome
+from .series import as_it_hit
 
 Purpose = Literal[
     "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
@@ -63,8 +64,8 @@ class Episode(BaseModel):
 
     @property
     def plan(self) -> FaultPlan:
-        """The plan that is run."""
-        return self.trial.plan.without(self.trial.without)
+        """The plan that is run. Once it has run, a series of points in it has the hits that came."""
+        return as_it_hit(self.trial.plan.without(self.trial.without), self.outcome.traced)
 
 
 def derive_seed(scenario_seed: int, label: str) -> int:

@@ -138,3 +138,37 @@ def test_the_kernel_frees_the_server_if_tracer_and_agent_freeze(node):
         wait_until(lambda: any(not each["present"] for each in staged.ledger("evidence")), "the evidence")
     finally:
         end(staged)
+
+
+SERIES = {"point": "any", "systems": [], "has_roles": False, "commands": {}}
+
+
+def hits(staged):
+    return [hit["at"] for entry in staged.ledger("evidence")[-1:] for hit in entry.get("hits", ())]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("keys", [{"action": "kill_before"}, {"action": "fail", "error": "EIO"}])
+def test_a_series_restarts_the_server_more_often_than_systemd_would_and_hits_each_call(node, keys):
+    staged = armed(node, **SERIES, **keys)
+    try:
+        wait_until(lambda: len(hits(staged)) >= 6, "six hits")
+        assert hits(staged)[:4] == [
+            "start: create log", "start: write log after create", "start: write log after write",
+            "start: write log after write #2",
+        ]  # fmt: skip
+    finally:
+        end(staged)
+
+
+@pytest.mark.slow
+@pytest.mark.safety
+def test_a_series_does_not_start_a_server_that_another_fault_keeps_down(node):
+    program = {"action": "kill", "hold": True, "units": [UNIT]}
+    kill = {"type": "process", "start_s": 2, "end_s": 6, "episode": True, "node": program}
+    staged = armed(node, kill, **SERIES, action="kill_before", only=["load: sync log"])
+    try:
+        (record,) = wait_until(lambda: staged.ledger("record"), "the end of the kill")
+        assert record["effective"] and all(entry["present"] for entry in staged.ledger("evidence"))
+    finally:
+        end(staged)

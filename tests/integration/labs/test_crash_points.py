@@ -72,3 +72,15 @@ def test_actions_are_undone_and_may_be_refused_during_a_fault(project):
     )  # fmt: skip
     assert output.count("Another fault can explain that") == 1 and "Fault refused on n1" in output
     assert "point n1: sync log after write" in output
+
+
+def test_a_series_fails_only_a_server_that_rewrites_its_log_in_place(project):
+    series = {"type": "crash_point", "action": "kill_before", "point": "any", "for": "9s"}
+    assert "hit n1: start: sync log" in run(project, 0, series)
+    assert "were lost" in run(project, 10, series, defects="rewrites")
+
+
+def test_a_series_that_misses_one_of_its_listed_points_is_unknown(project):
+    only = ["load: sync log after write", "load: sync lag"]
+    output = run(project, 11, {"type": "crash_point", "action": "kill_before", "point": "any", "only": only})
+    assert "'load: sync lag' was not reached" in output

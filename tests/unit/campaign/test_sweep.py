@@ -1,10 +1,24 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A search lists the crash points of a system, tries each, and draws the operator's actions."""
+"""A search tries many crash points in an episode, bisects a failure, and draws the operator's actions."""
 
 from __future__ import annotations
 
+import random
+
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.tracing.hits import (
+    LOAD,
+    START,
+    Hit,
+    parse_hits,
+)
+from ansible_collections.foundation.testbed.plugins.module_utils.tracing.points import (
+    CALLS,
+    ArmedPoints,
+    Points,
+)
+from ansible_collections.foundation.testbed.plugins.module_utils.tracing.rounds import Rounds
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publish import page
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -12,7 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import ANY_POINT
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.series import is_series, pinned_hits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep_results import SweepResults
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.traced import Traced
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.traced_states import TracedStates
@@ -23,95 +37,224 @@ from ansible_collections.foundation.testbed.tests.support.simulated_campaign imp
     summary_of,
     system_with,
 )
+from hypothesis import given
+from hypothesis import strategies as st
 
-COMMON, RARE, ELUSIVE = "write log after sync", "rename new to old after write", "unlink stale"
+COMMON = "write log after sync"
+RARE = "rename new to old after write"
+REPAIR = "truncate log"
+CALLS_BY_PHASE = {
+    START: ["create lock", "truncate log"],
+    LOAD: ["write log", "sync log"] * 9,
+    "action compact": ["write new", "rename new old"] * 3,
+}
 MOSTLY = {"crash_points": "90%"}
 EXISTING = {"provider": dict.fromkeys(("n1", "n2", "n3"), "baremetal")}
 
 
-def server(bug=None):
-    """Return a system that n3 leads. It renames three times in a compaction, and loses data at `bug`."""
+def reaches(points, phase):
+    return any(points.count(call, files) for call, *files in map(str.split, CALLS_BY_PHASE.get(phase, ())))
+
+
+def run_series(fault):
+    keys = dict(fault.extra_parameters)
+    rounds = Rounds(
+        keys.get("during", ()), keys.get("skip", ()), keys.get("only", ()), keys.get("calls", CALLS)
+    )
+    hit = None
+    for _ in range(fault.for_ms // 300):
+        phase = START if hit or rounds.needs_start else rounds.phase
+        led = phase != START and not fault.nodes
+        points = ArmedPoints(rounds.armed(phase, led))
+        hit = Hit(phase, *points.chosen, led) if reaches(points, phase) else None
+        rounds.see(phase, led, points.counts)
+        rounds.record(phase, hit)
+    return rounds
+
+
+def run_point(fault, plan):
+    keys = dict(fault.extra_parameters)
+    beside = {other.variant for other in plan.faults if fault.at_ms < other.end_ms < fault.end_ms}
+    phases = [
+        LOAD,
+        *(phase for name, phase in (("kill", START), ("do-compact", "action compact")) if name in beside),
+    ]
+    point = keys["point"], keys["occurrence"]
+    return {point} if any(reaches(Points(*point), phase) for phase in phases) else set()
+
+
+def server(*needed, rate=1.0, seed=0, also=lambda _plan: True):
+    """Return a system that loses data if a plan hits all `needed` points, each given with its occurrence."""
+    rng = random.Random(seed)
 
     def run(episode):
-        outcome, faults = system_with()(episode), episode.plan.faults
-        for fault in (each for each in faults if each.variant.startswith("point-")):
-            beside = {each.variant for each in faults if fault.at_ms < each.at_ms < fault.end_ms}
-            counts = {COMMON: 200, **({RARE: 3} if "do-compact" in beside else {})}
-            own = dict(fault.extra_parameters)
-            reached = not own or own["occurrence"] <= counts.get(own["point"], 0)
-            listed = {} if own else counts | {ELUSIVE: 1, "write log": 1}
-            outcome.traced[fault.id] = Traced(
-                points=listed, reached=reached, led=fault.nodes in ((), ("n3",))
-            )
-            outcome.void = "" if reached else Doubt.UNREACHED
-            outcome.failures = {"lost": "It was lost."} if reached and tuple(own.values()) == bug else {}
+        outcome = system_with()(episode)
+        reached = set()
+        for fault in episode.plan.faults:
+            if is_series(fault):
+                rounds = run_series(fault)
+                outcome.traced[fault.id] = Traced(
+                    hits=list(map(str, rounds.hits)), seen=sorted(map(str, rounds.seen))
+                )
+                reached |= {(hit.point, hit.occurrence) for hit in rounds.hits}
+                outcome.void = "" if rounds.hits and not rounds.pending else Doubt.UNREACHED
+            elif fault.variant.startswith("point-"):
+                reached |= run_point(fault, episode.plan)
+                outcome.void = "" if reached else Doubt.UNREACHED
+        if needed and reached >= set(needed) and also(episode.plan) and rng.random() < rate:
+            outcome.failures = {"lost": "It was lost."}
         return outcome
 
     return run
 
 
+def search(system, runs, labs=1):
+    campaign = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
+    return campaign, simulate(campaign, system, runs, labs)
+
+
+def of_sweep(episodes):
+    return [episode for episode in episodes if episode.trial.purpose == "sweep"]
+
+
+def kills_the_leader(plan):
+    return any(fault.variant == "kill" and not fault.nodes for fault in plan.faults)
+
+
+def points_of(plan):
+    named = [dict(fault.extra_parameters).get("point") for fault in plan.faults if not is_series(fault)]
+    return sorted([*filter(None, named), *(hit.point for fault in plan.faults for hit in pinned_hits(fault))])
+
+
 @pytest.fixture(scope="module")
 def swept():
-    campaign = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
-    return campaign, simulate(campaign, server(), 90)
+    return search(server(), 60, labs=3)
 
 
-def test_each_point_is_tried_in_each_role_and_one_that_is_never_reached_is_not_void(swept, tmp_path):
+def test_the_first_episode_of_a_sweep_tries_the_load_the_start_and_the_actions(swept):
+    first = min(of_sweep(swept[1]), key=lambda episode: episode.number)
+    assert {COMMON, RARE, REPAIR} <= set(points_of(first.plan))
+    assert kills_the_leader(first.plan)
+
+
+def test_failed_syncs_and_renames_are_in_the_first_round(swept):
+    faults = [fault for episode in of_sweep(swept[1])[:5] for fault in episode.plan.faults]
+    hits = [hit for fault in faults if fault.variant == "point-error" for hit in pinned_hits(fault)]
+    assert {hit.point.split()[0] for hit in hits} == {"sync", "rename"}
+
+
+def test_each_hit_counts_and_an_episode_without_one_is_not_void(swept, tmp_path):
     summary = summary_of(swept[0])
-    assert summary.sweep.headline == "2 of 3 crash points tried, 1 not reached"
-    tried = {role for role, each in summary.sweep.table[COMMON].items() if each.tried}
-    assert tried == {"leader", "follower", "restarting", "catching up"}
+    hits = sum(len(points_of(episode.plan)) for episode in swept[1])
+    assert summary.sweep.headline == f"6 of 6 crash points tried, with {hits} proved hits"
+    assert sum(count for name, count in summary.totals.proved.items() if name.startswith("point-")) == hits
+    tried = {role for role, result in summary.sweep.table[COMMON].items() if result.tried}
+    assert tried >= {"leader", "follower", "catching up"}
     assert summary.totals.unreached and not summary.totals.void
-    assert summary.totals.passed == 90 - summary.totals.unreached
-    assert ELUSIVE in page(summary, tmp_path)
+    assert RARE in page(summary, tmp_path)
 
 
-def test_a_follower_that_turns_out_to_lead_is_replaced(swept):
-    faults = [
-        fault for each in swept[1] for fault in each.plan.faults if ("point", RARE) in fault.extra_parameters
-    ]
-    assert ("n2",) in {fault.nodes for fault in faults}
+def test_a_sweep_ends():
+    campaign, _episodes = search(server(), 220)
+    assert campaign.sweep.next_plan([]) is None
 
 
-def test_a_resumed_sweep_goes_on_where_it_was(swept):
-    (first, episodes), second = swept, Campaign(space_of(cluster=SWEPT, search=MOSTLY))
-    for line in (StoredEpisode.of(each, first.space).model_dump_json() for each in episodes):
+def test_the_hits_of_a_void_episode_stay_untried():
+    def voiding(episode):
+        void = Doubt.LITTLE_LOAD if episode.trial.purpose == "sweep" else ""
+        return server()(episode).model_copy(update={"void": void})
+
+    results = search(voiding, 30)[0].sweep.results
+    assert results.points and not results.hits and not any(result.tried for result in results.points)
+
+
+@pytest.mark.parametrize("runs", [16, 22, 40])
+def test_a_resumed_search_goes_on_where_its_sweep_and_its_bisection_were(runs):
+    first, episodes = search(server((COMMON, 1)), runs, labs=3)
+    second = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
+    for line in (StoredEpisode.of(episode, first.space).model_dump_json() for episode in episodes):
         second.record(StoredEpisode.model_validate_json(line).episode(second.space))
     assert second.sweep.results == first.sweep.results
     assert second.sweep.next_plan([]) == first.sweep.next_plan([])
+    assert [list(finding.confirming.wanted()) for finding in second.findings] == [
+        list(finding.confirming.wanted()) for finding in first.findings
+    ]
 
 
 def test_a_bug_at_the_last_occurrence_of_a_rare_point_needs_the_point_and_its_action():
-    campaign = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
-    simulate(campaign, server(bug=(RARE, 3)), 200)
-    (finding,) = summary_of(campaign).findings
+    summary = summary_of(search(server((RARE, 3)), 200, labs=3)[0])
+    (finding,) = summary.findings
     assert finding.is_done and all(map(finding.needs, finding.faults))
     assert f'killed before "{RARE}" (occurrence 3)' in finding.faults[0].words
     assert "the action compact" in finding.faults[1].words
+    assert {result.point for result in summary.sweep.points if result.failed} == {RARE}
 
 
-def test_shards_share_out_the_points():
+@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("point", [COMMON, REPAIR])
+def test_a_bug_that_shows_only_in_most_runs_is_still_narrowed_to_its_point(point, seed):
+    campaign, _episodes = search(server((point, 1), rate=0.75, seed=seed), 150)
+    assert points_of(campaign.findings[0].plan) == [point]
+
+
+def test_a_bug_that_needs_a_crash_in_the_repair_of_another_keeps_both_points():
+    campaign, _episodes = search(server((RARE, 1), (REPAIR, 1)), 200)
+    assert points_of(campaign.findings[0].plan) == [RARE, REPAIR]
+    assert f'"{REPAIR}" (occurrence 1 in a start)' in summary_of(campaign).findings[0].faults[0].words
+
+
+def test_damage_that_shows_only_without_the_leader_keeps_its_second_step():
+    campaign, _episodes = search(server((RARE, 1), also=kills_the_leader), 200)
+    plan = campaign.findings[0].plan
+    assert points_of(plan) == [RARE] and kills_the_leader(plan)
+
+
+def test_the_leader_is_spared_once_its_kill_has_failed_alone():
+    def fragile(episode):
+        failures = {"lost": "It was lost."} if kills_the_leader(episode.plan) else {}
+        return server()(episode).model_copy(update={"failures": failures})
+
+    campaign, episodes = search(fragile, 80)
+    assert not points_of(campaign.findings[0].plan)
+    assert not any(episode.outcome.failures for episode in of_sweep(episodes)[-3:])
+
+
+def test_shards_share_out_the_work():
     shards = [Campaign(space_of(cluster=SWEPT, search=MOSTLY), (k, 2)) for k in (1, 2)]
-    for shard in shards:
-        simulate(shard, server(), 50)
-    results = [shard.sweep.results for shard in shards]
-    one, other = ({(each.role, each.point) for each in own.points if each.tried} for own in results)
+    one, other = ({episode.plan for episode in of_sweep(simulate(shard, server(), 30))} for shard in shards)
     assert one and other and not one & other
-    assert all(each.tried or each.unreached for each in SweepResults.merged(results).points)
+    results = [shard.sweep.results for shard in shards]
+    assert SweepResults.merged(results).hits == sum(own.hits for own in results)
 
 
 @pytest.mark.parametrize("nodes", [1, 3])
 def test_every_action_in_every_state_compiles_and_is_recognised_again(nodes):
     states = TracedStates(space := space_of(nodes, SWEPT | {"allow_outages": True}))
-    for group in states.groups():
-        plans = [(group, states.plan(group, states.listing))]
-        plans += [
-            ([each], states.plan([each], action, ANY_POINT))
-            for each in group
-            for action in states.point_actions(each)
-        ]
-        for wanted, plan in plans:
-            assert space.fits(plan) and [state for state, _point in states.of(plan)] == list(wanted)
+    for state in states.of_series():
+        for action in states.point_actions(state):
+            series = states.series_plan(state, action, "n1", (("point", "any"),), 9000)
+            single = states.point_plan(state, action, "n1", Hit(LOAD, COMMON))
+            for plan in (series, states.with_leader_removed(series), single):
+                (tracing,) = filter(space.is_swept, plan.faults)
+                assert space.fits(plan) and states.state_of(tracing, plan) == state
+            assert (single.faults[-1].variant == "kill") == (action.variant == "point-error")
+
+
+TEXTS = st.builds(
+    "{}: sync {}".format, st.sampled_from(["load", "action a", "action b", ""]), st.text(max_size=9)
+)
+ANYTHING = st.recursive(
+    st.none() | st.integers() | TEXTS,
+    lambda inner: st.lists(inner) | st.fixed_dictionaries({"at": inner}),
+    max_leaves=8,
+)
+
+
+@given(st.dictionaries(st.sampled_from(["hits", "seen", "actions_done", "note"]), ANYTHING))
+def test_whatever_a_node_reports_is_fit_for_the_next_scenario(figures):
+    traced = Traced.of(figures, ["a"])
+    for text in (*traced.hits, *traced.seen):
+        assert parse_hits([text]) == [text] and Hit.parse(text).action in ("", "a") and "{" not in text
 
 
 @pytest.mark.parametrize(
@@ -125,11 +268,11 @@ def test_every_action_in_every_state_compiles_and_is_recognised_again(nodes):
 )
 def test_a_search_without_a_sweep_says_why(cluster, search, reason):
     space = space_of(cluster=SWEPT | cluster, search=search)
-    assert f"crash points ({reason}" in not_drawn(space) and not any(TracedStates(space).groups())
+    assert f"crash points ({reason}" in not_drawn(space) and not TracedStates(space).of_series()
 
 
 def test_a_sweep_that_was_asked_for_runs_on_existing_hosts_or_is_an_error():
-    assert any(TracedStates(space_of(cluster=SWEPT | EXISTING, search={"crash_points": True})).groups())
+    assert TracedStates(space_of(cluster=SWEPT | EXISTING, search={"crash_points": True})).of_series()
     with pytest.raises(InputError, match=r"search\.crash_points"):
         space_of(search={"crash_points": True})
 

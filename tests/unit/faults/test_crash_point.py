@@ -33,6 +33,7 @@ CLUSTER = ClusterView(
 )  # fmt: skip
 WRITE, OPENAT, RENAMEAT = 1, 257, 264
 MSYNC, MKDIR, UNLINK, SYMLINK, FSETXATTR, SYNCFS, OPENAT2 = 26, 83, 87, 88, 190, 306, 437
+SERIES = {"action": "fail", "point": "any"}
 FILES = st.lists(st.text("abfXY019-._ {é\n", min_size=1, max_size=90), min_size=1, max_size=6).map("/".join)
 
 
@@ -187,6 +188,13 @@ def test_a_containers_data_is_its_disk():
         ({"action": "fail", "point": "sync /var/lib/kv/x"}, "relative to the data path"),
         ({"action": "fail", "point": "rename x"}, "point: given 'rename x'"),
         ({"action": "trace", "unit": "cron"}, "allowed: kv.service"),
+        ({"action": "fail", "point": "sync x", "calls": "sync"}, "calls: given without `point: any`"),
+        ({**SERIES, "occurrence": 2}, "occurrence: given for `point: any`"),
+        ({**SERIES, "during": "compact"}, "during: given 'compact'"),
+        ({**SERIES, "skip": ["sync x"]}, "a phase and a point"),
+        ({**SERIES, "skip": [{"load": "sync x"}]}, "in quotes"),
+        ({**SERIES, "only": ["load: sync x"], "calls": "sync"}, "calls: given together with only"),
+        ({**SERIES, "only": ["action compact: sync x"]}, "the actions in `during`"),
     ],
 )
 def test_a_mistake_is_one_clear_error(keys, error):

@@ -39,12 +39,14 @@ class Sweeping:
         return slot.fill(Trial("sweep", plan)) if plan else None
 
     def record(self, episode: Episode) -> None:
-        """Count the time of an episode, and pass the outcome of the sweep's own plans on to it."""
+        """Count the time of an episode, and pass the sweep's own outcomes and all failures on to it."""
         if episode.trial.searches:
             self._searching_s += self._budget.took_s(episode)
         if episode.trial.purpose == "sweep":
             self._sweeping_s += self._budget.took_s(episode)
-            self._sweep.record(episode.plan, episode.outcome)
+            self._sweep.record(episode.trial.plan, episode.outcome)
+        if episode.outcome.failures and not episode.outcome.void:
+            self._sweep.learn_from_failure(episode.plan)
 
     def _is_within_share(self, running: Sequence[FaultPlan]) -> bool:
         running_s = sum(self._budget.cost_s(plan) for plan in running)

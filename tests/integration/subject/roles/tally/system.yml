@@ -36,7 +36,7 @@ options:
     type: words
     words: [segfault, leak, exits, complains, unavailable, stops_applying, read_only, hang, large_reads_hang, drops, repeats, forgets, never_syncs,
             skips, locks, forwards, stops_forwarding, stalls, drops_queues, wedges, segfaults_on_wake, segfaults_on_stop, needs_seal,
-            needs_identity, never_syncs_identity]
+            needs_identity, never_syncs_identity, rewrites]
 client:
   type: http
   failures: [503]

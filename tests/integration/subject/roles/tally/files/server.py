@@ -17,7 +17,8 @@ A replica also: `wedges` (is unhealthy until it is restarted).
 From the start: `segfaults_on_wake`; `segfaults_on_stop`; `needs_seal` (no defect: a replica stops serving
 if its file `seal` is damaged); `never_syncs`; `forwards` (no defect: replicas pass writes on to the primary);
 `needs_identity` (no defect: a node writes a file at its first start, and exits if that is empty later);
-`never_syncs_identity` (the same, but without an fsync).
+`never_syncs_identity` (the same, but without an fsync);
+`rewrites` (the primary writes its log again at each start, in place).
 """
 
 import ctypes
@@ -155,6 +156,8 @@ def lead():
         for line in DATA.read_text(errors="replace").split("\n"):
             with suppress(ValueError):  # cut off by a kill
                 log.append(json.loads(line))
+    if "rewrites" in DEFECTS:
+        DATA.write_text("".join(f"{json.dumps(entry)}\n" for entry in log))
     DATA.touch()
     os.fsync(os.open(DATA, os.O_RDONLY))
     os.fsync(os.open(DATA.parent, os.O_RDONLY))
