@@ -35,7 +35,7 @@ def verdict_table(results: Results) -> str:
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
     reasons = [*playbook_lines(results), *_costs(results)]
     reasons += [*_reasons(results.reasons), *_errors(results), *_notes(results)]
-    reasons += _points(results)
+    reasons += _points(results) + _hits(results)
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
     room = max(MAX_LINES - len(reasons) - 2, MIN_ROWS)
