@@ -26,7 +26,7 @@ from ._process_markers import ACTIVE
 PERMIT = "permit"
 """The file beside the tracer's report without which a series starts and kills nothing."""
 COMMAND = "command.json"
-POLL_S = 0.005
+POLL_S = 0.01
 LOAD_S = 0.7
 """For how long the load alone is traced in each round."""
 AFTER_START_S = 0.1
@@ -75,6 +75,7 @@ class Series(threading.Thread):
             program.get("calls", CALLS),
         )
         self._tracer: Optional[processes.Process] = None
+        self._tracer_has_ended = threading.Event()
         self._command: Optional[commands.Running] = None
         self._has_begun = threading.Event()
         self._evidence_lock = threading.Lock()
@@ -173,7 +174,8 @@ class Series(threading.Thread):
         program = {**self._program, "armed": self._rounds.armed(phase, led)}
         with self._permitted():
             self._report.unlink(missing_ok=True)
-            pid = tracer.start(program, self._report, self._left_s())
+            self._tracer_has_ended.clear()
+            pid = tracer.start(program, self._report, self._left_s(), self._tracer_has_ended)
             self._mark(pid)
         self._tracer = processes.read_process(pid)
         while self._is_tracing() and not self._report.exists():
@@ -186,8 +188,7 @@ class Series(threading.Thread):
         """End the tracer, and return its hit if it has one; raises RuntimeError."""
         if self._tracer:
             processes.send(self._tracer, tracer.FINISH)
-        while self._is_tracing():
-            time.sleep(POLL_S)
+        self._tracer_has_ended.wait()
         report = read_json(self._report) or {}
         if not report.get("ended"):
             raise RuntimeError(report.get("error", tracer.DIED))
@@ -205,7 +206,7 @@ class Series(threading.Thread):
     def _trace_for(self, seconds: float, until: Callable[[], bool] = lambda: False) -> None:
         deadline_s = time.monotonic() + seconds
         while self._is_tracing() and time.monotonic() < deadline_s and not until():
-            time.sleep(POLL_S)
+            self._tracer_has_ended.wait(POLL_S)
 
     def _kill_after_error(self) -> None:
         deadline_s = min(time.monotonic() + AFTER_ERROR_S, self._end_s)
@@ -235,7 +236,7 @@ class Series(threading.Thread):
             yield
 
     def _is_tracing(self) -> bool:
-        return self._tracer is not None and processes.lives(self._tracer)
+        return not self._tracer_has_ended.is_set()
 
     def _left_s(self) -> float:
         return self._end_s - time.monotonic()

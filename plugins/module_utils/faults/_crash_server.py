@@ -14,7 +14,7 @@ from ..agent import system
 from ..linux import processes, service_units
 from ._process_markers import ACTIVE
 
-ASK_EVERY_S = 0.05
+ASK_EVERY_S = 0.1
 ASSUMED_START_S = 1.0
 """The time that a service is given to start if it belongs to no system, and so has no health check."""
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import shutil
+import threading
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
@@ -143,7 +144,7 @@ class CrashPoint(WithHelper):
     def __init__(self, context: Context):
         super().__init__(context, "crash point")
         self._report = REPORTS / self.name / "report.json"
-        self._tracer: Optional[processes.Process] = None
+        self._tracer_has_ended = threading.Event()
         self._series: Optional[Series] = None
         self._began_s = self._acted_s = 0.0
         self._entries, self._unseen = 0, set[str]()
@@ -242,8 +243,7 @@ class CrashPoint(WithHelper):
         if program.get("point") == ANY:
             self._begin_series(program, self._began_s + self.for_s - late_s - SERIES_EARLY_S)
             return
-        self.mark(pid := tracer.start(program, self._report, self.for_s - late_s - EARLY_S))
-        self._tracer = processes.read_process(pid)
+        self.mark(tracer.start(program, self._report, self.for_s - late_s - EARLY_S, self._tracer_has_ended))
         while not self._report.exists() and self._is_tracing():
             time.sleep(0.005)
         if error := (read_json(self._report) or {}).get("error"):
@@ -259,7 +259,7 @@ class CrashPoint(WithHelper):
             raise RuntimeError(f"tracing is impossible, as {self._series.error}")
 
     def _is_tracing(self) -> bool:
-        return self._tracer is not None and processes.lives(self._tracer)
+        return not self._tracer_has_ended.is_set()
 
     def observe(self) -> None:
         """Once the units are to stay down, keep other faults from starting them."""

@@ -24,6 +24,10 @@ class Rounds:
     The first round arms the points that were never tried in their phase. During an action, it leaves out
     those that the load causes too. Later rounds arm the next occurrence of every point. With `only`, all
     rounds arm just these hits, each once.
+
+    A start can have dozens of points, which would keep the actions waiting. So if there are actions, the
+    start and the other phases take turns. Only points that the first complete start lacked are armed out of
+    turn: they may belong to the repair of the last hit, and never come again.
     """
 
     def __init__(
@@ -44,7 +48,12 @@ class Rounds:
         self._phases = [LOAD, *(ACTION + name for name in actions)]
         self._waiting = deque(self._phases)
         self._hits_in_a_row = 0
-        self._has_started = False
+        self._calm_phases = 0
+        """The phases of a running server since the last hit."""
+        self._owes_start = True
+        self._is_turn_of_start = True
+        self._of_usual_start: Optional[set[str]] = None
+        """The points of the first complete start."""
         self._tried = {hit.first: hit.occurrence for hit in sorted(map(Hit.parse, skip))}
         """The last occurrence that was tried of each point."""
 
@@ -55,9 +64,9 @@ class Rounds:
 
     @property
     def needs_start(self) -> bool:
-        """Whether the points of the start are due, although no hit has led to one."""
+        """Whether the points of the start are due, although no hit leads to one."""
         is_armed = not self._has_only or any(hit.phase == START for hit in self.pending)
-        return is_armed and self.completed > 0 and not self._has_started
+        return is_armed and self._owes_start and self._calm_phases >= len(self._phases)
 
     def armed(self, phase: str, led: bool) -> Armed:
         """Return the points at which the tracer may act in a phase."""
@@ -71,6 +80,10 @@ class Rounds:
                 is_open = last < MAX_OCCURRENCE and hit.point not in of_load
                 has_call = hit.point.split()[0] in self._calls
                 named[hit.point] = last + 1 if self.completed and is_open and has_call else None
+        if phase == START and not self._is_turn_of_start:
+            if self._of_usual_start is None:
+                return Armed({})
+            named.update(dict.fromkeys(self._of_usual_start))
         return Armed(named, self._calls)
 
     def see(self, phase: str, led: bool, points: Iterable[str]) -> None:
@@ -83,15 +96,25 @@ class Rounds:
         """Note that a phase has ended, with or without a hit."""
         if hit:
             self.hits.append(hit)
+            self._calm_phases = 0
             self._tried[hit.first] = hit.occurrence
             if same := [wanted for wanted in self._pending_in(phase, hit.led) if wanted.point == hit.point]:
                 self.pending.remove(min(same))
         if phase == START:
-            self._has_started = True
+            self._record_start(hit)
         elif hit:
             self._repeat_phase()
         else:
             self._end_phase()
+
+    def _record_start(self, hit: Optional[Hit]) -> None:
+        if hit:
+            self._is_turn_of_start = self._has_only or self._phases == [LOAD]
+            return
+        self._owes_start = not self._is_turn_of_start
+        self._is_turn_of_start = True
+        if self._of_usual_start is None:
+            self._of_usual_start = {seen.point for seen in self.seen if seen.phase == START}
 
     def _repeat_phase(self) -> None:
         self._hits_in_a_row += 1
@@ -101,6 +124,7 @@ class Rounds:
 
     def _end_phase(self) -> None:
         self._hits_in_a_row = 0
+        self._calm_phases += 1
         self._waiting.popleft()
         if not self._waiting:
             self.completed += 1

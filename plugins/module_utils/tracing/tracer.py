@@ -37,10 +37,10 @@ FINISH = signal.SIGUSR1
 DIED = f"the tracer was killed, or got no CPU time for {WATCHDOG_S:g} s"
 
 
-def start(program: dict[str, Any], report: Path, for_s: float) -> int:
-    """Fork a tracer, which writes to `report`; returns its pid."""
+def start(program: dict[str, Any], report: Path, for_s: float, has_ended: threading.Event) -> int:
+    """Fork a tracer, which writes to `report`, and set an event when it has ended; returns its pid."""
     if pid := os.fork():
-        threading.Thread(target=os.waitpid, args=(pid, 0), daemon=True).start()
+        threading.Thread(target=_reap, args=(pid, has_ended), daemon=True).start()
         return pid
     try:
         gc.freeze()  # or the agent's files would close descriptors that are in use again
@@ -52,6 +52,12 @@ def start(program: dict[str, Any], report: Path, for_s: float) -> int:
         write_json(report, {"error": str(error)})
     finally:
         os._exit(0)
+
+
+def _reap(pid: int, has_ended: threading.Event) -> None:
+    with contextlib.suppress(ChildProcessError):
+        os.waitpid(pid, 0)
+    has_ended.set()
 
 
 class Tracer:

@@ -36,9 +36,9 @@ def place_of_hit(points, calls):
     return next((place for place, call in enumerate(calls) if points.count(*call)), None)
 
 
-def trace(rounds, calls, led=False):
+def trace(rounds, calls, led=False, phase=""):
     """Let a server make some calls in the next phase, and return the place of the one that is hit."""
-    phase = rounds.phase
+    phase = phase or rounds.phase
     points = ArmedPoints(rounds.armed(phase, led))
     place = place_of_hit(points, calls)
     rounds.see(phase, led, points.counts)
@@ -99,3 +99,10 @@ def test_a_server_without_points_under_load_is_started_once():
     assert rounds.needs_start
     rounds.record(START, None)
     assert not rounds.needs_start
+
+
+def test_the_start_takes_turns_with_the_other_phases_but_a_repair_is_hit_at_once():
+    rounds = Rounds(["compact"])
+    start = [("create", [name]) for name in ("lock", "pid", "socket")]
+    assert [trace(rounds, start, phase=START) for _ in range(3)] == [0, None, 1]
+    assert trace(rounds, [*start, ("truncate", ["log"])], phase=START) == 3
