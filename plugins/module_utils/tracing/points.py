@@ -131,11 +131,13 @@ class Armed(NamedTuple):
     """The points at which a tracer may act.
 
     `named` has the first occurrence that counts of some points, or None if none does. Every other point is
-    armed if its call is among `calls`.
+    armed if its call is among `calls`. With `needs_previous`, a write or sync is armed only if its name has
+    an `after`: the first one on a busy file is most likely another point, whose previous call was missed.
     """
 
     named: Mapping[str, Optional[int]]
     calls: Collection[str] = ()
+    needs_previous: bool = False
 
 
 class ArmedPoints(Points):
@@ -151,6 +153,8 @@ class ArmedPoints(Points):
         if self.chosen or (name not in self._occurrences and len(self._occurrences) > MOST_FILES):
             return False
         self._occurrences.update({name, point_name(call, files)})
+        if self._armed.needs_previous and not previous and call in ("write", "sync"):
+            return False
         first = self._armed.named.get(name, 1 if call in self._armed.calls else None)
         if not has_effect or first is None or self._occurrences[name] < first:
             return False

@@ -84,7 +84,7 @@ class Rounds:
             if self._of_usual_start is None:
                 return Armed({})
             named.update(dict.fromkeys(self._of_usual_start))
-        return Armed(named, self._calls)
+        return Armed(named, self._calls, needs_previous=phase == LOAD and not self.completed)
 
     def see(self, phase: str, led: bool, points: Iterable[str]) -> None:
         """Note the points that have occurred in a phase."""

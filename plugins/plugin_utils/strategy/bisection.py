@@ -52,7 +52,7 @@ class Bisection:
         if len(self._has_run) >= MAX_RUNS:
             return None
         plan = self._failed[-1]
-        guesses = _first_guesses(plan, self._space) if len(self._failed) == 1 else ()
+        guesses = list(_first_guesses(plan, self._space)) if len(self._failed) == 1 else []
         for candidate in (*guesses, *narrower(plan, self._space), *_with_plainer_action(plan, self._space)):
             if candidate not in self._has_run and self._may_try(candidate):
                 return candidate

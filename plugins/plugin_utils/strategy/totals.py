@@ -106,10 +106,8 @@ class Totals(BaseModel):
             for fault in episode.plan.faults
             if not space.is_swept(fault) and not _was_refused(fault, outcome)
         )
-        self.faults += len(variants)
+        self.faults += len(variants) + sum(len(pinned_hits(fault)) for fault in episode.plan.faults)
         self.proved.update(set(variants))
-        for fault in episode.plan.faults:
-            self.proved.update(fault.variant for _hit in pinned_hits(fault))
         if space.judges_outage(episode.plan):
             self.outages.update(set(variants))
         drawn = [name for name in variants if name in space.variants]

@@ -147,7 +147,7 @@ def test_each_hit_counts_and_an_episode_without_one_is_not_void(swept, tmp_path)
     summary = summary_of(swept[0])
     hits = sum(len(points_of(episode.plan)) for episode in swept[1])
     assert summary.sweep.headline == f"6 of 6 crash points tried, with {hits} proved hits"
-    assert sum(count for name, count in summary.totals.proved.items() if name.startswith("point-")) == hits
+    assert hits < summary.totals.faults <= hits + sum(len(episode.plan.faults) for episode in swept[1])
     tried = {role for role, result in summary.sweep.table[COMMON].items() if result.tried}
     assert tried >= {"leader", "follower", "catching up"}
     assert summary.totals.unreached and not summary.totals.void

@@ -28,8 +28,8 @@ CALL = st.tuples(
     st.sampled_from([["1"], ["2"], ["db"]]),
     st.booleans(),
 )
-WRITE = ("write", ["log"])
-SYNC = ("sync", ["db"])
+CREATE = ("create", ["log"])
+UNLINK = ("unlink", ["db"])
 
 
 def place_of_hit(points, calls):
@@ -69,21 +69,21 @@ def test_a_hit_is_read_as_it_is_written(phase, file, occurrence, led):
 
 def test_an_action_is_repeated_after_a_hit_and_first_spared_the_points_of_the_load():
     rounds = Rounds(["compact"])
-    for calls in ([WRITE], [WRITE], [WRITE, SYNC]):
+    for calls in ([CREATE], [CREATE], [CREATE, UNLINK]):
         trace(rounds, calls)
-    assert list(map(str, rounds.hits)) == ["load: write log", "action compact: sync db"]
+    assert list(map(str, rounds.hits)) == ["load: create log", "action compact: unlink db"]
     assert rounds.phase == COMPACT
 
 
 def test_a_point_that_was_tried_on_a_follower_is_still_armed_on_the_leader():
-    skip = [f"load: write log #{MAX_OCCURRENCE}"]
-    assert trace(Rounds(skip=skip), [WRITE]) is None
-    assert trace(Rounds(skip=skip), [WRITE], led=True) == 0
+    skip = [f"load: create log #{MAX_OCCURRENCE}"]
+    assert trace(Rounds(skip=skip), [CREATE]) is None
+    assert trace(Rounds(skip=skip), [CREATE], led=True) == 0
 
 
 def test_only_the_given_calls_are_armed_in_any_round():
-    rounds = Rounds(skip=["load: write log after write"], calls=["sync"])
-    assert [trace(rounds, [WRITE, WRITE, WRITE, SYNC]) for _ in range(3)] == [3, None, None]
+    rounds = Rounds(skip=["load: create log after create"], calls=["unlink"])
+    assert [trace(rounds, [CREATE, CREATE, CREATE, UNLINK]) for _ in range(3)] == [3, None, None]
 
 
 def test_endless_points_under_load_do_not_keep_an_action_waiting():
@@ -106,3 +106,8 @@ def test_the_start_takes_turns_with_the_other_phases_but_a_repair_is_hit_at_once
     start = [("create", [name]) for name in ("lock", "pid", "socket")]
     assert [trace(rounds, start, phase=START) for _ in range(3)] == [0, None, 1]
     assert trace(rounds, [*start, ("truncate", ["log"])], phase=START) == 3
+
+
+def test_a_write_under_load_whose_previous_call_was_missed_waits_for_the_second_round():
+    rounds = Rounds()
+    assert [trace(rounds, [("write", ["log"])] * 2) for _ in range(3)] == [1, None, 0]
