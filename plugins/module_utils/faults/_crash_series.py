@@ -96,6 +96,7 @@ class Series(threading.Thread):
                 "hits": list(self._hits),
                 "seen": sorted(map(str, self._rounds.seen)),
                 "pending": list(map(str, self._rounds.pending)),
+                "rounds": self._rounds.completed,
                 "actions_done": sorted(self._succeeded),
             }
 

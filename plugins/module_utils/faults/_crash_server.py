@@ -19,6 +19,12 @@ ASSUMED_START_S = 1.0
 """The time that a service is given to start if it belongs to no system, and so has no health check."""
 
 
+def warm_up(systems: Sequence[str]) -> None:
+    """Make the first query of each system as fast as the others."""
+    for name in systems:
+        system.warm_up(name)
+
+
 class Server:
     """The units in the `undo` record of a fault, which run some `systems`."""
 

@@ -28,7 +28,7 @@ from ..values import name as parse_name
 from ..words import counted, listed
 from . import _action_commands as commands
 from ._crash_series import Series, end_series
-from ._crash_server import Server
+from ._crash_server import Server, warm_up
 from ._process_words import unit
 from ._with_helper import WithHelper, end_helper
 from .process import ProcessFault
@@ -146,7 +146,9 @@ class CrashPoint(WithHelper):
         self._report = REPORTS / self.name / "report.json"
         self._tracer_has_ended = threading.Event()
         self._series: Optional[Series] = None
-        self._began_s = self._acted_s = 0.0
+        self._began_s = 0.0
+        self._end_s = 0.0
+        self._acted_s = 0.0
         self._entries, self._unseen = 0, set[str]()
 
     @staticmethod
@@ -233,15 +235,20 @@ class CrashPoint(WithHelper):
             return [f"tracing is impossible, as {reason}"]
         return ProcessFault.capable(program)
 
+    def prepare(self) -> None:
+        """Load the clients that a series asks about its server."""
+        warm_up(self.program.get("systems", ()))
+
     def apply(self) -> None:
         """Start the tracer, and wait until it is attached; raises RuntimeError."""
         self._began_s, undo = time.monotonic(), self.undo()
         late_s = min(max(time.time() - self.context.start_wall_ns / 1e9, 0.0), self.for_s / 4)
+        self._end_s = self._began_s + self.for_s - late_s
         self._report.parent.mkdir(parents=True)
         write_json(self._report.with_name("undo.json"), undo)
         program = {**self.program, "units": list(undo["units"])}  # without aliases
         if program.get("point") == ANY:
-            self._begin_series(program, self._began_s + self.for_s - late_s - SERIES_EARLY_S)
+            self._begin_series(program, self._end_s - SERIES_EARLY_S)
             return
         self.mark(tracer.start(program, self._report, self.for_s - late_s - EARLY_S, self._tracer_has_ended))
         while not self._report.exists() and self._is_tracing():
@@ -292,7 +299,7 @@ class CrashPoint(WithHelper):
         lists = series.evidence()
         self._acted_s = series.acted_s
         figures: dict[str, Any] = {"occurred": len(lists["hits"])}
-        if self._is_listing_due():
+        if self._is_listing_due() or self.program["hold"]:  # a power cut may make any entry the last
             figures.update(lists)
         if note := self._note({}):
             figures["note"] = note
@@ -310,7 +317,7 @@ class CrashPoint(WithHelper):
     def _is_listing_due(self) -> bool:
         """Count an entry of evidence, and return whether it lists the points."""
         self._entries += 1
-        return self._entries <= LISTING_ENTRIES or time.monotonic() > self._began_s + self.for_s - 1
+        return self._entries <= LISTING_ENTRIES or time.monotonic() > self._end_s - 1
 
     def _note(self, points: Mapping[str, int]) -> str:
         """Return what the list of points lacks."""

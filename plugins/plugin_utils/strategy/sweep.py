@@ -123,7 +123,7 @@ class Sweep:
             progress = self._progress[target]
             progress.episodes += 1
             progress.fruitless = 0 if hits else progress.fruitless + 1
-            progress.expected_hits = min(4 * len(hits), SERIES_HITS) or SERIES_HITS
+            progress.expected_hits = min(2 * len(hits), SERIES_HITS) if traced.had_time_left else SERIES_HITS
 
     def learn_from_failure(self, plan: FaultPlan) -> None:
         """Take a plan of any stage that has failed, so that the sweep does not find the same again."""

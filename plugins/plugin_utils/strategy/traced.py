@@ -12,6 +12,7 @@ from pydantic import BaseModel
 
 from ...module_utils.tracing.hits import ANY, MAX_HITS, MAX_LISTED, Hit
 from ..inputs.printable import printable
+from ..records.ledger_entry import number
 from ..records.results import Results
 from ..records.run_records import RunRecords
 
@@ -22,6 +23,8 @@ class Traced(BaseModel):
     hits: list[str] = []
     seen: list[str] = []
     actions_done: list[str] = []
+    had_time_left: bool = False
+    """Whether it got through the untried points and their later occurrences."""
     note: str = ""
 
     @classmethod
@@ -34,6 +37,7 @@ class Traced(BaseModel):
             actions_done=[
                 name for name in actions if name in _items(figures.get("actions_done"), len(actions))
             ],
+            had_time_left=number(figures.get("rounds"), 0.0) >= 2,
             note=printable(figures.get("note", ""), 300),
         )
 

@@ -28,6 +28,8 @@ LEAD_MS = 1000
 """The load before the first fault."""
 WINDOW_MS = 2500
 """For how long a server is traced for one point under the load alone."""
+CATCH_UP_MS = 5000
+"""The further time for a server that has missed a burst."""
 GAP_MS = 400
 """The time between two steps of a plan."""
 SLOWDOWN = 3
@@ -153,7 +155,10 @@ class TracedStates:
         self, state: TracedState, action: PointAction, node: str, parameters: ExtraParameters, for_ms: int
     ) -> FaultPlan:
         """Return the plan of a series."""
-        for_ms = min(for_ms, self._space.longest_ms(action.variant))
+        if state.role == CATCHING_UP:
+            for_ms += CATCH_UP_MS
+        if longest_s := self._space.subject.search.longest_fault:
+            for_ms = min(for_ms, round(1000 * longest_s))
         return self._plan(state, self._faults(state, self._tracing(state, action, node, parameters, for_ms)))
 
     def point_plan(self, state: TracedState, action: PointAction, node: str, hit: Hit) -> FaultPlan | None:
@@ -161,7 +166,7 @@ class TracedStates:
         if state == TracedState(RESTARTING) and not self.kill:
             return None
         parameters = point_parameters({"point": hit.point, "occurrence": hit.occurrence})
-        for_ms = {RESTARTING: self._start_ms, CATCHING_UP: self._start_ms + 2 * WINDOW_MS}.get(
+        for_ms = {RESTARTING: self._start_ms, CATCHING_UP: self._start_ms + CATCH_UP_MS}.get(
             state.role, GAP_MS if state.action else WINDOW_MS
         )
         faults = self._faults(state, self._tracing(state, action, node, parameters, for_ms))
@@ -172,8 +177,13 @@ class TracedStates:
         return self._plan(state, faults)
 
     def with_leader_removed(self, plan: FaultPlan) -> FaultPlan:
-        """Return the plan with a kill of the leader at its end, so that the traced node has to serve."""
-        if not (self._has_roles and self.kill):
+        """Return the plan with a kill of the leader at its end, so that the traced node has to serve.
+
+        That node may not be back by then. So a system that cannot survive an outage by itself is spared.
+        """
+        cluster = self._space.cluster
+        is_spared = self._space.subject.parsed.system in (*cluster.volatile, *cluster.with_recovery_step)
+        if is_spared or not (self._has_roles and self.kill):
             return plan
         pace = self._space.pace
         at_ms = plan.duration_ms - pace.after_ms + pace.unsettled_ms

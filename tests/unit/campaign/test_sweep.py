@@ -219,6 +219,25 @@ def test_the_leader_is_spared_once_its_kill_has_failed_alone():
     assert not any(episode.outcome.failures for episode in of_sweep(episodes)[-3:])
 
 
+@pytest.mark.parametrize("trait", ["volatile", "with_recovery_step"])
+def test_the_leader_is_spared_if_the_system_cannot_survive_an_outage_by_itself(trait):
+    campaign = Campaign(space_of(cluster=SWEPT | {trait: ["etcd"]}))
+    assert not kills_the_leader(campaign.sweep.next_plan([]))
+
+
+def test_an_episode_that_an_earlier_release_stored_keeps_its_single_point():
+    parameters = {"action": "kill_after", "point": COMMON, "occurrence": 5}
+    fault = {"number": 1, "variant": "point-after", "type": "crash_point", "parameters": parameters}
+    line = {
+        "format": 9, "number": 1, "purpose": "sweep", "seed": 1,
+        "plan": {"duration_ms": 6000, "faults": [fault | {"nodes": "leader", "at_ms": 1300, "for_ms": 2500}]},
+        "outcome": {"traced": {"point-after-1": {"points": {}, "reached": True, "led": True}}},
+    }  # fmt: skip
+    space = space_of(cluster=SWEPT)
+    plan = StoredEpisode.model_validate(line).episode(space).plan
+    assert space.fits(plan) and space.parameters(plan.faults[0]) == parameters
+
+
 def test_shards_share_out_the_work():
     shards = [Campaign(space_of(cluster=SWEPT, search=MOSTLY), (k, 2)) for k in (1, 2)]
     one, other = ({episode.plan for episode in of_sweep(simulate(shard, server(), 30))} for shard in shards)
@@ -250,7 +269,7 @@ ANYTHING = st.recursive(
 )
 
 
-@given(st.dictionaries(st.sampled_from(["hits", "seen", "actions_done", "note"]), ANYTHING))
+@given(st.dictionaries(st.sampled_from(["hits", "seen", "actions_done", "rounds", "note"]), ANYTHING))
 def test_whatever_a_node_reports_is_fit_for_the_next_scenario(figures):
     traced = Traced.of(figures, ["a"])
     for text in (*traced.hits, *traced.seen):
