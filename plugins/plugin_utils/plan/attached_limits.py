@@ -85,6 +85,8 @@ def _require_type(fault: Entry, terms: Terms) -> None:
         raise ValueError(f"type: given {fault['type']}, which damages data; allowed: never on attached hosts")
     if "pattern" in fault["params"]:
         raise ValueError("pattern: given for attached hosts; allowed: a `unit` that system.yml lists")
+    if "during" in fault["params"] and "action" not in terms.also_faults:
+        raise ValueError("during: given on attached hosts; allowed: with action in attach.also_faults")
     cells = [cell for cell in kind.cells if _is_like(cell, fault)]
     names = [*(cell.name for cell in cells), fault["type"]]
     if not (any(cell.is_mild for cell in cells) or set(names) & set(terms.also_faults)):

@@ -26,6 +26,7 @@ class Bisection:
     """
 
     def __init__(self, space: Space, witness: FaultPlan, may_try: Callable[[FaultPlan], bool]):
+        self.witness = witness
         self._space = space
         self._may_try = may_try
         self._failed = [witness]
@@ -38,6 +39,11 @@ class Bisection:
         """The last plan that has failed, and those before it that have no series either."""
         last, *earlier = reversed(self._failed)
         return [last, *(plan for plan in earlier if not has_pinned_series(plan))]
+
+    @property
+    def was_in_vain(self) -> bool:
+        """Whether it has ended without a narrower plan that fails."""
+        return self.wanted is None and len(self._failed) == 1
 
     def record(self, failed: bool | None) -> None:
         """Take the result of the `wanted` plan; None if it was void."""

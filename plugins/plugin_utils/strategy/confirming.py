@@ -58,7 +58,8 @@ class Confirming:
     A *witness* is a plan that has shown the failure. Each witness brings several candidates: itself, some
     guesses (no fault, each fault alone, a fault aimed at the leader), and replays of the chain that led to
     it. The candidate that is likely to fail soonest runs next, so shrinking often starts from a single fault.
-    A guess is made only if `may_try` accepts it. A witness with a series of points is bisected first.
+    A guess is made only if `may_try` accepts it. A witness with a series of points is bisected first,
+    one at a time.
     """
 
     def __init__(self, space: Space, may_try: Callable[[FaultPlan], bool]):
@@ -68,8 +69,7 @@ class Confirming:
         self._may_try = may_try
         self._space = space
         self._witnesses: list[FaultPlan] = []
-        self._bisections: dict[FaultPlan, Bisection] = {}
-        """The unfinished bisections, by their witnesses."""
+        self._bisection: Bisection | None = None
 
     def witness(self, plan: FaultPlan, replays: Mapping[FaultPlan, int]) -> None:
         """Add a plan that has failed, if there is room; `replays` are those of its chain."""
@@ -77,14 +77,16 @@ class Confirming:
         is_full = len(waiting) >= MAX_WAITING_WITNESSES or len(self._witnesses) >= MAX_WITNESSES
         if is_full or plan in self._witnesses:
             return
+        if has_pinned_series(plan):
+            if self._bisection and not self._bisection.was_in_vain:
+                return
+            self._bisection = Bisection(self._space, plan, self._may_try)
         self._witnesses.append(plan)
         self._add_guesses(plan, alone(plan, self._space), after_passes=0)
         self._add_guesses(plan, by_role(plan, self._space), after_passes=1)
         self.candidates[plan] = Candidate(plan, CONFIRMING_RUNS)
         for replay, episodes in replays.items():
             self.candidates[replay] = Candidate(plan, REPLAY_RUNS, PASSES_BEFORE_REPLAY, episodes)
-        if has_pinned_series(plan) and (bisection := Bisection(self._space, plan, self._may_try)).wanted:
-            self._bisections[plan] = bisection
 
     def accept(self, plan: FaultPlan) -> None:
         """Add a witness that has already failed again, after a reset."""
@@ -96,25 +98,30 @@ class Confirming:
     def record(self, plan: FaultPlan, failed: bool | None) -> None:
         """Take the result of a run; None if it was void."""
         self.tallies[plan].add(failed)
-        for witness, bisection in list(self._bisections.items()):
-            if plan == bisection.wanted:
-                self._record_bisecting(witness, bisection, failed)
+        if self._bisection and plan == self._bisection.wanted:
+            self._bisection.record(failed)
+            if failed:
+                self._keep_narrowest(self._bisection)
 
-    def _record_bisecting(self, witness: FaultPlan, bisection: Bisection, failed: bool | None) -> None:
-        """Keep the narrowest plans as the first candidates, instead of the wider ones."""
-        wider = set(bisection.narrowest) - {witness}
-        bisection.record(failed)
-        others = {plan: candidate for plan, candidate in self.candidates.items() if plan not in wider}
-        narrowest = dict.fromkeys(bisection.narrowest, Candidate(witness, CONFIRMING_RUNS))
-        self.candidates = narrowest | others | narrowest
-        if bisection.wanted is None:
-            del self._bisections[witness]
+    def _keep_narrowest(self, bisection: Bisection) -> None:
+        """Let the narrowest plans replace all other candidates that come from the same witness."""
+        wider = {
+            plan for plan, candidate in self.candidates.items() if candidate.witness == bisection.witness
+        }
+        for plan in wider:
+            del self.candidates[plan]
+        self._witnesses = [*bisection.narrowest, *(plan for plan in self._witnesses if plan not in wider)]
+        self.candidates |= dict.fromkeys(bisection.narrowest, Candidate(bisection.witness, CONFIRMING_RUNS))
 
     def wanted(self) -> Iterator[tuple[FaultPlan, int]]:
         """Yield the plans that need more runs, each with their number, the most promising first."""
         plans = [plan for plan in self.candidates if self._runs_left(plan) and self._is_due(plan)]
-        if not any(self.tallies[plan].failed for plan in plans):
-            yield from ((bisection.wanted, 1) for bisection in self._bisections.values() if bisection.wanted)
+        if (
+            self._bisection
+            and self._bisection.wanted
+            and not any(self.tallies[plan].failed for plan in plans)
+        ):
+            yield self._bisection.wanted, 1
         for plan in sorted(plans, key=self._priority, reverse=True):
             missing_failures = FAILURES_TO_CONFIRM - self.tallies[plan].failed
             yield plan, min(missing_failures, self._runs_left(plan))
@@ -181,6 +188,8 @@ class Confirming:
         """Return whether a candidate has waited long enough. A witness that fails alone needs no replay."""
         candidate = self.candidates[plan]
         of_witness = self.tallies[candidate.witness]
-        if candidate.witness in self._bisections or (candidate.is_replay and of_witness.failed):
+        if self._bisection and self._bisection.wanted and self._bisection.witness == candidate.witness:
+            return False
+        if candidate.is_replay and of_witness.failed:
             return False
         return of_witness.passed + of_witness.void >= candidate.after_passes

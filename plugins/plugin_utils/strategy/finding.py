@@ -10,6 +10,7 @@ from copy import deepcopy
 from enum import StrEnum
 from typing import NamedTuple
 
+from .bisection import has_pinned_series
 from .cause import Cause, cause_of
 from .confirming import CONFIRMING_RUNS, FAILURES_TO_CONFIRM, Confirming
 from .fault_plan import FaultPlan
@@ -212,7 +213,8 @@ class Finding:
         """Whether its plan may have useless faults, and has no rate yet."""
         if self.shrinker is None:
             return False
-        return self.shrinker.is_removing and len(self.plan.faults) > 1 and not self.certified().runs
+        has_several = len(self.plan.faults) > 1 or has_pinned_series(self.plan)
+        return self.shrinker.is_removing and has_several and not self.certified().runs
 
     @property
     def can_improve(self) -> bool:

@@ -221,3 +221,17 @@ def test_a_named_playbook_needs_no_request_but_runs_beside_no_fault_and_in_no_se
         compiled(cluster, playbook, KILL | {"nodes": ["web1"]})
     space = Space(read_subject("own", cluster, None), cluster)
     assert all(choice.type != "action" for choice in space.choices.values())
+
+
+def test_a_series_of_crash_points_runs_actions_only_if_those_are_allowed_too():
+    system = {"actions": {"reload": "nginx -s reload"}, "data_paths": ["/var/lib/own"]}
+    series = {
+        "type": "crash_point",
+        "action": "kill_before",
+        "point": "any",
+        "during": "reload",
+        "nodes": ["web1"],
+    }
+    with pytest.raises(InputError, match=r"with action in attach\.also_faults"):
+        compiled(attached(system, also_faults=["crash_point"]), series)
+    assert compiled(attached(system, also_faults=["crash_point", "action"]), series)["faults"]

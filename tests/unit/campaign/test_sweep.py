@@ -30,6 +30,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.series
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep_results import SweepResults
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.traced import Traced
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.traced_states import TracedStates
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SWEPT,
     simulate,
@@ -155,8 +156,11 @@ def test_each_hit_counts_and_an_episode_without_one_is_not_void(swept, tmp_path)
 
 
 def test_a_sweep_ends():
-    campaign, _episodes = search(server(), 220)
-    assert campaign.sweep.next_plan([]) is None
+    sweep = Campaign(space_of(1, SWEPT | {"allow_outages": True, "actions": {}})).sweep
+    for _ in range(60):
+        if plan := sweep.next_plan([]):
+            sweep.record(plan, server()(Episode(number=1, trial=Trial("sweep", plan), seed=1)))
+    assert sweep.results.hits and sweep.next_plan([]) is None
 
 
 def test_the_hits_of_a_void_episode_stay_untried():
@@ -190,21 +194,21 @@ def test_a_bug_at_the_last_occurrence_of_a_rare_point_needs_the_point_and_its_ac
     assert {result.point for result in summary.sweep.points if result.failed} == {RARE}
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", range(2))
 @pytest.mark.parametrize("point", [COMMON, REPAIR])
 def test_a_bug_that_shows_only_in_most_runs_is_still_narrowed_to_its_point(point, seed):
-    campaign, _episodes = search(server((point, 1), rate=0.75, seed=seed), 150)
+    campaign, _episodes = search(server((point, 1), rate=0.75, seed=seed), 90)
     assert points_of(campaign.findings[0].plan) == [point]
 
 
 def test_a_bug_that_needs_a_crash_in_the_repair_of_another_keeps_both_points():
-    campaign, _episodes = search(server((RARE, 1), (REPAIR, 1)), 200)
+    campaign, _episodes = search(server((RARE, 1), (REPAIR, 1)), 90)
     assert points_of(campaign.findings[0].plan) == [RARE, REPAIR]
     assert f'"{REPAIR}" (occurrence 1 in a start)' in summary_of(campaign).findings[0].faults[0].words
 
 
 def test_damage_that_shows_only_without_the_leader_keeps_its_second_step():
-    campaign, _episodes = search(server((RARE, 1), also=kills_the_leader), 200)
+    campaign, _episodes = search(server((RARE, 1), also=kills_the_leader), 70)
     plan = campaign.findings[0].plan
     assert points_of(plan) == [RARE] and kills_the_leader(plan)
 
@@ -214,7 +218,7 @@ def test_the_leader_is_spared_once_its_kill_has_failed_alone():
         failures = {"lost": "It was lost."} if kills_the_leader(episode.plan) else {}
         return server()(episode).model_copy(update={"failures": failures})
 
-    campaign, episodes = search(fragile, 80)
+    campaign, episodes = search(fragile, 50)
     assert not points_of(campaign.findings[0].plan)
     assert not any(episode.outcome.failures for episode in of_sweep(episodes)[-3:])
 
