@@ -65,11 +65,18 @@ class Hit(NamedTuple):
 
 
 @described(
-    {"type": "array", "items": {"type": "string"}, "minItems": 1, "maxItems": MAX_LISTED},
+    {
+        "anyOf": [
+            {"type": "array", "items": {"type": "string"}, "minItems": 1, "maxItems": MAX_LISTED},
+            {"type": "string"},
+        ]
+    },
     lambda hits: counted(len(hits), "point"),
 )
 def parse_hits(value: object) -> list[str]:
-    """Return a list of hits in their usual spelling; raises ValueError."""
+    """Return a list of hits in their usual spelling, also from a string with commas; raises ValueError."""
+    if isinstance(value, str):
+        value = value.split(",")
     if not isinstance(value, list) or not 0 < len(value) <= MAX_LISTED:
         raise ValueError(
             f"given {quoted(value)}; allowed: a list of 1 to {MAX_LISTED} points with their phases"
