@@ -14,6 +14,7 @@ description:
     names, also while they start. What ran before runs again at the end.
   - C(trace) only lists the points. C(kill_before) and C(kill_after) send SIGKILL to the services.
     C(stall) holds the call for O(delay), and C(fail) makes it return O(error).
+  - With O(point=any), it acts at the first untried point, restarts the services, and goes on.
 extends_documentation_fragment: foundation.testbed.fault_module
 options:
   action:
@@ -29,7 +30,7 @@ options:
       - trace
   point:
     description:
-      - The call, such as 'write wal/*.wal after sync'.
+      - The call, such as 'write wal/*.wal after sync', or any.
     type: str
   occurrence:
     description:
@@ -61,6 +62,26 @@ options:
       - Folders of the data; by default the systems' data_paths.
     type: list
     elements: str
+  during:
+    description:
+      - 'Any point: actions of system.yml to run, and to repeat after a hit.'
+    type: list
+    elements: str
+  calls:
+    description:
+      - 'Any point: only those of these calls.'
+    type: list
+    elements: str
+  skip:
+    description:
+      - 'Any point: the hits that count as tried, such as ''start: sync log''.'
+    type: list
+    elements: str
+  only:
+    description:
+      - 'Any point: just these hits, all of which must come.'
+    type: list
+    elements: str
   max_down:
     description:
       - Most hosts of the play that may be out of service at once; a fault that takes down more is
@@ -87,6 +108,14 @@ EXAMPLES = r"""
     action: fail
     error: ENOSPC
     point: write testbed/member/wal/*-*.wal
+
+- name: 'Crash point: one point after the other'
+  foundation.testbed.crash_point:
+    for: 30s
+    action: kill_before
+    point: any
+    during:
+      - defragment
 
 # ansible n1 -i INVENTORY -m foundation.testbed.crash_point -a 'for=30s action=trace'
 # ansible n1 -i INVENTORY -m foundation.testbed.crash_point -a 'state=absent'
