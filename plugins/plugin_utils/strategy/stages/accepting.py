@@ -73,7 +73,7 @@ class Accepting:
         """Count the run of a control, and note the failures that an entry covers."""
         if episode.trial.purpose == "control":
             for (kind, control), tally in self._controls.items():
-                if control == episode.plan:
+                if control == episode.trial.plan:
                     tally.add(episode.outcome.shows(kind))
         for kind, sentence in episode.outcome.failures.items():
             if entries := self._matching(kind, episode.plan):
@@ -104,9 +104,9 @@ class Accepting:
     def _listing(self, entry: AcceptedFailure) -> Accepted:
         listing = Accepted(failure=entry.failure, fault=entry.fault, reason=entry.reason)
         for claim in self._claims:
-            tally = self._controls[claim.kind, claim.control]
             if claim.entry != entry:
                 continue
+            tally = self._controls[claim.kind, claim.control]
             listing.sentence = listing.sentence or claim.sentence
             if tally.failed or tally.runs < CONTROL_RUNS:
                 listing.undecided += 1

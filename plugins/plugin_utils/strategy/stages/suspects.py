@@ -54,7 +54,7 @@ class Suspects:
     def _count_repeat(self, episode: Episode) -> None:
         outcome = episode.outcome
         for kind, (plan, suspect) in list(self._by_kind.items()):
-            if plan != episode.plan:
+            if plan != episode.trial.plan:
                 continue
             if outcome.shows(kind):
                 del self._by_kind[kind]
