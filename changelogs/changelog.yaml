@@ -1301,3 +1301,59 @@ releases:
     fragments:
       - founding.yml
     release_date: '2026-12-31'
+  0.20.0:
+    changes:
+      bugfixes:
+        - A ``mkdir`` of an existing folder and an ``unlink`` of a missing file were
+          listed as crash points.
+        - A process whose first thread had ended was taken for dead.
+        - An episode with a power or disk fault synced whatever the server had left
+          unsynced at its start. After a reset, it now syncs before the start.
+        - Lost writes that had only been read were counted as acknowledged. The verdict
+          now gives both counts.
+        - Temporary file names and counters in base 36 gave hundreds of crash points.
+          The earlier names still match.
+        - '``make scenarios`` ended with an error after its first run.'
+        - '``openat2``, ``msync``, ``syncfs``, ``symlink``, ``mknod`` and changes
+          of extended attributes gave no crash point.'
+        - search - a failure that a starved machine has excused is repeated and listed.
+          It could be dropped.
+      minor_changes:
+        - A search tries many crash points in each episode without listing them first,
+          and bisects them after a failure.
+        - After crash points, the sweep repeats the interrupted action and kills the
+          leader.
+        - The new workload ``stream`` tests watches and subscriptions, with deletes
+          and sessions that resume. etcd and NATS support it.
+        - The story of a failure has all log lines if there are at most 40.
+        - The sweep fails syncs and renames in its first round, and restarts the server
+          after each error.
+        - Where nodes disagree, the verdict shows the key on which they differ most,
+          and what differs.
+        - '``crash_point`` takes ``point: any``. It acts at whichever untried point
+          comes first, restarts the server, and goes on.'
+        - etcd - new variables ``etcd_processors`` and ``etcd_backend_batch_interval_ms``.
+        - etcd has the action ``compact_all``, which compacts at the newest revision.
+        - mabeam - an operation needs less CPU time, and the pipeline's performance
+          stage demands 1,000 a second.
+        - search - ``--fail-fast`` (``fail_fast``) stops at the first confirmed finding.
+        - search - a failure is confirmed at once, and certified when the search has
+          looked around. A clear certificate stops after 6 runs, and 3 without each
+          fault.
+        - search - late or swapped faults no longer make an episode void while searching.
+          Campaigns and findings have format 10.
+        - search - shrinking waits only briefly for a server that stays down.
+        - search - single faults, random plans and crash points take turns from the
+          start. Actions and outages get a second step, and known causes are drawn
+          less often.
+        - system.yml - ``accepted_failures`` names known failures that do not fail
+          a search.
+      release_summary: A search arms all crash points at once, checks streams, and
+        can accept known failures.
+    fragments:
+      - crash-point-series.yml
+      - search-breadth.yml
+      - stream.yml
+      - summary.yml
+      - trading.yml
+    release_date: '2026-12-31'
