@@ -14,13 +14,13 @@ from pathlib import Path
 from typing import Any
 
 from ..checks.command_load import SavedCommands
+from ..checks.system import client_module, warm_up
 from ..checks.url_load import generator_class
 from ..load.main import resume_run
 from ..load.saved_state import read_state
 from .checking import Notes
 from .helpers import fork
 from .recover import ledger_of, read_program
-from .system import client_module, warm_up
 from .unit import SLACK_S, plan_end_s
 
 PR_SET_PDEATHSIG = 1

@@ -13,8 +13,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any, Callable
 
+from ..checks.system import client_module, status, warm_up
 from .staging import await_program, read_staged
-from .system import client_module, status, warm_up
 from .undo import UndoJournal
 
 

@@ -10,12 +10,12 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
+from ..checks import system as systems
 from ..checks.executing import run_step
 from ..linux import service_units
 from ..linux.files import Lines
 from ..linux.service_units import UnitState
 from ..paths import unit_name
-from . import system as systems
 from .heal import active_units
 from .ledger import ASKED_AGAIN, STOPPED_EARLY, Ledger
 from .recover import ledger_of, read_program

@@ -16,11 +16,12 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
+from ..checks import system
 from ..fault import fault_class
 from ..linux import processes, service_units
 from ..paths import AGENT_LOG, run_dir, unit_name
 from ..workload import workload_class
-from . import runner, system
+from . import runner
 from .claim import claimed
 from .generator import generate
 from .helpers import Forked, Helpers, fork

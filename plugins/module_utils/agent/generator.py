@@ -9,13 +9,13 @@ import os
 from pathlib import Path
 from typing import Any
 
+from ..checks.system import client_module, warm_up
 from ..checks.url_load import generator_class
 from ..load import locust
 from ..load.main import run_load
 from .checking import Notes
 from .recover import ledger_of
 from .staging import await_program, read_staged
-from .system import client_module, warm_up
 
 
 def generate(folder: str, generator: str) -> int:

@@ -12,11 +12,12 @@ import contextlib
 import functools
 from typing import Any, Callable, Optional, TypeVar
 
+from ..checks import system
 from ..fault import Context, Fault, fault_class
 from ..linux import service_units
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
-from . import states, system
+from . import states
 from .ledger import BEFORE_HEAL, Ledger
 from .undo import UndoJournal
 

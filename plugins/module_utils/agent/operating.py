@@ -7,9 +7,9 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
+from ..checks.system import client_module, warm_up
 from ..load.client_settings import own_server
 from ..load.clients import make_client
-from .system import client_module, warm_up
 
 # The end of the action comes first.
 TIMEOUT_S = 3600.0

@@ -9,12 +9,13 @@ import time
 from pathlib import Path
 from typing import Any
 
+from ..checks import system
 from ..fault import fault_class
 from ..linux.dpkg import STATUS, installed_packages, package_name
 from ..management import cuts_management, ssh_connection
 from ..paths import STATE, run_of_unit
 from ..words import listed
-from . import heal, lock, system
+from . import heal, lock
 from .enrolment import IS_ATTACHED, attached_with
 
 MINIMUM_FREE_BYTES = 64 * 2**20

@@ -15,12 +15,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Optional
 
+from ..checks import system
 from ..linux import service_units
 from ..linux.files import Lines, sync, write_json
 from ..load.early_end import until_or_early_end
 from ..run_clock import TOO_LATE, RunClock
 from ..slowness import scaled
-from . import checking, enrolment, exits, system
+from . import checking, enrolment, exits
 from .comeback import recover_from_outage
 from .cpu_readings import record_cpu
 from .helpers import Helpers, end

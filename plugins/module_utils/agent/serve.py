@@ -19,10 +19,11 @@ import traceback
 from pathlib import Path
 from typing import Any, BinaryIO, Optional
 
+from ..checks import system
 from ..fault import fault_class, fault_kinds
 from ..linux.tools import add_system_tools
 from ..paths import CHECKSUM
-from . import monitoring, resetting, system, tasks
+from . import monitoring, resetting, tasks
 from .heartbeat import beating, end_frozen
 
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.

@@ -8,11 +8,11 @@ import asyncio
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..checks import system
 from ..checks.executing import execute
 from ..checks.http_request import Request, request_error
 from ..linux.service_units import systemctl
 from ..paths import CHECKSUM
-from . import system
 from .site_survey import Properties, addresses, listening_ports, show
 
 LOAD_S = 10.0

@@ -11,8 +11,8 @@ import asyncio
 from collections.abc import Mapping
 from typing import Any, Callable, Optional
 
+from ..checks import system
 from ..run_clock import RunClock
-from . import system
 
 # Seconds between two status queries.
 ASK_EVERY_S = 0.1

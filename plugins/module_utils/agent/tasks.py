@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Optional
 
+from ..checks import system, tiers
 from ..linux.files import Lines, read_json
 from ..linux.kernel_settings import Kernel
 from ..linux.tools import add_system_tools
@@ -25,7 +26,7 @@ from ..paths import ENROLMENT, packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, monitoring, records, resetting, site_start, site_survey, staging, system, tiers
+from . import format_1, lock, monitoring, records, resetting, site_start, site_survey, staging
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger

@@ -10,7 +10,7 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..agent import system
+from ..checks import system
 from ..linux import processes, service_units
 from ._process_markers import ACTIVE
 

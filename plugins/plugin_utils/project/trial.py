@@ -15,7 +15,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.agent.system import client_module
+from ...module_utils.checks.system import client_module
 from ...module_utils.load.client_variables import VALUES, without_values
 from ...module_utils.load.clients import Outcome, make_client
 from ...module_utils.load.engine import GRACE_S

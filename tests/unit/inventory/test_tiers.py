@@ -11,9 +11,9 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.agent import system as own_system
-from ansible_collections.foundation.testbed.plugins.module_utils.agent import tiers as own_tiers
 from ansible_collections.foundation.testbed.plugins.module_utils.checks import no_client
+from ansible_collections.foundation.testbed.plugins.module_utils.checks import system as own_system
+from ansible_collections.foundation.testbed.plugins.module_utils.checks import tiers as own_tiers
 from ansible_collections.foundation.testbed.plugins.module_utils.services import Layout, Service
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError

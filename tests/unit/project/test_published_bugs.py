@@ -13,6 +13,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import KINDS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
     LOG_ERROR,
+    OUTAGE,
     SERVER_DOWN,
 )
 from ansible_collections.foundation.testbed.tests.bench import operators
@@ -26,7 +27,8 @@ each_runnable = pytest.mark.parametrize(
 @each_runnable
 def test_a_scenario_has_no_search_section_and_no_load_settings(row):
     workload = row.scenario["workload"]
-    assert set(row.scenario) <= {"options", "workload"}
+    assert set(row.scenario) <= {"options", "workload", "success_criteria"}
+    assert set(row.scenario.get("success_criteria", ())) <= {"longest_outage"}  # a promise too
     assert set(workload) <= {"type", "promise", "clients"}
     assert all(set(group) == {"to", "options"} for group in workload.get("clients", ()))
 
@@ -37,7 +39,7 @@ def test_a_row_names_a_workload_a_promise_and_kinds_that_exist(project, row):
     assert workload["type"] in read_system(row.cluster).workloads
     assert workload.get("promise") in (None, *all_workloads()[workload["type"]].promises)
     in_logs = (f"{LOG_ERROR} {each}" for each in read_system(row.cluster).log_errors)
-    assert set(row.kinds) <= {*KINDS, SERVER_DOWN, *in_logs}
+    assert set(row.kinds) <= {*KINDS, OUTAGE, SERVER_DOWN, *in_logs}
     assert bool(row.kinds) != row.id.startswith("control-")
 
 

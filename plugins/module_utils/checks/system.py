@@ -8,12 +8,12 @@ import contextlib
 import importlib
 from typing import Any, Optional
 
-from ..checks.no_client import stopped_unit
 from ..load.client_settings import own_server
 from ..load.client_variables import with_secrets, without_values
 from ..oci import health
 from ..oci.installed import spec_of
 from . import tiers
+from .no_client import stopped_unit
 
 
 def client_module(system: str) -> Any:
