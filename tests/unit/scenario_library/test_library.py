@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     SCENARIOS_DIR,
@@ -99,7 +100,10 @@ def test_memory_pressure_with_partitions_is_as_specified(system):
     assert wanted.items() <= criteria(compiled).items()
 
 
-def test_trading_throughput_demands_a_thousand_operations_a_second():
+def test_the_performance_stage_demands_a_thousand_trading_operations_a_second():
+    stages = yaml.safe_load(SCENARIOS_DIR.with_name("pipeline.yml").read_text())["stages"]
+    (stage,) = [stage for stage in stages if stage["name"] == "Performance Tests"]
+    assert "trading_throughput" in stage["scenarios"]
     compiled = plan("trading_throughput")
     assert compiled["load"][0]["mix"] == plan("high_frequency_trading")["load"][0]["mix"]
     wanted = {
