@@ -14,6 +14,8 @@ from .space import Space
 from .traced_states import SERIES_HITS, PointAction, TracedStates
 
 MAX_RUNS = 30
+HALF_LENGTH = 0.6
+"""Half of the hits get at most this share of the time that all of them had."""
 PARTS = 4
 """If neither half fails, each of so many parts is left out in turn."""
 
@@ -82,7 +84,9 @@ def narrower(plan: FaultPlan, space: Space) -> Iterator[FaultPlan]:
         if len(hits) > 1:
             middle = len(hits) // 2
             for half in (hits[middle:], hits[:middle]):
-                for_ms = states.series_ms(actions, min(2 * len(half) + 2, SERIES_HITS))
+                for_hits_ms = states.series_ms(actions, min(2 * len(half) + 2, SERIES_HITS))
+                halved_ms = max(round(HALF_LENGTH * fault.for_ms), states.series_ms(actions, 0))
+                for_ms = min(for_hits_ms, halved_ms)
                 yield _shortened(plan, pin(fault, half), for_ms)
             # These keep their length, as a point may need that long to come.
             yield from (plan.with_fault(pin(fault, rest)) for rest in _without_each_part(hits))

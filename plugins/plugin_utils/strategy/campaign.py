@@ -106,6 +106,7 @@ class Campaign:
 
     def record(self, episode: Episode) -> None:
         """Take the outcome of a finished episode."""
+        episode = self.accepting.unmasked(episode)
         self._episode_number = max(self._episode_number, episode.number)
         services = self.space.services.having_seen(episode.outcome.connections)
         self.space.services = services.having_holders(episode.outcome.holders, self.space.cluster)

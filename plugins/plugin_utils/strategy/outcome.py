@@ -56,6 +56,8 @@ class Outcome(BaseModel):
     """The gravest kind that each check found, with its sentence."""
     also: dict[str, str] = {}
     """The other kinds; a lost write, for one, also causes stale reads."""
+    separate: list[str] = []
+    """The kinds in `also` that another judgement has found, and that may have another cause."""
     headlines: dict[str, str] = {}
     found: dict[str, str] = {}
     """By kind, the first sentence of each failure, and the output of a violated check."""
@@ -138,6 +140,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
     failures: dict[str, str] = {}
     also: dict[str, str] = {}
     headlines: dict[str, str] = {}
+    separate: set[str] = set()
     for (gravest, first), *others in _failures_by_source(results.judgements):
         failures.setdefault(gravest, printable(first.reason, LONGEST_SENTENCE))
         headlines.setdefault(gravest, printable(first.summary, LONGEST_SENTENCE))
@@ -145,6 +148,8 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
             together = f"Seen together with {title_of(gravest)}. {judgement.reason}"
             also.setdefault(kind, printable(together, LONGEST_SENTENCE))
             headlines.setdefault(kind, printable(judgement.summary, LONGEST_SENTENCE))
+            if judgement is not first:
+                separate.add(kind)
     if results.verdict == "fail" and not failures:
         failures[MISSED_CRITERION] = printable(results.reasons[0], LONGEST_SENTENCE)
     may_stray = bool(records.run.get("exploring"))
@@ -164,7 +169,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         holders={holding.address: holding.node for holding in reversed(results.holdings[:MAX_HOLDINGS])},
         cost=_cost(results), stayed_down=any(fault.stayed_down for fault in results.faults),
         redeployed=Redeployed.of(results), suspected=_suspected(results.judgements),
-        real_times=real_times(results.faults) if may_stray else {},
+        real_times=real_times(results.faults) if may_stray else {}, separate=sorted(separate),
         refused=[
             fault.id for fault in results.faults
             if any("missed" in each.figures for each in fault.evidence.nodes.values())

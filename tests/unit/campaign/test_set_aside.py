@@ -69,6 +69,13 @@ def test_another_kind_and_another_fault_are_not_accepted(rates):
     assert [finding.kind for finding in summary.findings] == list(rates)
 
 
+@pytest.mark.parametrize(("separate", "verdict"), [([], "pass"), (["stale"], "fail")])
+def test_an_accepted_failure_covers_only_what_the_same_judgement_found(separate, verdict):
+    both = Outcome(failures={"lost": "Lost."}, also={"stale": "Stale."}, separate=separate)
+    summary, _episodes = searched(lambda run: both if having("crash")(run.plan) else system_with()(run))
+    assert (summary.verdict, [finding.kind for finding in summary.findings]) == (verdict, separate)
+
+
 def test_an_entry_that_never_matches_is_listed():
     assert "Accepted, but not seen: Data loss" in words.terminal_text(searched(system_with(), 3)[0], "f")
 

@@ -48,6 +48,15 @@ class Accepting:
         """Return whether an entry names a kind of failure, and one of a plan's faults."""
         return bool(self._matching(kind, plan))
 
+    def unmasked(self, episode: Episode) -> Episode:
+        """Return the episode with a failure of its own for each kind that an accepted one could hide."""
+        outcome = episode.outcome
+        if not any(self.covers(kind, episode.plan) for kind in outcome.failures):
+            return episode
+        hidden = {kind: sentence for kind, sentence in outcome.also.items() if kind in outcome.separate}
+        whole = outcome.model_copy(update={"failures": outcome.failures | hidden})
+        return episode.model_copy(update={"outcome": whole})
+
     def has_known_cause(self, plan: FaultPlan) -> bool:
         """Return whether a plan has a fault that has already caused an accepted failure."""
         return any(self._without(claim.entry, plan) != plan for claim in self._claims)
