@@ -6,6 +6,7 @@ action_groups:
     - action
     - ask_contracts
     - baremetal_host
+    - call
     - clock
     - container_lab
     - contracts
@@ -38,6 +39,8 @@ action_groups:
 plugin_routing:
   modules:
     action:
+      action_plugin: foundation.testbed.fault
+    call:
       action_plugin: foundation.testbed.fault
     clock:
       action_plugin: foundation.testbed.fault

@@ -49,6 +49,7 @@ class Nodes:
         for node in BROKEN:
             leases.prepare(lab, node)
             self.free.put(node)
+        leases.prepare(lab, WHOLE[0])  # the callee of the others
         # A crash point needs a server that writes.
         lab.on(WHOLE[0], "systemd-run --quiet --collect sh -c 'while sleep 0.5; do etcdctl put tick 1; done'")
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+import calling
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
 
 # A file to damage and a unit to put under pressure; nothing else uses them.
@@ -68,6 +69,15 @@ EXAMPLES: dict[str, dict[str, Any]] = dict(
             held_down={"action": "kill_before", "point": "write testbed/member/wal/*-*.wal", "hold": "true"},
             series={"action": "kill_before", "point": "any", "during": "defragment"},
             series_of_errors={"action": "fail", "point": "any", "calls": "sync"},
+        ),
+        *_kind(
+            "call",
+            trace={"action": "trace"},
+            lose_request={"action": "lose_request", "call": calling.CALL},
+            lose_reply={"action": "lose_reply", "call": calling.CALL},
+            delay_reply={"action": "delay_reply", "call": calling.CALL, "delay": "1s"},
+            reset={"action": "reset", "call": calling.CALL},
+            kill_caller={"action": "kill_caller", "call": calling.CALL, "unit": calling.UNIT},
         ),
         *_kind("action", defragment={"name": "defragment"}, restart={"name": "restart"}),
         *_kind(

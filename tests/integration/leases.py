@@ -18,6 +18,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import calling
 import fault_examples as examples
 import power_lab
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
@@ -42,20 +43,33 @@ Restart=always
 [Install]
 WantedBy=multi-user.target
 """
+CALLING_UNIT = """[Service]
+ExecStart=/usr/bin/python3 {} {}
+[Install]
+WantedBy=multi-user.target
+"""
 Example = dict[str, Any]
 
 
 def prepare(lab: Lab, node: str) -> None:
-    """Install this checkout's agent, a file to damage, and a unit to put under pressure."""
+    """Install this checkout's agent, a file to damage, a unit to put under pressure, and one with calls."""
     install_agent(lab, node)
     put(lab, node, examples.VICTIM, bytes(range(256)) * 64)
     put(lab, node, f"/etc/systemd/system/{examples.SERVER}", SERVER_UNIT.encode())
-    lab.on(node, f"systemctl daemon-reload && systemctl --quiet enable --now {examples.SERVER}")
+    put(lab, node, calling.PROGRAM, Path(calling.__file__).read_bytes())
+    peers = " ".join(name for name in NODES if name != node)
+    put(
+        lab, node, f"/etc/systemd/system/{calling.UNIT}", CALLING_UNIT.format(calling.PROGRAM, peers).encode()
+    )
+    lab.on(
+        node, f"systemctl daemon-reload && systemctl --quiet enable --now {examples.SERVER} {calling.UNIT}"
+    )
 
 
 def tidy(lab: Lab, node: str) -> None:
     """Remove what `prepare` installed, except for the agent."""
-    lab.on(node, f"systemctl --quiet disable --now {examples.SERVER}")
+    lab.on(node, f"systemctl --quiet disable --now {examples.SERVER} {calling.UNIT}")
+    lab.on(node, f"rm -f /etc/systemd/system/{calling.UNIT} {calling.PROGRAM} {calling.LOG}")
     lab.on(node, f"rm -f /etc/systemd/system/{examples.SERVER} {examples.VICTIM} && systemctl daemon-reload")
 
 

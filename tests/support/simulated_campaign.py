@@ -105,6 +105,6 @@ def summary_of(campaign, shard=(1, 1), **parts):
         "spent_s": 600.0,
         "variants": campaign.space.variants,
         "sweep": campaign.sweep.results,
-        "grid": campaign.grid.results,
+        "grid": campaign.whole_grid,
     }
     return new_summary(campaign.space, shard, None, "").model_copy(update=results | about | parts)

@@ -76,6 +76,21 @@ def taken_queues() -> set[int]:
     return {int(row.split()[0]) for row in rows if row.split()}
 
 
+def bind_free_queue(connection: socket.socket, queues: Sequence[int], copied: int, limit: int) -> int:
+    """Bind a socket to the first queue that no other has, and return its number; raises OSError."""
+    for option in (_SO_RCVBUFFORCE, _SO_SNDBUFFORCE):
+        connection.setsockopt(socket.SOL_SOCKET, option, _BUFFER)
+    for queue in queues:
+        try:
+            _netlink.bind_queue(connection, queue, copied, limit)
+        except OSError:  # EPERM or EBUSY if another process has it
+            if queue not in taken_queues():
+                raise
+            continue
+        return queue
+    raise OSError(errno.EBUSY, "all netfilter queues are in use")
+
+
 class Copies:
     """Sends duplicates with a mark, through the device of the original; this node gets none of them."""
 
@@ -123,7 +138,8 @@ class Holder:
         self._mark = os.urandom(detaching.MARK_BYTES)
         self._padded = 0
         self.netlink = _netlink.open_socket()
-        self.queue = self._bind(queues)
+        copied = _ALL_BYTES if self.asked.needs_payload or self.detaches else _HEADER_BYTES
+        self.queue = bind_free_queue(self.netlink, queues, copied, self.asked.limit)
         self.netlink.setblocking(False)
         self.copies = Copies(COPY_MARK | self.queue) if self.asked.duplicate else None
         # Due time, sequence number, packet id (0 for a duplicate), changed content or None, and device.
@@ -134,20 +150,6 @@ class Holder:
         )
         self.figures["detached"] = 0
         self.late_s, self.latest_s, self.held_s = 0.0, 0.0, 0.0
-
-    def _bind(self, queues: Sequence[int]) -> int:
-        for option in (_SO_RCVBUFFORCE, _SO_SNDBUFFORCE):
-            self.netlink.setsockopt(socket.SOL_SOCKET, option, _BUFFER)
-        copied = _ALL_BYTES if self.asked.needs_payload or self.detaches else _HEADER_BYTES
-        for queue in queues:
-            try:
-                _netlink.bind_queue(self.netlink, queue, copied, self.asked.limit)
-            except OSError:  # EPERM or EBUSY if another process has it
-                if queue not in taken_queues():
-                    raise
-                continue
-            return queue
-        raise OSError(errno.EBUSY, "all netfilter queues are in use")
 
     def take(self) -> None:
         """Take a limited number of waiting packets, and decide what happens to each."""

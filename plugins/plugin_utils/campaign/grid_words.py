@@ -20,6 +20,7 @@ HEADS = {
     "connections": "connection",
     "site": "site",
     "playbook": "run again",
+    "calls": "call",
 }
 MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
 NOT_TRIED = "·"
@@ -81,6 +82,8 @@ def legend(grid: GridResults) -> Iterator[str]:
         minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
         parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
     yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
+    if grid.gap:
+        yield grid.gap
     yield from change_lines(grid.cells)
     by_reason: dict[str, list[CellResult]] = {}
     for cell in grid.cells:

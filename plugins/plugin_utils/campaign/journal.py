@@ -13,7 +13,7 @@ from ...module_utils.linux.files import Lines
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ..inputs.validation import InputError
 from ..strategy.campaign import Campaign
-from ..strategy.stages.grid import cell_records_name
+from ..strategy.cell_progress import cell_records_name
 from ..strategy.trial import Episode
 from . import format_2
 from .stored_episode import StoredEpisode
@@ -82,7 +82,7 @@ def _wanted_records(campaign: Campaign) -> Iterator[str]:
     """Yield the names for one run of each void cause, open hang, cell, and candidate of a finding."""
     yield from map(void_records_name, campaign.totals.void)
     yield from map(hang_records_name, campaign.hangs.open)
-    yield from map(cell_records_name, campaign.grid.shown)
+    yield from map(cell_records_name, [*campaign.grid.shown, *campaign.calls.shown])
     for finding in campaign.findings:
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

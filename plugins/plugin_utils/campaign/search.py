@@ -79,7 +79,7 @@ class Search:
         self._summary.accepted = self._campaign.accepting.listed
         self._summary.timing = self._campaign.space.timing
         self._summary.sweep = self._campaign.sweep.results
-        self._summary.grid = self._campaign.grid.results
+        self._summary.grid = self._campaign.whole_grid
         self._summary.write(self._folder)
 
     def _begin(self) -> None:

@@ -244,7 +244,7 @@ class Summary(BaseModel):
     @property
     def missing_variants(self) -> int:
         """How many more variants a pass needs; with a grid, it needs cells instead."""
-        if self.grid.cells:
+        if self.grid.needed:
             return 0
         count = len(self.variants)
         return max(0, variants_needed(self.min_episodes, count) - (count - len(self.untried)))

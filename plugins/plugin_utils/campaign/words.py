@@ -118,7 +118,7 @@ def _short_sentence(summary: Summary) -> str:
         return f"Too little was tried: a pass needs the cells {', '.join(names)}{more}."
     if summary.unjudged:
         return f"Too little was tried: longest_outage was not judged under {listed(summary.unjudged)}."
-    if summary.grid.cells:
+    if summary.grid.needed:
         judged = counted(summary.totals.passed, "judged episode")
         return f"Too little was tried: {judged}; a pass needs {summary.min_episodes:,}."
     count = len(summary.variants)
@@ -188,6 +188,8 @@ def remarks(summary: Summary) -> Iterator[str]:
         ]:
             yield f"No fault of their own hit: {'; '.join(unhit)}."
         yield from filter(None, [summary.not_drawn])
+        if summary.grid.gap and not summary.grid.cells:  # a grid has it in its legend
+            yield summary.grid.gap
         yield from summary.sweep.gaps()
         if summary.promised:
             yield f"longest_outage was judged under: {', '.join(totals.outages) or 'no fault'}."

@@ -117,12 +117,13 @@ def _errors(results: Results) -> list[str]:
 
 
 def _points(results: Results) -> list[str]:
-    """Return a line for each crash point that a trace has listed."""
+    """Return a line for each crash point and each call that a trace has listed."""
     return [
-        printable(f"point   {name}: {point} ({count})")
+        printable(f"{label.format(name)} {point} ({count})")
+        for key, label in (("points", "point   {}:"), ("calls", "call    {} →"))
         for fault in results.faults
         for name, node in fault.evidence.nodes.items()
-        if node.proved and isinstance(points := node.figures.get("points"), dict)
+        if node.proved and isinstance(points := node.figures.get(key), dict)
         for point, count in list(points.items())[:MOST_POINTS]
     ]
 

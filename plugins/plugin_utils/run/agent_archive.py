@@ -24,6 +24,7 @@ ROOT = Path(__file__).resolve().parents[3]
 NAMESPACE = PurePosixPath("ansible_collections/foundation/testbed")
 PACKAGES = (
     "agent",
+    "calls",
     "checks",
     "faults",
     "linux",

@@ -21,7 +21,7 @@ from .conditions import Condition, shared_keys
 
 SHORTEST_EPISODE_S, LONGEST_EPISODE_S = 1.0, 3600.0
 SWEEPING = 0.4
-"""The share of the searching that goes to crash points by default."""
+"""The share of the searching that goes to crash points by default, and that of calls."""
 
 
 def fault_names() -> list[str]:
@@ -92,6 +92,13 @@ class Search(HandWritten):
         float | None, PlainValidator(_share), WithJsonSchema({"type": ["boolean", "string"]})
     ] = Field(
         default=None, description="Whether to sweep the crash points, or the sweep's share, such as 80%."
+    )
+
+    calls: Annotated[
+        float | None, PlainValidator(_share), WithJsonSchema({"type": ["boolean", "string"]})
+    ] = Field(
+        default=None,
+        description="Whether to break each call between services, or the share of the time for it.",
     )
 
     @model_validator(mode="after")

@@ -11,7 +11,7 @@ from ...module_utils.fault import fault_kinds
 from ...module_utils.faults.process import HAPPENED, ONLY_FOR
 from ...module_utils.values import not_allowed
 
-NEED_LOAD = ("crash_point",)
+NEED_LOAD = ("call", "crash_point")
 """Fault types that have no effect until the test sends requests."""
 
 

@@ -15,9 +15,11 @@ from .chains import Chains
 from .failure_kind import FailureKind
 from .fault_plan import FaultPlan
 from .finding import Finding
+from .grid_results import MAX_CELLS, GridResults
 from .short_waits import ShortWaits, with_wait
 from .space import Space
 from .stages.accepting import Accepting
+from .stages.calls import Calls, FirstCalls
 from .stages.findings import WorkOnFindings
 from .stages.grid import Grid
 from .stages.hangs import Hangs
@@ -58,6 +60,7 @@ class Campaign:
         self.inherited = InheritedFindings(certified, self.failures.keys())
         self.measuring = Measuring(self.space, self._budget)
         self.grid = Grid(self.space, self._budget, shard)
+        self.calls = Calls(self.space, self._budget, shard)
         self.sweep = Sweep(self.space, shard)
         self.hangs = Hangs()
         self.suspects = Suspects(self.space, self.failures.keys())
@@ -73,15 +76,19 @@ class Campaign:
             "sweep": Sweeping(self.space, self._budget, self.sweep),
             "search": self._random_search,  # last, because it always has an episode
         }
+        surveys: list[Stage] = [FirstCalls(self.calls), self.grid]
+        if space.subject.parsed.system in space.cluster.tiers:  # a site is searched for its outages first
+            surveys.reverse()
         self._stages: tuple[Stage, ...] = (
             self.accepting,
             self.suspects,
             self.inherited,
             self.measuring,
-            self.grid,
+            *surveys,
             ServiceSurvey(self.space, self._budget),
             self._work_on_findings,
             self.hangs,
+            self.calls,
             *(searching.values() if self.space.is_application else [Turns(self._budget, searching)]),
         )
 
@@ -89,6 +96,12 @@ class Campaign:
     def findings(self) -> list[Finding]:
         """The findings that are worked on, including those that are not reported yet."""
         return self._work_on_findings.findings
+
+    @property
+    def whole_grid(self) -> GridResults:
+        """All cells, including those of calls."""
+        cells = [*self.grid.results.cells, *self.calls.results]
+        return GridResults(cells=cells[:MAX_CELLS], gap=self.calls.gap)
 
     def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
         """Return the episode of the first stage that wants one; the labs have `left_s` together."""

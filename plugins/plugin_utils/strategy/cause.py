@@ -23,11 +23,13 @@ Cause = frozenset[Hit]
 
 
 def cause_of(plan: FaultPlan, space: Space) -> Cause:
-    """Return what the faults of a plan hit. A fault on a connection hits the services at both ends."""
+    """Return what the faults of a plan hit. A fault on a connection or a call hits both of its ends."""
     servers = space.cluster.endpoints(space.subject.parsed.system)
     hits = set()
     for fault in plan.faults:
         nodes = servers if fault.nodes == LEADER else fault.nodes
+        if callee := dict(fault.extra_parameters).get("peers"):
+            hits.add(Hit(space.choices[fault.variant].type, callee if space.is_application else ""))
         for node in nodes:
             for fault_type in (space.choices[fault.variant].type, *implied_types(fault)):
                 hits.add(Hit(fault_type, space.services.name([node])))

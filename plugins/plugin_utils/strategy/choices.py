@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class, fault_kinds
-from ...module_utils.fault_variant import OFTEN, Variant
+from ...module_utils.fault_variant import AT_A_CALL, LISTS_CALLS, OFTEN, Cell, Variant
 from ...module_utils.words import plain
 from ..plan.own_tests import is_application
 from ..scenario.conditions import FaultClass
@@ -51,9 +51,24 @@ def choices_for(search: Search, cluster: ClusterView, system: str, providers: se
     return {each.variant.name: each for each in (*(_asked(search, every) or defaults), *swept)}
 
 
-def cell_choices() -> dict[str, Choice]:
-    """Return the columns of the grid by name."""
-    return {cell.name: Choice(kind, cell) for kind in fault_kinds() for cell in fault_class(kind).cells}
+def cell_choices(of_calls: bool = False) -> dict[str, Choice]:
+    """Return the columns of the grid by name: those of its calls, or else all others."""
+    cells = (Choice(kind, cell) for kind in fault_kinds() for cell in fault_class(kind).cells)
+    return {choice.variant.name: choice for choice in cells if is_of_calls(choice.variant) == of_calls}
+
+
+def is_of_calls(variant: Variant) -> bool:
+    """Return whether a variant lists calls, or acts at one."""
+    return isinstance(variant, Cell) and not {LISTS_CALLS, AT_A_CALL}.isdisjoint(variant.part)
+
+
+def why_no_calls(search: Search, cluster: ClusterView, system: str) -> str:
+    """Return why a search leaves the calls between nodes alone; empty if it breaks them."""
+    if search.calls is not None:
+        return "" if search.calls else "search.calls is off"
+    if not is_application(system, cluster):
+        return "among equal servers only with search.calls"
+    return _why_only_on_request("calls", search, cluster, system)
 
 
 def unswept(search: Search, cluster: ClusterView, system: str) -> str:
@@ -62,10 +77,14 @@ def unswept(search: Search, cluster: ClusterView, system: str) -> str:
         return "" if search.crash_points else "search.crash_points is off"
     if is_application(system, cluster):
         return "in an application only with search.crash_points"
+    return _why_only_on_request("crash_points", search, cluster, system)
+
+
+def _why_only_on_request(key: str, search: Search, cluster: ClusterView, system: str) -> str:
     if any(cluster.provider[name] == "baremetal" for name in cluster.members(system)):
-        return "on existing hosts only with search.crash_points"
-    return "beside search.faults or episode only with search.crash_points" * bool(
-        search.faults or search.episode
+        return f"on existing hosts only with search.{key}"
+    return (
+        f"beside search.faults or episode only with search.{key}" if search.faults or search.episode else ""
     )
 
 

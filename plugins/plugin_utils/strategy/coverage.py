@@ -9,9 +9,9 @@ from collections.abc import Iterator
 
 from ...module_utils.fault import fault_class, fault_kinds
 from ..scenario.search import fault_names
-from .choices import unswept
+from .choices import is_of_calls, unswept, why_no_calls
 from .redeploying import redeploys
-from .space import SWEEP, Space, not_drawn_sentence
+from .space import CALLS, SWEEP, Space, not_drawn_sentence
 
 MIN_EPISODES = 20
 """The judged episodes that a pass needs by default."""
@@ -49,7 +49,10 @@ def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
     for kind in fault_kinds():
         variants = fault_class(kind).variants_for(space.cluster, space.subject.parsed.system)
         chosen = (choice for choice in space.choices.values() if not redeploys(choice.variant))
-        if not variants and all(choice.type != kind for choice in chosen):
+        if any(map(is_of_calls, fault_class(kind).cells)):
+            if reason := why_no_calls(space.subject.search, space.cluster, space.subject.parsed.system):
+                yield CALLS, reason
+        elif not variants and all(choice.type != kind for choice in chosen):
             own = "drawn only with your own parameters in search.faults"
             yield kind, "system.yml declares none" if kind in fault_names() else own
         for variant in variants:

@@ -33,7 +33,7 @@ ROUND_PLACE = 21
 BAD_BOOT_PLACE = 22
 AFTER_FAILOVER_PLACE = 8
 AFTER_REBOOT_PLACE = 9
-CELL_PARAMETERS = ("unit", "twice")
+CELL_PARAMETERS = ("unit", "twice", "peers", "call")
 """The parameters that a cell may add to those of its variant."""
 TWICE: ExtraParameters = (("twice", True),)
 """The restore of a twin boots its hosts, so only a second run shows what changes in every run."""

@@ -12,7 +12,7 @@ from pydantic import BaseModel, Field
 
 from .limits import Amount, Count
 
-Table = Literal["units", "hosts", "connections", "site", "playbook"]
+Table = Literal["units", "hosts", "connections", "site", "playbook", "calls"]
 MAX_CELLS = 5000
 
 
@@ -55,6 +55,8 @@ class GridResults(BaseModel):
     """All cells; none if the system is no application."""
 
     cells: Annotated[list[CellResult], Field(max_length=MAX_CELLS)] = []
+    gap: str = ""
+    """A sentence on the calls that have no row."""
 
     @property
     def possible(self) -> list[CellResult]:
@@ -79,4 +81,5 @@ class GridResults(BaseModel):
             known = best.setdefault((cell.table, cell.row, cell.column), cell)
             if list(CellState).index(cell.state) > list(CellState).index(known.state):
                 best[cell.table, cell.row, cell.column] = cell
-        return cls(cells=list(best.values())[:MAX_CELLS])
+        gap = next((shard.gap for shard in shards if shard.gap), "")
+        return cls(cells=list(best.values())[:MAX_CELLS], gap=gap)

@@ -22,6 +22,7 @@ from ..records.outage import FaultCost
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
+from .calls import CountedCall, calls_in
 from .real_times import Window, real_times
 from .redeploying import Redeployed
 from .timing import Timing, observe
@@ -84,6 +85,7 @@ class Outcome(BaseModel):
     follows: str = ""
     """The name of the episode just before it in the same chain; empty after a reset."""
     traced: dict[str, Traced] = {}
+    calls: list[CountedCall] = []
     refused: list[str] = []
     """The ids of the faults that the system gave no chance to act."""
     seen: dict[str, bool] = {}
@@ -170,6 +172,7 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         cost=_cost(results), stayed_down=any(fault.stayed_down for fault in results.faults),
         redeployed=Redeployed.of(results), suspected=_suspected(results.judgements),
         real_times=real_times(results.faults) if may_stray else {}, separate=sorted(separate),
+        calls=calls_in(results),
         refused=[
             fault.id for fault in results.faults
             if any("missed" in each.figures for each in fault.evidence.nodes.values())

@@ -12,7 +12,7 @@ from itertools import permutations
 from typing import Any, NamedTuple
 
 from ...module_utils.fault import NETWORK, POWER, ClusterView
-from ...module_utils.fault_variant import FAILOVER, Cell
+from ...module_utils.fault_variant import AT_A_CALL, FAILOVER, LISTS_CALLS, Cell
 from ...module_utils.services import short_name
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError, joined, parse_model, reasons_of
@@ -22,7 +22,7 @@ from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
 from .application import Services
-from .choices import Choice, cell_choices, choices_for
+from .choices import Choice, cell_choices, choices_for, is_of_calls, why_no_calls
 from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan, Load
 from .loads import workload_of
 from .outage_promise import OutagePromise
@@ -46,6 +46,9 @@ SWEEP = "crash points"
 """The name of all variants of the sweep together."""
 ANY_POINT = (("point", "write file"), ("occurrence", 1))
 """Parameters that let a sample of a sweep's variant compile."""
+CALLS = "calls"
+"""The name of all variants for calls together."""
+ANY_CALL = (("call", "COMMIT"),)
 MAX_STRETCH = 20.0
 """The greatest factor by which a plan is slowed down for the default timers."""
 STRENGTHS = {"low": 0.0, "medium": 0.5, "high": 1.0}
@@ -105,6 +108,11 @@ class Space:
             cells = cell_choices()
             self.choices |= cells
             self.columns = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
+        if not why_no_calls(subject.search, cluster, self._system):
+            key = "search.calls" if subject.search.calls else ""
+            self.choices |= {
+                name: replace(cell, key=key) for name, cell in cell_choices(of_calls=True).items()
+            }
         if self._system in cluster.tiers:
             self.choices = {name: self._among_fit_nodes(name) for name in self.choices}
         if cluster.terms:
@@ -129,10 +137,13 @@ class Space:
         removed = {name: self.choices.pop(name) for name in reasons}
         remaining_keys = {choice.key for choice in self.choices.values()}
         for name, choice in removed.items():
+            label = SWEEP if name in swept else name
             if isinstance(choice.variant, Cell):
                 self.refused_columns[name] = reasons[name]
-                continue
-            label = SWEEP if name in swept else name
+                if LISTS_CALLS not in choice.variant.part:
+                    continue
+                label = CALLS
+                remaining_keys.discard(choice.key)  # no other variant for calls is of use without it
             self.left_out[label] = reasons[name]
             if choice.key and choice.key not in remaining_keys:
                 problem = f"given {label}, which cannot be drawn ({reasons[name]}); allowed: other faults"
@@ -246,6 +257,10 @@ class Space:
         """Return whether a fault is one that only the sweep plans."""
         return bool(self.choices[fault.variant].variant.in_sweep)
 
+    def has_calls(self, plan: FaultPlan) -> bool:
+        """Return whether a plan lists calls, or acts at any."""
+        return any(is_of_calls(self.choices[fault.variant].variant) for fault in plan.faults)
+
     def strongest(self, name: str) -> int:
         """Return the highest level of a variant that the scenario allows."""
         highest = len(self.choices[name].variant.levels) - 1
@@ -263,6 +278,8 @@ class Space:
         variant = self.choices[name].variant
         nodes = tuple((among or self.nodes_for(name))[: variant.count(len(self.members))])
         extra: ExtraParameters = ANY_POINT if variant.in_sweep else ()
+        if isinstance(variant, Cell) and AT_A_CALL in variant.part:
+            extra = ANY_CALL
         if self.cluster.terms and isinstance(variant, Cell) and variant.hits_unit:
             extra = tuple(("unit", unit) for unit in self.cluster.terms.free_units(nodes[0])[:1])
         return DrawnFault(
@@ -499,6 +516,8 @@ class Space:
         nodes = "the leader" if fault.nodes == LEADER else listed(names)
         if isinstance(variant, Cell) and "unit" in parameters:
             nodes = f"{short_name(parameters['unit'])} on {nodes}"
+        if "call" in dict(fault.extra_parameters):  # any replica makes the same calls
+            nodes = self.services.name(fault.nodes) or nodes
         if variant.in_sweep:
             parameters["points"] = points_words(fault)
         words = variant.words.format(nodes=nodes, **parameters)
@@ -509,8 +528,9 @@ class Space:
         return "; ".join(map(self._timed_words, plan.faults))
 
     def has_length(self, fault: DrawnFault) -> bool:
-        """Return whether a fault lasts as long as planned; playbooks take the time that they need."""
-        return not redeploys(self.choices[fault.variant].variant)
+        """Return whether a fault lasts as long as planned, unlike a playbook or a broken call."""
+        variant = self.choices[fault.variant].variant
+        return not (redeploys(variant) or is_of_calls(variant))
 
     def _timed_words(self, fault: DrawnFault) -> str:
         length = f" for {fault.for_ms / 1000:.2f} s" if self.has_length(fault) else ""

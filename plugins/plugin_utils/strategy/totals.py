@@ -47,7 +47,7 @@ class Totals(BaseModel):
     """What releases up to 0.15.0 counted instead."""
     exits: Count = 0
     unreached: Count = 0
-    """The episodes of the sweep that did not reach their points; they do not count as searched."""
+    """The episodes of the sweep that did not reach their points or calls; they do not count as searched."""
     continued: Count = 0
     """The passed episodes whose chain had an earlier one that passed."""
     workloads: Counter[str] = Counter()
@@ -77,7 +77,7 @@ class Totals(BaseModel):
             self.remark_examples.setdefault(REDEPLOYED, outcome.remarks[REDEPLOYED])
         if not episode.trial.searches:
             return
-        if outcome.void == Doubt.UNREACHED and episode.trial.purpose == "sweep":
+        if outcome.void == Doubt.UNREACHED and episode.trial.purpose in ("sweep", "call"):
             self.unreached += 1
             return
         self.searched += 1
@@ -117,7 +117,7 @@ class Totals(BaseModel):
 
     def _count_targets(self, episode: Episode, space: Space) -> None:
         """Count the services and connections that an episode has hit, and list the others with 0."""
-        is_counted = episode.trial.searches and not episode.outcome.void
+        is_counted = episode.trial.searches and episode.trial.purpose != "call" and not episode.outcome.void
         faults = episode.plan.faults if is_counted else ()
         for is_pair, counts in ((False, self.services), (True, self.connections)):
             hit = {

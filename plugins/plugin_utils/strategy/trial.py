@@ -15,9 +15,9 @@ from .series import as_it_hit
 
 Purpose = Literal[
     "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
-    "certify", "timers", "control",
+    "certify", "timers", "control", "call",
 ]  # fmt: skip
-"""`recheck` runs a broken `cell` of the grid again.
+"""`recheck` runs a broken `cell` or `call` of the grid again.
 
 `single` tries one common fault alone. `retry` is for another release's finding.
 
@@ -43,7 +43,7 @@ class Trial(NamedTuple):
     @property
     def searches(self) -> bool:
         """Whether it looks for new failures, and so counts towards a pass."""
-        return self.purpose in ("measure", "cell", "single", "sweep", "search")
+        return self.purpose in ("measure", "cell", "call", "single", "sweep", "search")
 
 
 class Episode(BaseModel):

@@ -24,6 +24,7 @@ def cluster(lab):
 EVERY_KIND = [
     "partition: ports",
     "link: delay",
+    "call: lose_reply",
     "process: held_down",
     "name_service: wrong",
     "disk_fill: space",

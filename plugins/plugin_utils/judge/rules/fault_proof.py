@@ -46,7 +46,7 @@ def _doubt(fault: JudgedFault) -> Doubt | None:
 
 
 def _is_unreached(fault: JudgedFault) -> bool:
-    """Return whether the proof of a crash point lacks only the point."""
+    """Return whether the proof of a fault lacks only its crash point or its call."""
     nodes = [node for node in fault.evidence.nodes.values() if node.lacks]
     return bool(nodes) and all(
         "occurred" in node.figures and node.lacks == [node.figures.get("missed")] for node in nodes

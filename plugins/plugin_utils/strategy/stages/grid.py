@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import zlib
 from collections.abc import Iterator
-from dataclasses import dataclass, field
 
 from ...records.judgement import Doubt
 from ..budget import Budget
-from ..cell_words import cell_detail, cell_text, was_too_long
+from ..cell_progress import CellProgress, belongs_to
+from ..cell_words import was_too_long
 from ..grid import CellKey, GridCell, cells_of, key_of, plan_of
 from ..grid_results import MAX_CELLS, CellResult, CellState, GridResults
 from ..space import Space
@@ -19,39 +18,6 @@ from .stage import Slot
 
 COMPOSE_SHARE = 0.5
 """The share of the budget that the grid of a Compose application may take."""
-MAX_VOID_RUNS = 3
-
-
-@dataclass
-class _Progress:
-    """The episodes of one cell: its `answer`, the `recheck` of a failure, and those that were `void`."""
-
-    answer: Episode | None = None
-    recheck: Episode | None = None
-    void: list[Episode] = field(default_factory=list)
-
-    @property
-    def state(self) -> CellState:
-        if self.answer is None:
-            return CellState.NOT_TRIED
-        if not self.answer.outcome.failures:
-            return CellState.HELD
-        if self.recheck and self.recheck.outcome.failures:
-            return CellState.BROKEN
-        return CellState.BROKE_ONCE
-
-    @property
-    def is_open(self) -> bool:
-        """Whether the cell needs another run: its first, or the recheck."""
-        is_unconfirmed = self.state == CellState.BROKE_ONCE and self.recheck is None
-        return (self.answer is None or is_unconfirmed) and len(self.void) < MAX_VOID_RUNS
-
-    @property
-    def shown(self) -> Episode | None:
-        """The episode that the grid shows, and links to."""
-        if self.state == CellState.BROKEN:
-            return self.recheck
-        return self.answer or next(iter(self.void), None)
 
 
 class Grid:
@@ -68,7 +34,7 @@ class Grid:
         self._space = space
         self._budget = budget
         self._shard = shard
-        self._progress: dict[CellKey, _Progress] = {}
+        self._progress: dict[CellKey, CellProgress] = {}
         self._spent_s = 0.0
 
     def next_episode(self, slot: Slot) -> Episode | None:
@@ -87,16 +53,10 @@ class Grid:
 
     def record(self, episode: Episode) -> None:
         """Take the result of a cell."""
-        if episode.trial.purpose not in ("cell", "recheck"):
+        if episode.trial.purpose not in ("cell", "recheck") or self._space.has_calls(episode.plan):
             return
         self._spent_s += self._budget.took_s(episode)
-        progress = self._progress.setdefault(key_of(episode.plan.faults, self._space), _Progress())
-        if episode.outcome.void and not episode.outcome.failures:
-            progress.void.append(episode)
-        elif episode.trial.purpose == "cell":
-            progress.answer = episode
-        else:
-            progress.recheck = episode
+        self._progress.setdefault(key_of(episode.plan.faults, self._space), CellProgress()).record(episode)
 
     @property
     def shown(self) -> list[Episode]:
@@ -112,7 +72,7 @@ class Grid:
 
     def _wanted(self) -> Iterator[Trial]:
         # A failure is a fault's own only once it is known what the system does without any.
-        without_fault = self._progress.get((), _Progress())
+        without_fault = self._progress.get((), CellProgress())
         for cell in sorted(cells_of(self._space), key=self._urgency):
             progress = self._progress_of(cell)
             if not progress.is_open:
@@ -136,13 +96,11 @@ class Grid:
         """Return whether more time may decide a void episode; not if its outage was already too long."""
         return episode.outcome.void == Doubt.UNDECIDED and not was_too_long(episode, self._space)
 
-    def _progress_of(self, cell: GridCell) -> _Progress:
-        return self._progress.get(key_of(cell.hits, self._space), _Progress())
+    def _progress_of(self, cell: GridCell) -> CellProgress:
+        return self._progress.get(key_of(cell.hits, self._space), CellProgress())
 
     def _is_own(self, cell: GridCell) -> bool:
-        number, shards = self._shard
-        name = f"{cell.table} {cell.row} {cell.column}"
-        return not cell.hits or zlib.crc32(name.encode()) % shards == number - 1
+        return not cell.hits or belongs_to(self._shard, f"{cell.table} {cell.row} {cell.column}")
 
     def _obstacle(self, cell: GridCell) -> str:
         """Return why this cluster does not allow a cell; empty if it does."""
@@ -155,23 +113,10 @@ class Grid:
         result = CellResult(
             table=cell.table, row=cell.row, column=cell.column, place=cell.place, is_needed=cell.is_needed
         )
-        progress = self._progress_of(cell)
         if obstacle := self._obstacle(cell):
             result.state = CellState.NOT_POSSIBLE
             result.detail = obstacle
             return result
-        result.state = progress.state
+        self._progress_of(cell).fill_in(result, self._space)
         result.takes_s = round(self._budget.cost_s(plan_of(cell, self._space)), 1)
-        if episode := progress.shown:
-            result.text = cell_text(episode, self._space)
-            result.detail = cell_detail(episode, progress.recheck, self._space)
-            result.records = cell_records_name(episode)
-            if redeployed := episode.outcome.redeployed:
-                result.changes = redeployed.changes
-                result.changes_again = redeployed.changes_again
         return result
-
-
-def cell_records_name(episode: Episode) -> str:
-    """Return the name of the folder with the records of a cell's episode; no two shards share one."""
-    return f"cell-{episode.number}-{zlib.crc32(repr(episode.plan).encode()):08x}"

@@ -1,0 +1,191 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The stages that list the calls between services, and break each of them. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+
+from ....module_utils.calls.names import may_write
+from ....module_utils.words import listed
+from ...records.judgement import Doubt
+from ...scenario.search import SWEEPING
+from ..budget import Budget
+from ..call_plans import MAX_ROWS, CallCell, CallPlans
+from ..cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
+from ..grid_results import CellResult, CellState
+from ..space import Space
+from ..trial import Episode, Trial
+from .stage import Slot
+
+MAX_BATCH = 4
+"""The most calls in one episode."""
+
+
+class Calls:
+    """Fills the grid's table of calls, within its share of the time.
+
+    A first episode lists the calls. It must pass, so it also shows what the system does without a fault.
+    Each further one tries a few calls between the same two services, writes first. If it fails or is void,
+    its calls are tried alone. A call that has failed alone runs again from a reset, like any broken cell.
+    """
+
+    def __init__(self, space: Space, budget: Budget, shard: tuple[int, int]):
+        self._space = space
+        self._budget = budget
+        self._shard = shard
+        self._plans = CallPlans(space)
+        self._share = space.subject.search.calls or SWEEPING
+        self._spent_s = 0.0
+        self._listed: set[str] = set()
+        self._listing_runs = Counter[tuple[str, ...]]()
+        self._progress = defaultdict[CallCell, CellProgress](CellProgress)
+        self._alone: set[CallCell] = set()
+        self._confirmed_kinds: set[str] = set()
+
+    def next_episode(self, slot: Slot) -> Episode | None:
+        """Return the most useful episode, unless the calls have had their share of the time so far."""
+        if self._spent_s > self._share * self._budget.spent_s:
+            return None
+        return next((slot.fill(trial) for trial in self._wanted(slot, only_urgent=False)), None)
+
+    def next_urgent_episode(self, slot: Slot) -> Episode | None:
+        """Return an episode of the first round, which may take the share of the whole budget in advance."""
+        has_time = self._spent_s < self._share * self._budget.total_s(slot.left_s)
+        trials = self._wanted(slot, only_urgent=True)
+        return next((slot.fill(trial) for trial in trials if has_time or trial.purpose == "recheck"), None)
+
+    def record(self, episode: Episode) -> None:
+        """Take a list of calls, or the result of some cells."""
+        plan = episode.plan
+        outcome = episode.outcome
+        if episode.trial.purpose not in ("call", "recheck") or not self._space.has_calls(plan):
+            return
+        self._spent_s += self._budget.took_s(episode)
+        has_passed = not (outcome.failures or outcome.void)
+        if self._plans.is_listing(plan):
+            self._listing_runs[plan.faults[0].nodes] += 1
+            if has_passed:
+                self._listed.update(plan.faults[0].nodes)
+                self._plans.add(outcome.calls)
+            return
+        for fault in plan.faults:
+            cell = self._plans.cell_of(fault)
+            if fault.id in outcome.refused:  # the call did not come, so no failure is its own
+                self._progress[cell].void.append(episode)
+                self._alone.add(cell)
+            elif has_passed or len(plan.faults) == 1:
+                self._progress[cell].record(episode)
+            elif outcome.failures or not outcome.refused:
+                self._alone.add(cell)
+        if episode.trial.purpose == "recheck":
+            self._confirmed_kinds.update(outcome.failures)
+
+    @property
+    def shown(self) -> list[Episode]:
+        """The episodes that the table links to."""
+        return [progress.shown for progress in self._progress.values() if progress.shown]
+
+    @property
+    def results(self) -> list[CellResult]:
+        """All cells, with what is known about each."""
+        return [self._result(cell) for cell in self._cells()]
+
+    @property
+    def gap(self) -> str:
+        """A sentence on what the table lacks; empty if it is complete."""
+        unlisted = [node for node in self._space.members if node not in self._listed]
+        if self._plans.is_on and unlisted:
+            return f"The calls of {listed(unlisted)} were not listed: no episode that traced them has passed."
+        return f"Only {MAX_ROWS} calls are listed." if len(self._plans.calls) >= MAX_ROWS else ""
+
+    def _cells(self) -> list[CallCell]:
+        """Return the writes first, and the calls between two services in the order in which they came."""
+        calls = sorted(
+            self._plans.calls, key=lambda call: (not may_write(call.name), call.caller, call.callee)
+        )
+        return [CallCell(call, variant) for call in calls for variant in self._plans.columns]
+
+    def _wanted(self, slot: Slot, only_urgent: bool) -> Iterator[Trial]:
+        if not self._plans.is_on or slot.is_measuring:
+            return
+        running = [trial.plan for trial in slot.running if self._space.has_calls(trial.plan)]
+        for plan in self._plans.listings():
+            nodes = plan.faults[0].nodes
+            if (
+                self._listed.isdisjoint(nodes)
+                and self._listing_runs[nodes] < MAX_VOID_RUNS
+                and plan not in running
+            ):
+                yield Trial("call", plan)
+        faults = (fault for plan in running for fault in plan.faults if fault.variant in self._plans.columns)
+        taken = set(map(self._plans.cell_of, faults))
+        cells = [cell for cell in self._cells() if cell not in taken and self._is_open(cell)]
+        cells = sorted(filter(self._is_urgent, cells) if only_urgent else cells, key=self._order)
+        for cell in cells:
+            if answer := self._progress[cell].answer:
+                yield Trial("recheck", answer.plan)
+            else:
+                batch = [other for other in cells if self._may_share_episode(cell, other)]
+                yield Trial("call", self._plans.plan(batch[:MAX_BATCH] or [cell]))
+
+    def _is_open(self, cell: CallCell) -> bool:
+        # Shards may list different calls, and still agree on this.
+        is_own = belongs_to(self._shard, f"{cell.call.caller} {cell.call.callee} {cell.variant}")
+        return is_own and self._progress[cell].is_open and not self._obstacle(cell)
+
+    def _is_urgent(self, cell: CallCell) -> bool:
+        """Return whether a cell has shown a new kind of failure, or is a write of the first column."""
+        progress = self._progress[cell]
+        if progress.answer:
+            return not self._confirmed_kinds.issuperset(progress.answer.outcome.failures)
+        is_first_column = cell.variant == next(iter(self._plans.columns))
+        return is_first_column and may_write(cell.call.name) and len(progress.void) < MAX_VOID_RUNS - 1
+
+    def _order(self, cell: CallCell) -> tuple[bool, bool, int, int]:
+        progress = self._progress[cell]
+        place = self._plans.columns[cell.variant].place
+        return not progress.answer, not may_write(cell.call.name), len(progress.void), place
+
+    def _may_share_episode(self, one: CallCell, other: CallCell) -> bool:
+        has_same_ends = (one.call.caller, one.call.callee) == (other.call.caller, other.call.callee)
+        return (
+            has_same_ends and self._order(one) == self._order(other) and self._alone.isdisjoint([one, other])
+        )
+
+    def _obstacle(self, cell: CallCell) -> str:
+        """Return why this cluster does not allow a cell; empty if it does."""
+        return self._space.refused_columns.get(cell.variant) or self._space.problem(self._plans.plan([cell]))
+
+    def _result(self, cell: CallCell) -> CellResult:
+        column = self._plans.columns[cell.variant]
+        result = CellResult(
+            table="calls", row=cell.call.words, column=column.title, place=column.place, is_needed=False
+        )
+        if obstacle := self._obstacle(cell):
+            result.state = CellState.NOT_POSSIBLE
+            result.detail = obstacle
+            return result
+        progress = self._progress[cell]
+        progress.fill_in(result, self._space)
+        result.takes_s = round(self._budget.cost_s(self._plans.plan([cell])), 1)
+        if result.state == CellState.HELD:  # an outage may be that of another call in the episode
+            result.text = CellState.HELD.value
+        elif progress.shown and progress.shown.outcome.void == Doubt.UNREACHED:
+            result.text = "not reached"
+        return result
+
+
+class FirstCalls:
+    """Gives the first round of `Calls` an earlier place among the stages."""
+
+    def __init__(self, calls: Calls):
+        self._calls = calls
+
+    def next_episode(self, slot: Slot) -> Episode | None:
+        """Return an episode that lists the calls, loses the replies to writes, or confirms a new failure."""
+        return self._calls.next_urgent_episode(slot)
+
+    def record(self, episode: Episode) -> None:
+        """Do nothing: `Calls` sees every episode itself."""

@@ -1,0 +1,108 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A search lists the calls of an application, and breaks each of them."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.calls import (
+    CountedCall,
+    valid_calls,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
+from ansible_collections.foundation.testbed.tests.support.applications import application
+from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
+    simulate,
+    space_of,
+    summary_of,
+)
+
+pytestmark = pytest.mark.usefixtures("project")
+NAMES = ("SELECT FROM t", "INSERT INTO t", "UPDATE t", "COMMIT")
+LOST = 'app → main_db: the reply to "UPDATE t" lost'
+
+
+def searched(runs, bug="none", missing="none", shard=(1, 1), labs=1):
+    cluster = application()
+    campaign = Campaign(Space(read_subject("own", cluster, None), cluster), shard)
+    nodes = cluster.service_nodes()
+    calls = [CountedCall(node, nodes["main_db"][0], name, 40) for node in nodes["app"] for name in NAMES]
+
+    def system(episode):
+        refused = [fault.id for fault in episode.plan.faults if missing in campaign.space.words(fault)]
+        return Outcome(
+            failures={"lost": "Lost."} if bug in campaign.space.plan_words(episode.plan) else {},
+            void=Doubt.UNREACHED if refused else "",
+            refused=refused,
+            calls=[*calls, CountedCall("queue", "nobody", "PING", 1)],
+            timing=Timing(restart_s=0.3),
+        )
+
+    return campaign, simulate(campaign, system, runs, labs)
+
+
+def column(campaign, title="reply lost"):
+    cells = (cell for cell in campaign.calls.results if cell.column == title)
+    return {cell.row.partition(": ")[2]: grid_words.cell_words(cell) for cell in cells}
+
+
+@pytest.mark.parametrize("labs", [1, 2])
+def test_a_failure_is_narrowed_to_its_call_and_reported_with_it(labs):
+    campaign, _episodes = searched(24, LOST.partition(" ")[2], labs=labs)
+    (finding,) = summary_of(campaign).findings
+    assert [fault.words for fault in finding.faults] == [LOST]
+    assert [column(campaign)[name] for name in NAMES[1:]] == ["held", "data loss ✗", "held"]
+
+
+def test_the_replies_to_writes_are_lost_first_and_then_every_cell_is_tried():
+    campaign, episodes = searched(110)
+    assert [dict(fault.extra_parameters)["call"] for fault in episodes[2].plan.faults] == list(NAMES[1:])
+    assert [cell.text for cell in campaign.calls.results] == ["held"] * 20
+    assert summary_of(campaign).verdict == "pass"
+
+
+def test_a_call_that_does_not_come_again_is_not_tried_and_does_not_hold_up_the_others():
+    campaign, _episodes = searched(20, missing="COMMIT")
+    assert [column(campaign)[name] for name in NAMES[1:]] == ["held", "held", "not reached"]
+
+
+def test_no_call_is_blamed_for_a_failure_that_needs_no_fault():
+    campaign, _episodes = searched(12, bug="")
+    assert not campaign.calls.results
+    assert "were not listed" in words.terminal_text(summary_of(campaign), "f")
+
+
+def test_a_resumed_search_has_the_same_table():
+    campaign, episodes = searched(16, "UPDATE")
+    resumed, _none = searched(0)
+    for episode in episodes:
+        line = StoredEpisode.of(episode, campaign.space).model_dump_json()
+        resumed.record(StoredEpisode.model_validate_json(line).episode(resumed.space))
+    assert resumed.whole_grid == campaign.whole_grid
+
+
+def test_shards_divide_the_calls():
+    tried = [column(searched(12, shard=(number, 2))[0])["COMMIT"] for number in (1, 2)]
+    assert sorted(tried) == ["held", grid_words.NOT_TRIED]
+
+
+def test_equal_servers_have_their_calls_broken_only_on_request():
+    assert "calls (among equal servers only with search.calls)" in not_drawn(space_of())
+    space = space_of(search={"calls": True})
+    assert "calls" not in not_drawn(space)
+    with pytest.raises(InputError, match=r"search\.calls: given calls, which cannot be drawn \(no queue\)"):
+        space.leave_out({"list-calls": "no queue"})
+
+
+@pytest.mark.parametrize("counts", [None, [], {"db: {{ x }}": 1}, {"db: A": 0}, {"db: A": "1"}, {"A": 1}])
+def test_what_a_node_lists_is_not_trusted(counts):
+    assert valid_calls("n1", counts) == []
