@@ -189,6 +189,10 @@ class Call(WithHelper):
         table = rules.Rules(self._table, interceptor.queue, addresses, ports, sockets.listening_ports())
         table.load(round(1000 * (left_s + CLOSING_S)))
 
+    def discard(self) -> None:
+        """End the connection that has lost bytes. An agent that is stopped does not call `revert`."""
+        _stop(self._table)
+
     def _kill(self) -> int:
         callers = processes.of_units(self.undo()["units"])
         for process in callers:
@@ -235,8 +239,7 @@ class Call(WithHelper):
     @staticmethod
     def revert(undo: dict[str, Any]) -> None:
         """End the connection that has lost bytes, remove the rules, and start the units that ran before."""
-        if interceptor := _running.pop(undo["trace"], None):
-            interceptor.stop()
+        _stop(undo["trace"])
         rules.remove(undo["trace"])
         ProcessFault.revert(undo)
 
@@ -253,6 +256,11 @@ class Call(WithHelper):
         if self._interceptor and not self._interceptor.has_finished:
             left.append("a connection that may still deliver its lost bytes")
         return left
+
+
+def _stop(table: str) -> None:
+    if interceptor := _running.pop(table, None):
+        interceptor.stop()
 
 
 def _callees(node: str, peers: Optional[Sequence[str]], cluster: ClusterView) -> dict[str, list[str]]:
