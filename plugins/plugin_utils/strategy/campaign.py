@@ -59,7 +59,7 @@ class Campaign:
 
         self.inherited = InheritedFindings(certified, self.failures.keys())
         self.measuring = Measuring(self.space, self._budget)
-        self.grid = Grid(self.space, self._budget, shard)
+        self.grid = Grid(self.space, self._budget, shard, self.failures.keys())
         self.calls = Calls(self.space, self._budget, shard)
         self.sweep = Sweep(self.space, shard)
         self.hangs = Hangs()

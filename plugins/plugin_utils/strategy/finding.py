@@ -310,6 +310,9 @@ class Finding:
         self._start_shrinking(plan)
         self._causes.append(cause_of(plan, self._space))
         self._is_of_a_cell = True
+        if self.shrinker and self._space.has_calls(plan):  # one call cannot be made smaller, or better aimed
+            self.shrinker.finish()
+            self._expected_rates[plan] = CLEAR.min_rate
         self._certify_if_shrunk()
 
     def shrink(self) -> None:

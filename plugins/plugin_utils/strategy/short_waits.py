@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import math
+from collections import Counter
 from typing import Any
 
 from ...module_utils.workload import all_workloads
-from ..records.judgement import SERVER_DOWN
+from ..records.judgement import SERVER_DOWN, Doubt
+from .confirming import FAILURES_TO_CONFIRM
 from .outcome import Outcome
 from .pace import PATIENCE_S
 from .space import Space
@@ -24,7 +26,7 @@ class ShortWaits:
     """Decides which runs of a finding wait only briefly for the system to come back.
 
     A server that stays down uses up every wait, which makes a failing run several times as long. Most runs of
-    a finding only choose between plans, and may err. The first sight, the repeats that confirm a plan, and
+    a finding only choose between plans, and may err. The first sight, the run that confirms a plan, and
     the certificate keep the full wait. So do all runs of a kind once a short wait may have misled one.
     """
 
@@ -33,7 +35,7 @@ class ShortWaits:
         self._stayed_down: set[str] = set()
         """The kinds of failure that came with a server that stayed down."""
         self._misled: set[str] = set()
-        self._failed: set[Trial] = set()
+        self._failures = Counter[Trial]()
 
     def record(self, episode: Episode) -> None:
         """Learn from a finished episode."""
@@ -44,11 +46,12 @@ class ShortWaits:
         if outcome.void == TOO_SHORT:
             self._misled.add(trial.kind)
         if trial.purpose == "confirm" and outcome.shows(trial.kind):
-            self._failed.add(trial)
+            self._failures[trial] += 1
 
     def wait_s(self, trial: Trial) -> int:
         """Return the short wait of a trial; 0 if it gets the full one."""
-        only_chooses = trial.purpose in ("confirm", "shrink") and trial not in self._failed
+        would_confirm = self._failures[trial] >= FAILURES_TO_CONFIRM - 1
+        only_chooses = trial.purpose in ("confirm", "shrink") and not would_confirm
         timing = self._space.timing
         if not only_chooses or trial.kind not in self._stayed_down - self._misled or timing.restart_s is None:
             return 0
@@ -79,6 +82,8 @@ def after_short_wait(outcome: Outcome, kind: str) -> Outcome:
         return outcome.model_copy(
             update={"failures": {kind: outcome.describe(kind).sentence}, "suspected": {}}
         )
+    if kind in outcome.suspected:  # a longer wait would not have been judged either
+        return Outcome(void=Doubt.UNDECIDED.value, reason=outcome.reason, busy=outcome.busy)
     if outcome.failures or outcome.suspected or outcome.hung:
         return Outcome(void=TOO_SHORT, busy=outcome.busy)
     return outcome

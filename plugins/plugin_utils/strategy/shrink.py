@@ -135,6 +135,11 @@ class Shrinker:
             self._passes.insert(0, SURER)
         self._advance()
 
+    def finish(self) -> None:
+        """Skip the remaining passes."""
+        self._passes = []
+        self.wanted = {}
+
     def reconsider(self, tallies: Mapping[FaultPlan, Tally]) -> None:
         """Resume shrinking, with better runs of its plan and of some with one fault less."""
         self._tallies.update(tallies)

@@ -29,7 +29,7 @@ def searched(runs, seen=(), **keys):
 
 
 def test_single_faults_on_each_service_and_connection_come_first():
-    campaign, (_measuring, without_fault, *plans) = searched(50)
+    campaign, (_measuring, _listing, without_fault, *plans) = searched(51)
     hits = [(faults[0].variant, campaign.space.services.name(faults[0].nodes)) for faults in plans]
     assert without_fault == ()
     assert hits[:4] == [("crashed", name) for name in ("app", "main_db", "queue", "tester")]

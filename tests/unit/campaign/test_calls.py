@@ -63,6 +63,12 @@ def test_a_failure_is_narrowed_to_its_call_and_reported_with_it(labs):
     assert [column(campaign)[name] for name in NAMES[1:]] == ["held", "data loss ✗", "held"]
 
 
+def test_the_finding_of_a_call_is_certified_without_shrinking():
+    campaign, episodes = searched(45, LOST)
+    assert summary_of(campaign).findings[0].is_done
+    assert [episode.trial.purpose for episode in episodes if episode.trial.kind] == ["certify"] * 9
+
+
 def test_the_replies_to_writes_are_lost_first_and_then_every_cell_is_tried():
     campaign, episodes = searched(110)
     assert [dict(fault.extra_parameters)["call"] for fault in episodes[2].plan.faults] == list(NAMES[1:])

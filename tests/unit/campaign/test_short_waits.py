@@ -9,6 +9,7 @@ from unittest.mock import Mock
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import space_of, system_with
 
@@ -43,7 +44,7 @@ def searched(folder, system, **keys):
 def test_the_confirmation_the_certificate_and_the_stored_scenario_have_the_full_wait(tmp_path):
     summary, waits = searched(tmp_path, STAYS_DOWN)
     (finding,) = summary.findings
-    assert [wait for purpose, wait in waits if purpose == "confirm"] == ["5s", None, None]
+    assert [wait for purpose, wait in waits if purpose == "confirm"] == ["5s", "5s", None]
     assert {wait for purpose, wait in waits if purpose not in ("confirm", "shrink")} == {None}
     assert finding.rate.failed
     assert "recovery_wait" not in (tmp_path / "records" / finding.records / "scenario.yml").read_text()
@@ -61,3 +62,16 @@ def test_a_system_that_is_merely_slow_gets_no_finding_from_a_short_wait(tmp_path
 def test_the_wait_of_a_scenario_is_never_shortened(tmp_path):
     _summary, waits = searched(tmp_path, STAYS_DOWN, recovery_wait="20s")
     assert {wait for _purpose, wait in waits} == {"20s"}
+
+
+def test_a_failure_that_takes_minutes_to_show_does_not_stop_the_search():
+    campaign = Campaign(space_of(search={"max_faults": 1}))
+    since_first_sight = []
+    while len(since_first_sight) < 5:
+        episode = campaign.next_episode([], 600)
+        episode.outcome = STAYS_DOWN(episode)
+        episode.took_s = 150 if episode.outcome.failures else 10
+        campaign.record(episode)
+        if campaign.findings:
+            since_first_sight.append(episode)
+    assert all(episode.trial.searches for episode in since_first_sight)

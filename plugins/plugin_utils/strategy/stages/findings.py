@@ -18,6 +18,8 @@ from ..trial import Episode, Trial
 from .stage import Slot
 
 MAX_LOOKING_AROUND_S = 240.0
+MAX_URGENT_DEBT_S = 60.0
+"""A new failure goes before the search only until searching is owed so much."""
 
 
 class WorkOnFindings:
@@ -66,7 +68,8 @@ class WorkOnFindings:
         if trial is None:
             return None
         # Between two runs at the default timers, an episode that searches would cost two deployments.
-        is_urgent = trial.purpose == "timers" or self._failures[trial.kind].finding_of(trial).is_new
+        is_new = self._failures[trial.kind].finding_of(trial).is_new
+        is_urgent = trial.purpose == "timers" or (is_new and self._search_debt_s < MAX_URGENT_DEBT_S)
         if not is_urgent and self._owes_search(slot):
             return None
         return slot.fill(trial)
@@ -101,6 +104,8 @@ class WorkOnFindings:
             self._search_debt_s += self._debt_s(episode.trial, self._budget.took_s(episode))
         else:
             self._search_debt_s = 0.0
+        if episode.trial.searches and episode.outcome.failures:  # waiting for a broken system finds nothing
+            self._search_debt_s += max(self._budget.took_s(episode) - self._budget.cost_s(episode.plan), 0.0)
 
     def _debt_s(self, trial: Trial, took_s: float) -> float:
         """Return the time that searching is owed for an episode; it is negative for one that searched."""

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from ...records.judgement import Doubt
 from ..budget import Budget
@@ -30,19 +30,23 @@ class Grid:
     Shards divide the cells among themselves, except for the one without a fault.
     """
 
-    def __init__(self, space: Space, budget: Budget, shard: tuple[int, int]):
+    def __init__(self, space: Space, budget: Budget, shard: tuple[int, int], seen_kinds: Collection[str]):
         self._space = space
         self._budget = budget
         self._shard = shard
         self._progress: dict[CellKey, CellProgress] = {}
+        self._seen_kinds = seen_kinds
         self._spent_s = 0.0
+        self._calls_s = 0.0
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the second run of a broken cell, or else the first of the next cell."""
         if not self._space.columns or slot.is_measuring or not self._budget.spent_s:
             return None
         has_tiers = self._space.subject.parsed.system in self._space.cluster.tiers
-        if not has_tiers and self._spent_s >= COMPOSE_SHARE * self._budget.total_s(slot.left_s):
+        # Once something has failed, the calls count towards this share, so that findings keep theirs.
+        spent_s = self._spent_s + (self._calls_s if self._seen_kinds else 0.0)
+        if not has_tiers and spent_s >= COMPOSE_SHARE * self._budget.total_s(slot.left_s):
             return None
         running = [*slot.running_plans("cell"), *slot.running_plans("recheck")]
         taken = {key_of(plan.faults, self._space) for plan in running}
@@ -53,7 +57,10 @@ class Grid:
 
     def record(self, episode: Episode) -> None:
         """Take the result of a cell."""
-        if episode.trial.purpose not in ("cell", "recheck") or self._space.has_calls(episode.plan):
+        if episode.trial.purpose not in ("cell", "call", "recheck"):
+            return
+        if self._space.has_calls(episode.plan):
+            self._calls_s += self._budget.took_s(episode)
             return
         self._spent_s += self._budget.took_s(episode)
         self._progress.setdefault(key_of(episode.plan.faults, self._space), CellProgress()).record(episode)
