@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import os
-import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
 from fnmatch import fnmatch
@@ -21,6 +20,7 @@ from ..inputs.hand_written import HandWritten
 from ..inputs.printable import printable
 from ..inputs.validation import InputError, joined, no_effect, problems_of
 from . import copies
+from .build_output import run_build
 from .compose_inputs import REMOTE
 from .containers import Containers, Member
 from .origin import PROGRAMS
@@ -106,7 +106,7 @@ def build_images(
         warn(f"{containers.source.name}: builds may copy secrets from {shown}; add them to .dockerignore")
     for key, build in builds.items():
         report(f"building {printable(members[key].container.image, 200)} with {program}")
-        if output := _failure(program, build, members[key].container):
+        if output := _failure(program, build, members[key].container, report):
             problem = containers.source.located(f"{key}.build: {program} failed. Its last output:")
             raise InputError([problem, *(f"  {printable(line, 300)}" for line in output[-SHOWN_LINES:])])
     return len(builds)
@@ -157,17 +157,10 @@ def _program() -> str:
     )
 
 
-def _failure(program: str, build: Build, container: Container) -> list[str]:
+def _failure(program: str, build: Build, container: Container, report: Callable[[str], object]) -> list[str]:
     """Run a build, and return its output if it fails."""
     with tempfile.TemporaryDirectory() as folder:
         if build.dockerfile_inline:
             (file := Path(folder, "Dockerfile")).write_text(build.dockerfile_inline, encoding="utf-8")
             build = build.model_copy(update={"dockerfile": str(file)})
-        try:
-            done = subprocess.run(
-                build_command(program, build, container), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT, errors="replace", timeout=TIMEOUT_S, check=False,
-            )  # fmt: skip
-        except subprocess.TimeoutExpired:
-            return [f"no end within {TIMEOUT_S} s"]
-    return [*done.stdout.strip().splitlines(), f"exit status {done.returncode}"] if done.returncode else []
+        return run_build(build_command(program, build, container), TIMEOUT_S, report)

@@ -28,11 +28,12 @@ MOST_LINES = 50_000
 LONGEST_LINE, LONGEST_TEXT = 1 << 16, 600
 _JOURNAL = re.compile(r"(\d{4}-\d\d-\d\dT\S+) \S+ [^\s\[]+(?:\[\d+\])?: ")
 _TIME = re.compile(r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?)")
-_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 _JOURNALS_OWN = ("-- No entries --", "-- Boot ", "-- Journal ", END_PREFIX, GAP_PREFIX)
 _Raw = tuple[float, str, str]
 """A line's time, node and text."""
 _AT_S = itemgetter(0)
+_PLACE_IN_FILES = itemgetter(2, 3)
 
 
 class LogLine(NamedTuple):
@@ -104,7 +105,7 @@ class Logs:
             if len(ranked) > 2 * MOST_LINES:
                 ranked = sorted(ranked)[:MOST_LINES]
                 worst = ranked[-1][:2]
-        chosen = [entry[-1] for entry in sorted(ranked)[:MOST_LINES]]
+        chosen = [entry[-1] for entry in sorted(sorted(ranked)[:MOST_LINES], key=_PLACE_IN_FILES)]
         if self.count > len(chosen):
             self.notes.append(f"Of {self.count:,} log lines, only {len(chosen):,} near the failure are used.")
         return list(map(_readable, sorted(chosen, key=_AT_S)))
@@ -220,7 +221,7 @@ _printable_name = lru_cache(maxsize=1024)(printable)
 
 def _readable(line: _Raw) -> LogLine:
     at_s, node, raw = line
-    text = _COLOUR.sub("", raw).strip()
+    text = COLOUR.sub("", raw).strip()
     is_cut = len(text) > 2 * LONGEST_TEXT and not text.startswith("{")
     text = start_without_secrets(text, 2 * LONGEST_TEXT) if is_cut else text_without_secrets(text)
     text = without_time(message_first(text))

@@ -198,3 +198,8 @@ def test_the_shortcut_finds_the_first_mark_of_a_level():
     for line in random_lines("ERROR|WARN|INFO|LOG|TRC|warn|Error|[|]|:| | |x|E0101|W |1:M|# "):
         found, expected = log_message._level_mark(line), log_message._LEVEL_MARK.search(line)
         assert (found and found.span()) == (expected and expected.span())
+
+
+def test_lines_of_one_instant_keep_their_order_even_if_a_later_one_is_wanted(tmp_path):
+    logs = logs_of(tmp_path, {"n1/a.log": ["2026-01-01 00:00:01 first", "  order 15"]})
+    assert [line.text for line in logs.nearest(abs, lambda text: "15" in text)] == ["first", "order 15"]
