@@ -12,7 +12,7 @@ version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Prints each play that did something with its duration; on a terminal, also the current task, in place.
-  - Without a terminal, prints the current task of a long play about every 20 seconds.
+  - Without a terminal, prints the current task whenever the output has been silent for 20 seconds.
   - Prints warnings, errors and debug messages. The results of all tasks go to a log file.
 requirements:
   - set in the configuration, as C(stdout_callback = foundation.testbed.quiet)
@@ -28,6 +28,8 @@ options:
 import contextlib
 import os
 import shutil
+import termios
+import threading
 import time
 from collections import defaultdict
 from pathlib import Path
@@ -36,9 +38,12 @@ from ansible import constants
 from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils.inputs.printable import Terminal, printable
-from ..plugin_utils.run.main_process import redraws
+from ..plugin_utils.run.main_process import phase, redraws
 
 PROGRESS_EVERY_S = 20.0
+POLL_S = 1.0
+# In the other phases, a run or a search shows its own progress.
+SILENT_PHASES = ("outside", "before")
 
 
 class CallbackModule(CallbackBase):
@@ -51,6 +56,7 @@ class CallbackModule(CallbackBase):
     def __init__(self):
         super().__init__()
         self.terminal = Terminal.install()
+        self.has_ended = threading.Event()
         self.begin("")
 
     def begin(self, name):
@@ -62,10 +68,11 @@ class CallbackModule(CallbackBase):
             False,
         )
         self.hosts_by_error = defaultdict(list)
-        self.shown_s = self.began_s
+        self.task = ""
 
     def end(self):
         """Print the errors of a step; or its duration, unless it has done nothing or has its own output."""
+        self.task = ""
         self.terminal.status("")
         for (task, message), hosts in self.hosts_by_error.items():
             where = f"{', '.join(hosts)}: {task}: " if task else ""
@@ -96,6 +103,24 @@ class CallbackModule(CallbackBase):
                     file=log,
                 )
 
+    def show_progress(self, has_ended):
+        """Name the current task after each long silence. This needs a thread: one task may take minutes."""
+        writes = self.terminal.writes
+        silent_since_s = time.monotonic()
+        while not has_ended.wait(POLL_S):
+            if writes != self.terminal.writes:
+                writes = self.terminal.writes
+                silent_since_s = time.monotonic()
+            is_due = time.monotonic() - silent_since_s >= PROGRESS_EVERY_S
+            if is_due and self.task and phase() in SILENT_PHASES and not is_asking():
+                self.writes += 1  # this line is not the step's own output
+                self._display.display(f"{self.line()}: {self.task} ...")
+
+    def v2_playbook_on_start(self, playbook):
+        if not redraws(os.environ, self.terminal.isatty()):
+            self.has_ended = threading.Event()
+            threading.Thread(target=self.show_progress, args=[self.has_ended], daemon=True).start()
+
     def v2_playbook_on_play_start(self, play):
         self.end()
         self.begin(play.get_name())
@@ -103,10 +128,10 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_task_start(self, task, is_conditional):
         if redraws(os.environ, self.terminal.isatty()):
             self.terminal.status(f"{self.line()}: {task.name}"[: shutil.get_terminal_size().columns - 1])
-        elif time.monotonic() - self.shown_s > PROGRESS_EVERY_S and self.writes == self.terminal.writes:
-            self._display.display(f"{self.line()}: {task.name} ...")
-            self.shown_s = time.monotonic()
-            self.writes = self.terminal.writes
+        self.task = task.name or task.action
+
+    def v2_playbook_on_handler_task_start(self, task):
+        self.v2_playbook_on_task_start(task, is_conditional=False)
 
     def v2_runner_on_ok(self, result):
         self.record("changed" if result.is_changed() else "ok", result)
@@ -128,7 +153,17 @@ class CallbackModule(CallbackBase):
         self.v2_runner_on_failed(result, result.task.ignore_unreachable)
 
     def v2_playbook_on_stats(self, stats):
+        self.has_ended.set()
         self.end()
+
+
+def is_asking():
+    """Return whether Ansible waits for the user's answer, for which it makes the terminal raw."""
+    try:
+        _input, _output, _control, local_flags, *_rest = termios.tcgetattr(0)
+        return os.tcgetpgrp(0) == os.getpgrp() and not local_flags & termios.ICANON
+    except (OSError, termios.error):
+        return False
 
 
 def error_of(values):
