@@ -128,6 +128,8 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     monitor = monitor_program(plan, endpoints, cluster.series, cluster.max_rate, cluster.scrape_interval_s)
     if not cluster.has_metrics:
         monitor["series"] = []
+    if jobs := [name for name in cluster.members(scenario.system) if name in cluster.jobs]:
+        plan["jobs"] = jobs
     backends = [name for name in cluster.members(scenario.system) if name not in endpoints]
     return {**plan, "monitor": monitor, **({"backends": backends} if backends else {})}
 

@@ -131,6 +131,7 @@ def test_a_fixed_address_displaces_a_host_and_heal_finds_it_after_any_edit(monke
 def test_clients_talk_to_the_application_and_faults_spare_the_job():
     plan = plan_of(type="process", action="kill", nodes="all")
     assert (list(plan["monitor"]["endpoints"]), plan["backends"]) == (["app"], ["main-db", "migrate"])
+    assert plan["jobs"] == ["migrate"]
     assert plan["faults"][0]["targets"] == plan["logs"]["nodes"] == ["app", "main-db"]
 
 
