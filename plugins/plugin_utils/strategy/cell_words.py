@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from ..records.judgement import NOT_RESTARTED, OUTAGE, SERVER_DOWN
 from ..records.outage import FaultCost, Outage
-from .outcome import title_of
+from .outcome import as_failure
 from .space import Space
 from .trial import Episode
 
 STAYS_DOWN = "stays down"
 SHORT_TITLES = {NOT_RESTARTED: STAYS_DOWN, SERVER_DOWN: "never came back"}
-MAX_TITLE = 30
+MAX_TITLE = 36
 
 
 def cell_text(episode: Episode, space: Space) -> str:
@@ -24,7 +24,7 @@ def cell_text(episode: Episode, space: Space) -> str:
     if outcome.redeployed and outcome.redeployed.has_failed_before:
         return "broke before it"
     if kind and kind != OUTAGE:
-        title = SHORT_TITLES.get(kind, title_of(kind))
+        title = SHORT_TITLES.get(kind, as_failure(kind))
         return title if len(title) <= MAX_TITLE else f"{title[: MAX_TITLE - 1]}…"
     cost = outcome.redeployed.cost if outcome.redeployed else outcome.cost
     parts = [_seconds(cost) if cost else "held"]

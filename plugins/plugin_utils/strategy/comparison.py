@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from ...module_utils.words import counted
 from ..records.results import Verdict
 from .hangs import Hang
-from .outcome import Outcome, title_of
+from .outcome import Outcome, as_failure
 from .regression import Regression, Version
 from .statistics import ALPHA, chance_of_gap
 
@@ -103,7 +103,7 @@ class Comparison(Regression):
         for side, others in self._others.items():
             if others:
                 counts = ", ".join(
-                    f"{title_of(kind)} in {counted(n, 'run')}" for kind, n in others.most_common(3)
+                    f"{as_failure(kind)} in {counted(n, 'run')}" for kind, n in others.most_common(3)
                 )
                 yield f"Other failures {self._side(side)}: {counts}."
         if self.after.hang and not self.has_failed:

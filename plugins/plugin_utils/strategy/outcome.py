@@ -119,6 +119,14 @@ def title_of(kind: str) -> str:
     return f"{KINDS.get(name, name)}{of}{check}"
 
 
+def as_failure(kind: str, name: str = "") -> str:
+    """Return the title of a kind of failure, or another `name` for it, so that it reads as bad news.
+
+    The name of a check says what should be true, so it always stands after "violated".
+    """
+    return f"violated: {title_of(kind)}" if kind.startswith(CHECK) else name or title_of(kind)
+
+
 def finding_name(kind: str) -> str:
     """Return a kind of failure as a part of a file's name, in the letters of any language."""
     words = re.sub(r"\W+", "-", title_of(kind).lower())

@@ -17,7 +17,7 @@ from ..records.judgement import CHECK, Verdict
 from ..scenario.scenario import Scenario
 from .hangs import Hang
 from .nearby_plans import Nearby
-from .outcome import Outcome, title_of
+from .outcome import Outcome, as_failure, title_of
 from .statistics import Tally
 
 # Each version of a plan gets this share of the runs of the exact one, within these limits.
@@ -112,7 +112,7 @@ class Regression:
         kinds = list(outcome.failures)
         version.tally.add(True if kinds else None if outcome.void else False)
         if kinds:
-            what = "seen again" if self.kind in (*kinds, *outcome.also) else f"{title_of(kinds[0])} instead"
+            what = "seen again" if self.kind in (*kinds, *outcome.also) else f"{as_failure(kinds[0])} instead"
             self.reason = f"{what} in run {version.tally.runs}{_with(version)}: {outcome.failures[kinds[0]]}"
         elif outcome.void:
             self.reason = outcome.reason

@@ -127,3 +127,11 @@ def test_a_failure_on_a_starved_machine_is_repeated_first(repeat, verdict, liste
 def test_such_a_failure_is_listed_if_the_time_runs_out():
     summary, _episodes = searched(lambda run: STARVED if run.number == 45 else system_with()(run))
     assert summary.verdict == "unknown" and "no time to repeat it" in words.terminal_text(summary, "f")
+
+
+@pytest.mark.parametrize("name", ["all-is-paid", "violated: all is paid"])
+def test_a_check_is_accepted_by_any_name_that_a_search_has_printed(name):
+    tests = OwnTests(accepted_failures=[ENTRY | {"failure": name}])
+    campaign = Campaign(space_of(cluster={"own_tests": {"etcd": tests}}), (1, 1))
+    simulate(campaign, system_with(**{"check: all is paid": having("crash")}), 45, labs=1)
+    assert summary_of(campaign, (1, 1)).accepted[0].seen and not campaign.findings

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ...cluster.accepted_failure import AcceptedFailure
 from ...plan.own_tests import tests_of
 from ..fault_plan import FaultPlan
-from ..outcome import finding_name
+from ..outcome import as_failure, finding_name
 from ..set_aside import Accepted
 from ..space import Space
 from ..statistics import Tally
@@ -82,7 +82,8 @@ class Accepting:
                 self._controls.setdefault((kind, control), Tally())
 
     def _matching(self, kind: str, plan: FaultPlan) -> list[AcceptedFailure]:
-        named = (entry for entry in self._entries if finding_name(entry.failure) == finding_name(kind))
+        names = (finding_name(kind), finding_name(as_failure(kind)))
+        named = (entry for entry in self._entries if finding_name(entry.failure) in names)
         return [entry for entry in named if self._without(entry, plan) != plan]
 
     def _without(self, entry: AcceptedFailure, plan: FaultPlan) -> FaultPlan:
