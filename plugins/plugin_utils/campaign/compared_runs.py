@@ -15,6 +15,7 @@ from ..records import run_folder
 from ..records.judgement import Doubt
 from ..records.log_lines import LogLine, Logs
 from ..records.run_records import write_text
+from ..records.tracebacks import fold_tracebacks
 from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.leads import Leads, Templates, leads_of, templates_of
@@ -52,7 +53,8 @@ def keep(folder: Path, campaign: Campaign, episode: Episode, records: Path | Non
 def _add(records: Path, target: Path) -> None:
     kept = len(list(target.parent.glob("*.json")))
     if kept < MOST_RUNS:
-        templates = templates_of(Logs(records, run_folder.read(records)).nearest(abs))
+        lines = Logs(records, run_folder.read(records)).nearest(abs)
+        templates = templates_of(entry.line for entry in fold_tracebacks(lines))
         target.parent.mkdir(parents=True, exist_ok=True)
         write_text(target.with_suffix(".json"), _TEMPLATES.dump_json(templates).decode())
     if kept < WHOLE_RUNS and sum(path.lstat().st_size for path in records.rglob("*")) <= MOST_BYTES:

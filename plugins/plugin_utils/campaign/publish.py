@@ -10,16 +10,20 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from ..inputs.validation import InputError
+from ..records.plan import Plan
+from ..records.results import Results
 from ..records.run_records import write_text
 from ..records.run_state import editing
 from ..report import junit
-from ..report.markdown import MARKS, bullets, plain, table, write_summary
+from ..report.found_rows import FoundRows, found_rows
+from ..report.markdown import MARKS, bullets, plain, rows_table, table, write_summary
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
 from ..strategy.outcome import title_of
 from . import grid_words, words
 from .finding_file import write_finding
-from .summary import Summary, slug
+from .summary import Certificate, Summary, slug
 from .words import RECORDS
 
 
@@ -31,6 +35,8 @@ def publish(
     for finding in (each for each in summary.findings if each.rate.failed):
         write_finding(finding, summary, folder, findings_dir)
     summary.write(folder)
+    for finding in summary.findings:
+        finding.found_rows = _rows_of(finding, folder / RECORDS / finding.records)
     place = os.path.relpath(folder)
     write_text(folder / "report.html", page(summary, folder))
     write_text(folder / "junit.xml", junit_xml(summary, place))
@@ -45,6 +51,17 @@ def publish(
         "report": str(folder / "report.html"),
         "testbed_exit": int(summary.status),
     }
+
+
+def _rows_of(finding: Certificate, records: Path) -> FoundRows | None:
+    """Return the first rows that a finding's query returned in the run that was kept."""
+    if not finding.is_of_check:
+        return None
+    try:
+        found = found_rows(Results.read(records), Plan.read(records)).get(title_of(finding.kind))
+    except (InputError, OSError, ValueError, RecursionError):  # the finding still has them as one line
+        return None
+    return found.first() if found else None
 
 
 def report_episodes(folder: Path, summary: Summary) -> None:
@@ -112,5 +129,9 @@ def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
         yield "### Hangs"
         yield bullets([f"{each.plan}: {each.reason} {each.advice}" for each in summary.hangs])
     for finding in summary.findings:
-        yield f"### {finding.name}\n\n{plain(finding.sentence)}"
+        yield f"### {plain(finding.title)}"
+        if finding.found_rows:
+            yield f"{plain(finding.headline)}\n\n{rows_table(finding.found_rows)}"
+        else:
+            yield plain(finding.sentence)
         yield bullets([f"{label}: {text}" for label, text in words.rows(finding, summary, folder)])

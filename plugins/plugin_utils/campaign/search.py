@@ -15,7 +15,7 @@ from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
 from ..strategy.opening import promised_variants
-from ..strategy.outcome import Outcome, finding_name
+from ..strategy.outcome import Outcome, as_failure, finding_name
 from ..strategy.real_times import with_real_times
 from ..strategy.short_waits import after_short_wait
 from ..strategy.space import Space
@@ -171,7 +171,9 @@ class Search:
         lines = [f"{took(summary.spent_s)} of {took(summary.budget_s)}, {counted(labs, 'lab')}"]
         lines += words.progress(summary)
         for finding in self._campaign.findings:
-            name = finding_name(finding.kind) + ("" if finding.is_first else ", another cause")
+            name = as_failure(finding.kind, finding_name(finding.kind))
+            if not finding.is_first:
+                name += ", another cause"
             lines.append(f"{name}: {finding.phase}, {counted(len(finding.plan.faults), 'fault')}")
         lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
         self._live.show([*lines, *(activity(self._folder, self._doing) if self._live.is_due else ())])

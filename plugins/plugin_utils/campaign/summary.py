@@ -19,8 +19,10 @@ from ...module_utils.values import quoted
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..inputs.validation import InputError, problems_of
+from ..records.judgement import CHECK
 from ..records.results import Verdict
 from ..records.run_records import write_json
+from ..report.found_rows import FoundRows
 from ..strategy.campaign import Campaign
 from ..strategy.cause import Hit
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
@@ -32,7 +34,7 @@ from ..strategy.hangs import Hang
 from ..strategy.leads import Leads
 from ..strategy.limits import MOST, Amount, Count
 from ..strategy.loads import load_words
-from ..strategy.outcome import finding_name, title_of
+from ..strategy.outcome import as_failure, finding_name, title_of
 from ..strategy.set_aside import Accepted, Suspect
 from ..strategy.space import Space
 from ..strategy.statistics import ALPHA, Tally, chance_of_gap
@@ -115,6 +117,8 @@ class Certificate(BaseModel):
     """The first sentence of `sentence`."""
     found: str = ""
     """The output of the check that it violates."""
+    found_rows: FoundRows | None = Field(default=None, exclude=True)
+    """That output as a table, from its `records`."""
     first_s: Amount
     seen: Count
     cause: tuple[Hit, ...] | None = None
@@ -155,9 +159,24 @@ class Certificate(BaseModel):
         """Its kind as a part of a file's name. A further finding of a kind adds its cause."""
         if not self.is_further:
             return finding_name(self.kind)
+        return f"{finding_name(self.kind)}-{slug(self._cause_words)}"
+
+    @property
+    def is_of_check(self) -> bool:
+        """Whether it violates a named check."""
+        return self.kind.startswith(CHECK)
+
+    @property
+    def title(self) -> str:
+        """Its name for a reader, such as `data-loss` or `violated: every order is charged`."""
+        title = as_failure(self.kind, self.name)
+        return f"{title} ({self._cause_words})" if self.is_of_check and self.is_further else title
+
+    @property
+    def _cause_words(self) -> str:
         types = dict.fromkeys(hit.type for hit in self.cause or ())
         services = dict.fromkeys(hit.service for hit in self.cause or ())
-        return f"{finding_name(self.kind)}-{slug(' '.join([*types, *services]) or 'no fault')}"
+        return " ".join([*types, *services]) or "no fault"
 
     @property
     def is_done(self) -> bool:

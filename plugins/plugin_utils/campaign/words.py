@@ -81,8 +81,10 @@ def sentence(summary: Summary) -> str:
     """Return the verdict's reason."""
     totals = summary.totals
     if summary.findings:
-        names = [each.name for each in summary.findings]
-        return f"{counted(len(names), 'finding')}: {', '.join(names)}."
+        titles = [finding.title for finding in summary.findings]
+        if any(finding.is_of_check for finding in summary.findings):
+            return f"{counted(len(titles), 'finding')} ({'; '.join(titles)})."
+        return f"{counted(len(titles), 'finding')}: {', '.join(titles)}."
     if summary.verdict == "pass":
         accepted = f"; {totals.accepted:,} more had accepted failures" if totals.accepted else ""
         return f"Nothing was found in {counted(totals.passed, 'episode')}{accepted}."
@@ -232,7 +234,7 @@ def plan_words(finding: Certificate) -> str:
 
 def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
     """Yield what is known about a finding; `folder` is the campaign's."""
-    if finding.found:
+    if finding.found and not finding.found_rows:
         yield "found", finding.found
     yield from proof_rows(finding, summary)
     if (leads := finding.leads) and leads.is_clear:
@@ -300,8 +302,11 @@ def _timer_rows(finding: Certificate) -> Iterator[Row]:
 
 def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
     """Return a finding as lines of text."""
-    lines = (f"  {label:<10}{text}" for label, text in rows(finding, summary, folder))
-    return "\n".join([f"{finding.name}: {_what(finding)}", *lines])
+    separator = "\n  " if finding.is_of_check else ": "
+    table = finding.found_rows.lines() if finding.found_rows else []
+    found = [("" if place else "found", line) for place, line in enumerate(table)]
+    lines = (f"  {label:<10}{text}" for label, text in (*found, *rows(finding, summary, folder)))
+    return "\n".join([f"{finding.title}{separator}{_what(finding)}", *lines])
 
 
 def terminal_text(summary: Summary, folder: str) -> str:

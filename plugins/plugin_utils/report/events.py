@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator
@@ -21,9 +22,11 @@ from ..records.ledger_entry import number
 from ..records.log_lines import LogLine
 from ..records.log_message import DEBUG, ERROR, INFO, LEVELS, WARNING
 from ..records.plan import Plan
-from ..records.results import Results
+from ..records.results import NamedCheck, Results
 from ..records.run_records import RunRecords
 from .fault_words import applied_faults
+from .found_rows import found_rows, without_rows
+from .lanes import FINISHED
 from .requests import about, answer_of, request_of
 
 FAULT, ACTION, ROLE, OPERATION, CHECK, EXIT, LOG = (
@@ -36,26 +39,40 @@ FAULT, ACTION, ROLE, OPERATION, CHECK, EXIT, LOG = (
     "log",
 )
 UP = "up"
+MAX_TRACEBACK_LINES = 200
 
 
 class Event(NamedTuple):
-    """Something that happened on some nodes, at a second of the run."""
+    """Something that happened on some nodes, at a second of the run.
+
+    A traceback has its exception as the `text`, the application's own `frame`, and all its `lines`.
+    """
 
     at_s: float
     nodes: tuple[str, ...]
     kind: str
     level: str
     text: str
+    frame: str = ""
+    lines: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, line: LogLine) -> Event:
+    def of(cls, line: LogLine, frame: str = "", lines: tuple[str, ...] = ()) -> Event:
         """Return a log line as an event."""
-        return cls(line.at_s, (line.node,), LOG, line.level, line.text)
+        return cls(line.at_s, (line.node,), LOG, line.level, line.text, frame, lines)
 
     @property
     def where(self) -> str:
         """The nodes in a word."""
         return "+".join(self.nodes) if len(self.nodes) < 3 else f"{len(self.nodes)} nodes"
+
+    @property
+    def shown_lines(self) -> tuple[str, ...]:
+        """The lines of a traceback; of a very long one, the start and the end."""
+        if len(self.lines) <= MAX_TRACEBACK_LINES:
+            return self.lines
+        half = MAX_TRACEBACK_LINES // 2
+        return (*self.lines[:half], "…", *self.lines[-half:])
 
     def matches(self, nodes: Collection[str], level: str, text: str) -> bool:
         """Whether the event is on one of the nodes, if any are given, has at least a level, and a text."""
@@ -78,7 +95,14 @@ class Course:
         self._roles: dict[str, list[tuple[float, str]]] = {node: [] for node in plan.members}
         for sample in sorted(records.samples, key=lambda sample: number(sample.get("t_s"), 0.0)):
             role = _role(sample.get("leader"), bool(sample.get("healthy")))
+            if role == UP and sample.get("node") in plan.jobs:
+                role = FINISHED
             self._roles.get(str(sample.get("node")), []).append((number(sample.get("t_s"), 0.0), role))
+
+    @property
+    def first_fault_s(self) -> float:
+        """When the first fault or action began; infinite without any."""
+        return min((fault.from_s for fault in self._faults), default=math.inf)
 
     def events(self) -> list[Event]:
         """Return all events but the operations and the log lines, in order."""
@@ -90,6 +114,13 @@ class Course:
         nodes = (printable(operation.node),) if operation.node else ()
         level, text = DEBUG if operation.answered else INFO, " → ".join(self.exchange(operation))
         return Event(operation.invoke_ns / 1e9, nodes, OPERATION, level, text)
+
+    def violation(self, check: NamedCheck) -> Event:
+        """Return a violated check as an event."""
+        text = without_rows(check.reason, self.results, self.plan)
+        if text != check.reason:
+            text += f" It found {found_rows(self.results, self.plan)[check.name].words}"
+        return Event(check.at_s or 0.0, (check.node,), CHECK, ERROR, text_without_secrets(text))
 
     def exchange(self, operation: Operation) -> tuple[str, str]:
         """Return the request and the answer of an operation."""
@@ -151,7 +182,7 @@ class Course:
     def _role_events(self) -> Iterator[Event]:
         for node, samples in self._roles.items():
             for place, (role, same) in enumerate(groupby(samples, key=lambda sample: sample[1])):
-                if place or role not in (UP, "follower"):
+                if place or role not in (UP, FINISHED, "follower"):
                     yield Event(next(same)[0], (node,), ROLE, INFO, f"{'now ' * bool(place)}reports: {role}")
 
     def _outage_events(self) -> Iterator[Event]:
@@ -166,7 +197,7 @@ class Course:
         for one in self.results.exits:
             yield Event(one.at_s, (one.node,), EXIT, ERROR, text_without_secrets(one.reason))
         for check in (each for each in self.results.named_checks if each.verdict == "fail"):
-            yield Event(check.at_s or 0.0, (check.node,), CHECK, ERROR, text_without_secrets(check.reason))
+            yield self.violation(check)
 
 
 def _role(leads: object, is_healthy: bool) -> str:

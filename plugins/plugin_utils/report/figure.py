@@ -11,6 +11,7 @@ from typing import Any, Literal
 # The colour-blind-safe palette of Okabe and Ito, and lighter or darker variants of it.
 BLUE, GREEN, ORANGE, RED, PINK, SKY = "#2f86c5", "#009e73", "#e69f00", "#d55e00", "#cc79a7", "#56b4e9"
 GREY, SLATE, PURPLE, BROWN, GOLD = "#9aa2ae", "#66707e", "#8e6bd1", "#a0703c", "#f0c419"
+PALE_GREEN = "#bfe3d6"
 LINES = (BLUE, ORANGE, GREEN, PINK, PURPLE, RED, SKY, BROWN)
 DASHES = ("solid", "dashed", "dotted", "dotdash")
 

@@ -103,7 +103,7 @@ def _troubles(course: Course) -> Iterator[tuple[str, Event]]:
 def _of_check(course: Course, check: NamedCheck) -> Focus:
     planned = next((each for each in course.plan.checks.named if each.name == check.name), None)
     at_s, rows = check.at_s or 0.0, text_without_secrets(check.output).splitlines()
-    event = Event(at_s, (check.node,), CHECK, ERROR, text_without_secrets(check.reason))
+    event = course.violation(check)
     facts = {"request": question_of(planned) if planned else ""} | circumstances(course, at_s)
     if check.rule == verifications.RULE:  # its output has only hosts and lines, which no log explains
         return Focus({event: facts}, [])

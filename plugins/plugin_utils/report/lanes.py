@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from typing import Any
@@ -15,6 +15,8 @@ from ..records.results import JudgedFault
 from .fault_words import with_parameters
 from .refusals import REFUSES
 
+FINISHED = "finished"
+"""The state of a job that has succeeded."""
 Entry = Mapping[str, Any]
 
 
@@ -29,11 +31,14 @@ class Span:
     label: str = ""
 
 
-def health_spans(samples: Iterable[Entry], duration_s: float, every_s: float) -> list[Span]:
+def health_spans(
+    samples: Iterable[Entry], duration_s: float, every_s: float, jobs: Collection[str] = ()
+) -> list[Span]:
     """Return the spans in which each node was healthy, unhealthy or silent."""
     spans = []
     for node, series in _by_node(samples):
-        spans += _runs(node, [(at_s, _health(sample)) for at_s, sample in series], duration_s, every_s)
+        states = [(at_s, _health(sample, node in jobs)) for at_s, sample in series]
+        spans += _runs(node, states, duration_s, every_s)
     return spans
 
 
@@ -96,8 +101,12 @@ def _label(planned: PlannedFault, node: str) -> str:
     return f"{planned.id}: {with_parameters(planned)}{side}"
 
 
-def _health(sample: Entry) -> str:
-    return "not healthy" if not sample.get("healthy") else REFUSES if sample.get(REFUSES) else "up"
+def _health(sample: Entry, is_job: bool) -> str:
+    if not sample.get("healthy"):
+        return "not healthy"
+    if is_job:
+        return FINISHED
+    return REFUSES if sample.get(REFUSES) else "up"
 
 
 def _by_node(samples: Iterable[Entry]) -> Iterator[tuple[str, list[tuple[float, Entry]]]]:

@@ -14,6 +14,7 @@ from ..records.plan import Plan
 from ..records.results import JudgedSteadyState, Results
 from ..records.run_records import write_text
 from .fault_words import as_applied, detail, lateness
+from .found_rows import FoundRows, found_rows, without_rows
 from .outage_words import holder_lines
 from .sentence import further_reasons, sentence
 from .words import NOTHING, VERDICT_WORDS, amount, promised, seconds, steady_rows, threshold
@@ -32,8 +33,12 @@ def summary(results: Results, plan: Plan | None, run: Mapping[str, Any]) -> str:
     parts = [
         f"## {MARKS[results.verdict].split()[0]} {VERDICT_WORDS[results.verdict]}: {plain(title)}",
         f"**{plain(sentence(results, plan))}**",
-        bullets(further_reasons(results)),
+        bullets([without_rows(reason, results, plan) for reason in further_reasons(results)]),
         bullets(results.notes),
+        *(
+            f"**violated: {plain(check)}**\n\n{rows_table(found.first())}"
+            for check, found in found_rows(results, plan).items()
+        ),
         f"**Aborted.** {plain(results.aborted)}" if results.aborted else "",
         table(("criterion", "required", "measured", "verdict"), _criteria(results)),
         table(("fault", "from, s", "to, s", "outage", "recovery", "proof"), _faults(results, plan)),
@@ -99,6 +104,11 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
     """Return a table; empty without rows."""
     lines = [f"| {' | '.join(plain(cell) for cell in row)} |" for row in rows]
     return "\n".join([f"| {' | '.join(head)} |", "|" + "---|" * len(head), *lines]) if lines else ""
+
+
+def rows_table(found: FoundRows) -> str:
+    """Return the rows of a query as a table."""
+    return f"{table([plain(column) for column in found.columns], found.rows)}\n\n{found.more}".rstrip()
 
 
 def plain(value: str) -> str:

@@ -14,6 +14,7 @@ from .figure import (
     GREEN,
     GREY,
     ORANGE,
+    PALE_GREEN,
     PINK,
     PURPLE,
     RED,
@@ -23,13 +24,14 @@ from .figure import (
     Series,
     Table,
 )
-from .lanes import Span, tracks
+from .lanes import FINISHED, Span, tracks
 from .refusals import REFUSES
 from .short_names import short_names
 
 STATES = {
     "up": GREEN, "not healthy": RED, "silent": GREY, "leader": GOLD, "partitioned": PURPLE, "down": SLATE,
     "paused": SKY, "pressured": ORANGE, "impaired": PINK, "damaged": BROWN, REFUSES: BLUE,
+    FINISHED: PALE_GREEN,
 }  # fmt: skip
 HATCHES = {
     "partitioned": "right_diagonal_line", "down": "cross", "paused": "vertical_line", "pressured": "dot",

@@ -20,6 +20,7 @@ from ..inputs.validation import InputError
 from ..judge.criteria import all_criteria
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
+from ..records.judgement import CHECK
 from ..records.log_lines import Logs
 from ..records.log_message import LEVELS
 from ..records.plan import Plan
@@ -31,6 +32,7 @@ from .configuration import configuration, fault_text, machine_pairs, versions
 from .events import Course
 from .fault_words import lateness, swapped
 from .focus import focus_of
+from .found_rows import found_rows, without_rows
 from .lane_story import lane_sentences
 from .ledger import ledger_rows
 from .probes import availability
@@ -52,6 +54,11 @@ class AboutFinding(NamedTuple):
     headline: str
     rows: list[tuple[str, str]]
     leads: Leads | None
+
+    @property
+    def is_of_check(self) -> bool:
+        """Whether its name is that of a violated check."""
+        return self.kind.startswith(CHECK)
 
 
 def write_report(
@@ -99,6 +106,8 @@ def render(
         "words": words.VERDICT_WORDS, "sentence": sentence(results, records.plan),
         "reasons": [reason for reason in further_reasons(results) if reason not in described],
         "notes": list(dict.fromkeys([*results.notes, *swapped(results.faults), *notes, *warnings])),
+        "found": found_rows(results, records.plan),
+        "without_rows": lambda reason: without_rows(reason, results, records.plan),
         "stories": stories(results, records), **explained,
         "ledger": ledger[:MAX_LEDGER_ROWS], "more_ledger": max(0, len(ledger) - MAX_LEDGER_ROWS),
         "generators": records.load, "versions": [*versions(records.run), *machine_pairs(results.machine)],
@@ -189,7 +198,7 @@ def _timeline(plan: Plan, results: Results, records: RunRecords, columns: Column
     names = plan.members or [node.name for node in plan.nodes]
     samples = [sample for sample in records.samples if sample.get("node") in names]
     health = lanes.health_spans(
-        with_refusals(samples, plan, records.operations), plan.duration_s, plan.sample_every_s
+        with_refusals(samples, plan, records.operations), plan.duration_s, plan.sample_every_s, plan.jobs
     )
     leaders = lanes.leader_spans(samples, plan.duration_s, plan.sample_every_s)
     faults = lanes.fault_spans(plan, results.faults)
@@ -204,7 +213,9 @@ def _lane_rows(timeline: charts.Timeline) -> list[dict[str, Any]]:
             "node": node,
             "fault": _spans(timeline.faults, node, ""),
             "trouble": _spans(
-                [span for span in timeline.health if span.kind not in ("up", REFUSES)], node, "none"
+                [span for span in timeline.health if span.kind not in ("up", lanes.FINISHED, REFUSES)],
+                node,
+                "none",
             ),
             "leader": _spans(timeline.leaders, node, "never"),
             "answered": ", ".join(

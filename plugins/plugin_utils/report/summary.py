@@ -11,8 +11,10 @@ from typing import Any
 from ...module_utils.tracing.points import MOST_POINTS
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
+from ..records.plan import Plan
 from ..records.results import Results
 from .fault_words import lateness
+from .found_rows import found_rows, without_rows
 from .outage_words import cost_lines, holder_lines
 from .playbook_words import playbook_lines
 from .words import amount, caught, promised
@@ -27,14 +29,16 @@ DETECTIONS = 3
 NOTES = 4
 COSTS = 3
 ADDRESSES = 2
+FOUND_ROWS = 3
 
 
-def verdict_table(results: Results) -> str:
+def verdict_table(results: Results, plan: Plan | None = None) -> str:
     """Return criteria, checks, faults and reasons as text."""
     seed = "" if results.seed is None else f"seed {results.seed}  "
     head = f"{results.scenario}  {seed}verdict {results.verdict.upper()}"
     reasons = [*playbook_lines(results), *_costs(results)]
-    reasons += [*_reasons(results.reasons), *_errors(results), *_notes(results)]
+    reasons += _reasons([without_rows(reason, results, plan) for reason in results.reasons])
+    reasons += [*_found(results, plan), *_errors(results), *_notes(results)]
     reasons += _points(results) + _hits(results)
     reasons += [*_promises(results), *_detections(results)]
     rows = list(_rows(results))
@@ -104,6 +108,16 @@ def _reasons(reasons: Sequence[str]) -> list[str]:
         )
         lines += [f"{'  ' if place else '- '}{line}" for place, line in enumerate(wrapped)]
     return lines
+
+
+def _found(results: Results, plan: Plan | None) -> Iterator[str]:
+    """Yield what the violated queries have returned. There is room for only one table."""
+    for place, (name, found) in enumerate(list(found_rows(results, plan).items())[:REASONS]):
+        if place == 0:
+            yield f"violated: {printable(name)}"
+            yield from (f"  {line}" for line in found.first(FOUND_ROWS).lines())
+        else:
+            yield f"violated: {printable(name)} ({found.words})"
 
 
 def _errors(results: Results) -> list[str]:

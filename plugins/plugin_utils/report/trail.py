@@ -8,18 +8,25 @@ import heapq
 import re
 from bisect import bisect_left
 from collections import Counter, defaultdict
-from collections.abc import Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Hashable, Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import accumulate, zip_longest
 
 from ..records.log_lines import LogLine
 from ..records.log_message import ERROR, FIELDS, INFO, WARNING, template_of
+from ..records.tracebacks import fold_tracebacks
 from .events import LOG, Course, Event
 from .focus import Facts, Focus, circumstances
+from .new_lines import new_lines
 
 MOST_EVENTS, MOST_NAMING, MOST_MESSAGES = 30, 20, 25
 """The rows of a story: faults and roles, lines that name the key or value, and other kinds of lines."""
+MOST_NEW = 20
+"""The further rows for kinds of lines that first appear after a fault. Every node gets at least one."""
 FEW_LINES = 40
 """If a run has no more log lines than this, its story has them all."""
+MOST_MORE = 200
+"""The rows that are folded away below a story."""
 MOST_LINES, MOST_OPERATIONS = 2000, 500
 """The rows of a page's timeline."""
 _CHANGE = re.compile(
@@ -38,6 +45,8 @@ class Row:
     style: str = ""
     facts: Facts = field(default_factory=dict)
     alike: Sequence[Event] = ()
+    is_new: bool = False
+    """Whether it is its node's first line of this kind, and follows a fault."""
 
     @property
     def other_nodes(self) -> list[str]:
@@ -57,7 +66,9 @@ class Trail:
 
 def trail_of(course: Course, focus: Focus, lines: Sequence[LogLine]) -> Trail:
     """Return the story and the timeline of a run."""
-    logged = [event for event in map(Event.of, lines) if event not in focus.steps]
+    folded = [Event.of(*entry) for entry in fold_tracebacks(lines)]
+    logged = [event for event in folded if event not in focus.steps]
+    new = new_lines(folded, course.first_fault_s)
     naming = [event for event in logged if focus.is_named_in(event.text)]
     events = [event for event in course.events() if event not in focus.steps]
     rows = [Row(event, "step", facts) for event, facts in focus.steps.items()]
@@ -72,13 +83,50 @@ def trail_of(course: Course, focus: Focus, lines: Sequence[LogLine]) -> Trail:
         messages = []
     rows += [*(Row(event, event.kind) for event in events[:MOST_EVENTS]), *messages[:MOST_MESSAGES]]
     more = [*(Row(event, event.kind) for event in events[MOST_EVENTS:]), *messages[MOST_MESSAGES:]]
-    first = shown | {row.event for row in messages}
-    nearest = heapq.nsmallest(
-        MOST_LINES, logged, key=lambda each: (each not in first, around.distance(each.at_s))
-    )
+    further = _new_rows(new, rows)
+    room = max(MOST_NEW, len({row.event.nodes for row in further}))
+    rows += further[:room]
+    moved = {row.event for row in further[:room]}
+    more = [row for row in more if row.event not in moved]
+    more += _new_rows(new, [*rows, *more])
+    nearest = _nearest(logged, {row.event for row in (*rows, *more[:MOST_MORE])}, around)
     timeline = [*focus.steps, *events[:MOST_LINES], *nearest, *_operations(course, focus.key, around)]
     timeline.sort(key=lambda event: event.at_s)
-    return Trail(focus.terms, _in_order(rows) if focus.steps else [], _in_order(more[:200]), timeline)
+    story = _in_order(rows, new) if focus.steps else []
+    return Trail(focus.terms, story, _in_order(more[:MOST_MORE], new), timeline)
+
+
+def _new_rows(new: Iterable[Sequence[Event]], told: Iterable[Row]) -> list[Row]:
+    """Return a row for each new kind of line that is not told yet.
+
+    The nodes take turns, and so do the seconds of each node. So neither a noisy service nor the many lines
+    of a restart push out a single line.
+    """
+    covered = {event for row in told for event in (row.event, *row.alike)}
+    groups = defaultdict[tuple[str, str], list[Event]](list)
+    for lines in new:
+        if lines[0] not in covered:
+            groups[template_of(lines[0].text), lines[0].frame] += lines
+    rows = [Row(first, LOG, alike=sorted(rest)) for first, *rest in groups.values()]
+    rows = _in_turns(rows, lambda event: (event.nodes, int(event.at_s)))
+    return _in_turns(rows, lambda event: event.nodes)
+
+
+def _in_turns(rows: Iterable[Row], group_of: Callable[[Event], Hashable]) -> list[Row]:
+    """Return the first row of each group, then the second of each, and so on."""
+    groups = defaultdict[Hashable, list[Row]](list)
+    for row in rows:
+        groups[group_of(row.event)].append(row)
+    return [row for turn in zip_longest(*groups.values()) for row in turn if row]
+
+
+def _nearest(logged: Iterable[Event], told: set[Event], around: Focus) -> list[Event]:
+    """Return the log lines of the timeline: those of the story, then the nearest. Folded lines count too."""
+    events = heapq.nsmallest(
+        MOST_LINES, logged, key=lambda event: (event not in told, around.distance(event.at_s))
+    )
+    totals = accumulate(len(event.shown_lines) or 1 for event in events)
+    return [event for event, total in zip(events, totals, strict=True) if total <= MOST_LINES]
 
 
 def _naming_rows(course: Course, focus: Focus, naming: Sequence[Event]) -> list[Row]:
@@ -104,9 +152,9 @@ def _says(event: Event, pattern: re.Pattern[str]) -> bool:
 
 def _grouped(events: Sequence[Event], around: Focus) -> list[Row]:
     """Return one row for each template: dropped data, errors, lines near a step, lines after the last."""
-    groups = defaultdict[tuple[str, tuple[str, ...]], list[Event]](list)
+    groups = defaultdict[tuple[str, str, tuple[str, ...]], list[Event]](list)
     for event in events:  # for a change of state, the node matters
-        groups[template_of(event.text), event.nodes if event.level == INFO else ()].append(event)
+        groups[template_of(event.text), event.frame, event.nodes if event.level == INFO else ()].append(event)
     end_s = max((step.at_s for step in around.steps), default=0.0)
     rows = (Row(first, LOG, alike=rest) for first, *rest in groups.values())
     return sorted(
@@ -134,5 +182,8 @@ def _operations(course: Course, key: str | None, around: Focus) -> list[Event]:
     return [course.event_of(one) for one in chosen]
 
 
-def _in_order(rows: list[Row]) -> list[Row]:
-    return sorted(rows, key=lambda row: row.event.at_s)
+def _in_order(rows: list[Row], new: Iterable[Sequence[Event]]) -> list[Row]:
+    """Return rows by their times, with a mark on the first line of each new kind."""
+    firsts = {lines[0] for lines in new}
+    marked = (replace(row, is_new=row.event in firsts) for row in rows)
+    return sorted(marked, key=lambda row: row.event.at_s)

@@ -82,7 +82,7 @@ def announce(
 ) -> dict[str, Any]:
     """Write all reports, show the table and some notes, and return the task's result."""
     problems = publish(folder, results, records)
-    lines = [verdict_table(results), "", *notes, f"report  {folder / 'report.html'}", *problems]
+    lines = [verdict_table(results, records.plan), "", *notes, f"report  {folder / 'report.html'}", *problems]
     show("\n" + "\n".join(lines) + "\n")
     return {
         "changed": True,

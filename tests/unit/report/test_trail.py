@@ -20,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.events import Course
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.focus import Focus, focus_of, terms_in
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.lanes import health_spans
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.requests import request_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.trail import trail_of
@@ -206,3 +207,50 @@ def test_a_project_with_only_searches_is_offered_the_runs_of_its_findings(tmp_pa
     (folder / "run.json").touch()
     with pytest.raises(InputError, match="allowed: search/records/data-loss"):
         show_merged(tmp_path, "latest", (), None, "")
+
+
+def word(number):
+    return "".join("klmnopqrst"[int(digit)] for digit in str(number))
+
+
+def story_of_nodes(course, *lines):
+    logged = sorted(LogLine(at_s, node, text, level_of(text)) for at_s, node, text in lines)
+    return trail_of(course, focus_of(course), logged)
+
+
+def test_a_line_that_first_appears_after_the_fault_is_told_despite_errors_and_a_restart(course):
+    errors = [(16, "web", f"ERROR no {word(number)}") for number in range(60)]
+    restart = [(17, "worker", f"INFO loading {word(number)}") for number in range(60)]
+    usual = [(at_s, "worker", f"INFO issued invoice {at_s}") for at_s in range(50)]
+    trail = story_of_nodes(course, *errors, *restart, *usual, (40, "worker", "DEBUG locked, skipping"))
+    told = {row.event.text: row.is_new for row in trail.rows}
+    assert told["DEBUG locked, skipping"] and not any("issued" in text for text in told)
+    shown = [row.event for row in (*trail.rows, *trail.more_rows) if row.event.kind == "log"]
+    assert len(shown) == len(set(shown)) == 121
+
+
+def test_each_of_many_services_has_a_row_for_a_new_line(course):
+    lines = [(20, f"s{number}", f"saw {word(number)}") for number in range(50)]
+    assert sum(row.is_new for row in story_of_nodes(course, *lines).rows) == 50
+
+
+def test_no_line_is_new_in_a_run_without_faults(course):
+    course.results.faults = []
+    calm = Course(course.plan, course.results, course.records)
+    assert not any(row.is_new for row in story(calm, "", (20, "hello")).rows)
+
+
+def test_a_traceback_that_repeats_takes_one_row_of_the_story(course):
+    texts = ["Traceback (most recent call last):", 'File "/a.py", line 3, in pay', "pay()", "OSError: full"]
+    rows = story(course, "", *((at_s, text) for at_s in range(50) for text in texts)).rows
+    (row,) = (row for row in rows if row.event.kind == "log")
+    assert (row.event.text, row.event.frame, len(row.alike)) == ("OSError: full", "/a.py:3 in pay", 49)
+
+
+@pytest.mark.parametrize(("is_healthy", "state"), [(True, "finished"), (False, "not healthy")])
+def test_a_job_is_finished_and_not_up(course, is_healthy, state):
+    course.plan.jobs = ["n1"]
+    samples = [{"node": "n1", "t_s": 0, "healthy": is_healthy}, {"node": "n2", "t_s": 0, "healthy": True}]
+    with_job = Course(course.plan, course.results, replace(course.records, samples=samples))
+    assert with_job.roles_at(0).startswith(f"n1: {state}; n2: up")
+    assert [span.kind for span in health_spans(samples, 1, 1, ["n1"])] == [state, "up"]
