@@ -116,6 +116,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         **({"restarts": restarts} if (restarts := promised_restarts(scenario.system, cluster)) else {}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),
+        **({"jobs": sorted(cluster.jobs)} if cluster.jobs else {}),
         "abort_conditions": [condition.planned() for condition in scenario.abort_conditions],
         "minimum_load": {
             "operations": _least_operations(scenario, cluster),
@@ -128,8 +129,6 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     monitor = monitor_program(plan, endpoints, cluster.series, cluster.max_rate, cluster.scrape_interval_s)
     if not cluster.has_metrics:
         monitor["series"] = []
-    if jobs := [name for name in cluster.members(scenario.system) if name in cluster.jobs]:
-        plan["jobs"] = jobs
     backends = [name for name in cluster.members(scenario.system) if name not in endpoints]
     return {**plan, "monitor": monitor, **({"backends": backends} if backends else {})}
 

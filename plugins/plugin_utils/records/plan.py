@@ -394,7 +394,7 @@ class Plan(Strict):
     backends: list[str] = Field(default=[])
     """The members that clients do not talk to."""
     jobs: list[str] = Field(default=[])
-    """The members that run once, and have ended before the run."""
+    """The nodes whose containers run once, and have ended before the run."""
     abort_conditions: list[PlannedAbort]
     minimum_load: MinimumLoad
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])
