@@ -9,7 +9,7 @@ import math
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator
-from itertools import groupby, islice
+from itertools import groupby, islice, pairwise
 from typing import NamedTuple
 
 from ...module_utils.words import counted, listed
@@ -67,12 +67,18 @@ class Event(NamedTuple):
         return "+".join(self.nodes) if len(self.nodes) < 3 else f"{len(self.nodes)} nodes"
 
     @property
-    def shown_lines(self) -> tuple[str, ...]:
-        """The lines of a traceback; of a very long one, the start and the end."""
-        if len(self.lines) <= MAX_TRACEBACK_LINES:
-            return self.lines
+    def shown_lines(self) -> list[str]:
+        """The lines of a traceback; of a very long one, the start and the end.
+
+        Python's source lines are indented again. The marks below them would point at the wrong columns.
+        """
+        lines = [
+            f"    {line}" if previous.startswith('File "') and not line.startswith('File "') else line
+            for previous, line in pairwise(["", *self.lines])
+            if line.strip("^~")
+        ]
         half = MAX_TRACEBACK_LINES // 2
-        return (*self.lines[:half], "…", *self.lines[-half:])
+        return lines if len(lines) <= MAX_TRACEBACK_LINES else [*lines[:half], "…", *lines[-half:]]
 
     def matches(self, nodes: Collection[str], level: str, text: str) -> bool:
         """Whether the event is on one of the nodes, if any are given, has at least a level, and a text."""

@@ -16,7 +16,7 @@
   });
   var opened = [];
   window.addEventListener("beforeprint", function () {
-    opened = Array.from(document.querySelectorAll("details:not([open]):not(#ledger, #timeline, .traceback)"));
+    opened = Array.from(document.querySelectorAll("details:not([open]):not(#ledger, #timeline, .folded)"));
     opened.forEach(function (part) { part.open = true; });
   });
   window.addEventListener("afterprint", function () {

@@ -8,7 +8,7 @@ import heapq
 import re
 from bisect import bisect_left
 from collections import Counter, defaultdict
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import accumulate, zip_longest
 
@@ -17,7 +17,7 @@ from ..records.log_message import ERROR, FIELDS, INFO, WARNING, template_of
 from ..records.tracebacks import fold_tracebacks
 from .events import LOG, Course, Event
 from .focus import Facts, Focus, circumstances
-from .new_lines import new_lines
+from .new_lines import bursts_by_node, new_lines
 
 MOST_EVENTS, MOST_NAMING, MOST_MESSAGES = 30, 20, 25
 """The rows of a story: faults and roles, lines that name the key or value, and other kinds of lines."""
@@ -45,6 +45,8 @@ class Row:
     style: str = ""
     facts: Facts = field(default_factory=dict)
     alike: Sequence[Event] = ()
+    before: Sequence[Event] = ()
+    """The other new lines of a burst that ends with this one."""
     is_new: bool = False
     """Whether it is its node's first line of this kind, and follows a fault."""
 
@@ -83,50 +85,49 @@ def trail_of(course: Course, focus: Focus, lines: Sequence[LogLine]) -> Trail:
         messages = []
     rows += [*(Row(event, event.kind) for event in events[:MOST_EVENTS]), *messages[:MOST_MESSAGES]]
     more = [*(Row(event, event.kind) for event in events[MOST_EVENTS:]), *messages[MOST_MESSAGES:]]
-    further = _new_rows(new, rows)
-    room = max(MOST_NEW, len({row.event.nodes for row in further}))
-    rows += further[:room]
-    moved = {row.event for row in further[:room]}
-    more = [row for row in more if row.event not in moved]
-    more += _new_rows(new, [*rows, *more])
+    rows, more = _with_new_rows(rows, more, new)
     nearest = _nearest(logged, {row.event for row in (*rows, *more[:MOST_MORE])}, around)
     timeline = [*focus.steps, *events[:MOST_LINES], *nearest, *_operations(course, focus.key, around)]
     timeline.sort(key=lambda event: event.at_s)
-    story = _in_order(rows, new) if focus.steps else []
-    return Trail(focus.terms, story, _in_order(more[:MOST_MORE], new), timeline)
+    story = _in_order(rows, new, folded) if focus.steps else []
+    return Trail(focus.terms, story, _in_order(more[:MOST_MORE], new, folded), timeline)
+
+
+def _with_new_rows(
+    rows: list[Row], more: list[Row], new: Iterable[Sequence[Event]]
+) -> tuple[list[Row], list[Row]]:
+    """Add the new kinds of lines to the rows of a story; those without room go to its `more` rows."""
+    further = _new_rows(new, rows)
+    room = max(MOST_NEW, len({row.event.nodes for row in further}))
+    moved = {event for row in further for event in (*row.before, row.event)}
+    others = [row for row in more if row.event not in moved]
+    return rows + further[:room], others + further[room:]
 
 
 def _new_rows(new: Iterable[Sequence[Event]], told: Iterable[Row]) -> list[Row]:
-    """Return a row for each new kind of line that is not told yet.
+    """Return rows for the new kinds of lines that are not told yet.
 
-    The nodes take turns, and so do the seconds of each node. So neither a noisy service nor the many lines
-    of a restart push out a single line.
+    The nodes take turns, so that a noisy service cannot push out the single line of another.
     """
     covered = {event for row in told for event in (row.event, *row.alike)}
     groups = defaultdict[tuple[str, str], list[Event]](list)
     for lines in new:
         if lines[0] not in covered:
             groups[template_of(lines[0].text), lines[0].frame] += lines
-    rows = [Row(first, LOG, alike=sorted(rest)) for first, *rest in groups.values()]
-    rows = _in_turns(rows, lambda event: (event.nodes, int(event.at_s)))
-    return _in_turns(rows, lambda event: event.nodes)
+    alike = {first: sorted(rest) for first, *rest in groups.values()}
+    turns = zip_longest(*bursts_by_node(alike))
+    bursts = (burst for turn in turns for burst in turn if burst)
+    return [Row(last, LOG, alike=alike[last], before=before) for *before, last in bursts]
 
 
-def _in_turns(rows: Iterable[Row], group_of: Callable[[Event], Hashable]) -> list[Row]:
-    """Return the first row of each group, then the second of each, and so on."""
-    groups = defaultdict[Hashable, list[Row]](list)
-    for row in rows:
-        groups[group_of(row.event)].append(row)
-    return [row for turn in zip_longest(*groups.values()) for row in turn if row]
-
-
-def _nearest(logged: Iterable[Event], told: set[Event], around: Focus) -> list[Event]:
+def _nearest(logged: Sequence[Event], told: set[Event], around: Focus) -> list[Event]:
     """Return the log lines of the timeline: those of the story, then the nearest. Folded lines count too."""
     events = heapq.nsmallest(
         MOST_LINES, logged, key=lambda event: (event not in told, around.distance(event.at_s))
     )
     totals = accumulate(len(event.shown_lines) or 1 for event in events)
-    return [event for event, total in zip(events, totals, strict=True) if total <= MOST_LINES]
+    chosen = {id(event) for event, total in zip(events, totals, strict=True) if total <= MOST_LINES}
+    return [event for event in logged if id(event) in chosen]  # by identity, as lines may be equal
 
 
 def _naming_rows(course: Course, focus: Focus, naming: Sequence[Event]) -> list[Row]:
@@ -182,8 +183,9 @@ def _operations(course: Course, key: str | None, around: Focus) -> list[Event]:
     return [course.event_of(one) for one in chosen]
 
 
-def _in_order(rows: list[Row], new: Iterable[Sequence[Event]]) -> list[Row]:
-    """Return rows by their times, with a mark on the first line of each new kind."""
+def _in_order(rows: list[Row], new: Iterable[Sequence[Event]], logged: Iterable[Event]) -> list[Row]:
+    """Return rows in the order of the logs, with a mark on the first line of each new kind."""
     firsts = {lines[0] for lines in new}
     marked = (replace(row, is_new=row.event in firsts) for row in rows)
-    return sorted(marked, key=lambda row: row.event.at_s)
+    places = {event: place for place, event in enumerate(logged)}
+    return sorted(marked, key=lambda row: (row.event.at_s, places.get(row.event, -1)))

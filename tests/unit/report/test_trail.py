@@ -14,13 +14,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.requests import used_requests
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.merged_logs import show_merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import level_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import LEVELS, level_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedCheck
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import NamedCheck, ServerExit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.events import Course
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.focus import Focus, focus_of, terms_in
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.lanes import health_spans
+from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import render
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.requests import request_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.sentence import sentence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.trail import trail_of
@@ -225,7 +226,9 @@ def test_a_line_that_first_appears_after_the_fault_is_told_despite_errors_and_a_
     trail = story_of_nodes(course, *errors, *restart, *usual, (40, "worker", "DEBUG locked, skipping"))
     told = {row.event.text: row.is_new for row in trail.rows}
     assert told["DEBUG locked, skipping"] and not any("issued" in text for text in told)
-    shown = [row.event for row in (*trail.rows, *trail.more_rows) if row.event.kind == "log"]
+    assert sum("loading" in text for text in told) == 1
+    rows = [row for row in (*trail.rows, *trail.more_rows) if row.event.kind == "log"]
+    shown = [event for row in rows for event in (*row.before, row.event)]
     assert len(shown) == len(set(shown)) == 121
 
 
@@ -254,3 +257,15 @@ def test_a_job_is_finished_and_not_up(course, is_healthy, state):
     with_job = Course(course.plan, course.results, replace(course.records, samples=samples))
     assert with_job.roles_at(0).startswith(f"n1: {state}; n2: up")
     assert [span.kind for span in health_spans(samples, 1, 1, ["n1"])] == [state, "up"]
+
+
+def test_lines_of_one_instant_are_told_as_they_were_logged(course):
+    texts = ["INFO one", "WARNING two", "ERROR three"]
+    trail = story(course, "", *[(1, "usual")] * 50, *((16, text) for text in texts))
+    assert [row.event.text for row in trail.rows if row.event.kind == "log"] == texts
+
+
+def test_a_traceback_stays_text_on_the_page(course):
+    trail = story(course, "", (16, "Error: <x>"), (16, "at <x> (/<x>.js:1:1)"))
+    page = render(course.results, course.records, None, trail=trail, levels=LEVELS)
+    assert "<code>/&lt;x&gt;.js:1 in &lt;x&gt;</code>" in page and "<x>" not in page
