@@ -116,6 +116,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         **({"restarts": restarts} if (restarts := promised_restarts(scenario.system, cluster)) else {}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),
+        **({"jobs": sorted(cluster.jobs)} if cluster.jobs else {}),
         "abort_conditions": [condition.planned() for condition in scenario.abort_conditions],
         "minimum_load": {
             "operations": _least_operations(scenario, cluster),
