@@ -17,6 +17,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
     parse_model,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
+    NO_ANSWER,
+    SERVER_DOWN,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
@@ -129,6 +133,12 @@ def test_a_failure_on_a_starved_machine_is_repeated_first(repeat, verdict, liste
     summary, episodes = searched(system)
     assert (episodes[1].trial.purpose, episodes[1].plan) == ("repeat", episodes[0].plan)
     assert summary.verdict == verdict and listed in words.terminal_text(summary, "f")
+
+
+def test_missing_answers_are_not_repeated_beside_a_server_that_stayed_down():
+    down = Outcome(failures={SERVER_DOWN: "Down."}, suspected={NO_ANSWER: "No answer."})
+    _summary, episodes = searched(lambda _episode: down, 3)
+    assert [episode.trial.purpose for episode in episodes if episode.trial.purpose == "repeat"] == []
 
 
 def test_such_a_failure_is_listed_if_the_time_runs_out():

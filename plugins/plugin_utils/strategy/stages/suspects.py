@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from ...records.judgement import NO_ANSWER, SERVER_DOWN
 from ..fault_plan import FaultPlan
 from ..set_aside import Suspect
 from ..space import Space
@@ -31,7 +32,10 @@ class Suspects:
     @property
     def listed(self) -> list[Suspect]:
         """The excused failures of the kinds that have no finding."""
-        return [suspect for _plan, suspect in self._by_kind.values() if suspect.kind not in self._seen_kinds]
+        known = set(self._seen_kinds)
+        if SERVER_DOWN in known:  # a server that stays down gives no answers either
+            known.add(NO_ANSWER)
+        return [suspect for _plan, suspect in self._by_kind.values() if suspect.kind not in known]
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return a repeat of a suspect that no run has decided."""

@@ -40,7 +40,9 @@ class Sweeping:
 
     def record(self, episode: Episode) -> None:
         """Count the time of an episode, and pass the sweep's own outcomes and all failures on to it."""
-        if episode.trial.searches:
+        if episode.trial.purpose == "measure":  # which may also have deployed the system
+            self._searching_s += min(self._budget.took_s(episode), self._budget.cost_s(episode.plan))
+        elif episode.trial.searches:
             self._searching_s += self._budget.took_s(episode)
         if episode.trial.purpose == "sweep":
             self._sweeping_s += self._budget.took_s(episode)
