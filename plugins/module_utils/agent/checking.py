@@ -16,12 +16,14 @@ from ..checks.asking import Check, ask
 from ..checks.assertions import SHARED, Output
 from ..checks.floating import HOLDS, floating_among
 from ..checks.lost_assertions import lost_assertions
+from ..checks.receipts import acknowledged_among, history_values
 from ..checks.sighting import EVENT, EVENTUALLY, FOUND, UNABLE, Sighting
 from ..checks.traffic import Traffic
 from ..linux.files import sync
 from ..load.early_end import until_or_early_end
 from ..oci.installed import ASSERTIONS, WITHOUT_SDK
 from ..packets.addresses import announced_addresses
+from ..paths import run_dir
 from .ledger import Ledger
 from .lock import require_unlocked
 
@@ -120,6 +122,11 @@ def _note_floating_addresses(part: Part, ledger: Ledger, over: threading.Event) 
                 ledger.write(HOLDS, addresses=held)
                 noted = held
         over.wait(LOOK_S)
+
+
+def acknowledged(check: bool, run: str) -> dict[str, Any]:
+    """Return which commands of this host's load have succeeded in a run."""
+    return {"acknowledged": acknowledged_among(history_values(run_dir(run)))}
 
 
 def ask_checks(check: bool, part: Part, test_commands: Sequence[str] = ()) -> dict[str, Any]:

@@ -30,7 +30,7 @@ from . import format_1, lock, monitoring, records, resetting, site_start, site_s
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
-from .checking import ask_checks
+from .checking import acknowledged, ask_checks
 from .claim import NodeBusy, claimed
 from .comeback import Comeback, Server, time_for_step_s
 from .cpu_readings import record_cpu
@@ -429,7 +429,7 @@ AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, sync_if_stopped, mark_second_wait, resume_load)
 OF_A_TWIN = (addresses, survey, start_site, try_load)
 OF_A_RUN = (
-    keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, ask_checks,
+    keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
     recovery_steps, collect, fetch, collected,
 )  # fmt: skip
 TASKS: dict[str, Callable[..., Answer]] = {

@@ -16,13 +16,19 @@ from ..oci import root
 from ..oci.installed import spec_of
 from ..oci.runtime_config import PATH
 from .answers import is_none, size_of
+from .exactly_once import compare_ids
 from .executing import Ended, Stop, execute
-from .sighting import FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, Sighting
+from .sighting import FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, UNDECIDED, Result, Sighting
 from .sql import PREFIXES, PROGRAMS, PSQL, Table, sql_command, tables_in
 
 Check = Mapping[str, Any]
-"""A check as in the plan."""
+"""A check as in the plan. After the load, one that `lists_ids` also has what was `acknowledged`."""
 MOST_BODY_BYTES = 2**20
+MAX_LISTING_BYTES = 8 * 2**20
+LISTING_TOO_LONG = (
+    f"its answer is longer than {MAX_LISTING_BYTES // 2**20} MiB. "
+    "List only the ids; `testbed reset` erases those of earlier runs."
+)
 MAX_ERROR_PART = 300
 NO_QUERY_RAN = (
     "no query ran. A `--` comment or a backslash command may have swallowed it; "
@@ -30,32 +36,52 @@ NO_QUERY_RAN = (
 )
 
 
-class Result(NamedTuple):
-    """The fields of a `Sighting` that an answer decides."""
+class _Answer(NamedTuple):
+    """The result of a check that lists violations, and the text that it follows from."""
 
-    result: str
-    output: str = ""
-    size: int = 0
-    may_be_violation: bool = False
+    result: Result
+    text: str
+    is_cut: bool
 
 
 def ask(check: Check, system: str, variables: Mapping[str, str], stop: Stop = bool) -> Sighting:
     """Return what a check sees on this host now."""
-    violated_status = check.get("violated_status")
-    ignores_zero = check["rule"] == SOMETIMES
     try:
-        if check.get("http"):
-            result = of_response(*_get(check, variables["TESTBED_ADDRESS"]), violated_status, ignores_zero)
-        elif check.get("sql"):
-            words, login = _query(check, system)
-            ended = execute(system, words, login, check["timeout_s"], stop, MOST_BODY_BYTES)
-            result = of_rows(words[0], ended, ignores_zero)
+        if check.get("lists_ids"):
+            result = _of_listing(check, _answer(check, system, variables, stop, MAX_LISTING_BYTES))
         else:
-            ended = execute(system, check["command"], variables, check["timeout_s"], stop, MOST_BODY_BYTES)
-            result = of_command(ended, violated_status, ignores_zero)
+            result = _answer(check, system, variables, stop, MOST_BODY_BYTES).result
     except (OSError, RuntimeError, http.client.HTTPException) as error:
         result = Result(UNABLE, str(error) or type(error).__name__)
     return Sighting(check["name"], check["rule"], *result)
+
+
+def _answer(check: Check, system: str, variables: Mapping[str, str], stop: Stop, max_bytes: int) -> _Answer:
+    violated_status = check.get("violated_status")
+    ignores_zero = check["rule"] == SOMETIMES
+    if check.get("http"):
+        status, body = _get(check, variables["TESTBED_ADDRESS"], max_bytes)
+        text = without_values(body.decode(errors="replace"))
+        return _Answer(of_response(status, text, violated_status, ignores_zero), text, len(body) >= max_bytes)
+    if check.get("sql"):
+        words, login = _query(check, system)
+        ended = execute(system, words, login, check["timeout_s"], stop, max_bytes)
+        result = of_rows(words[0], ended, ignores_zero)
+    else:
+        ended = execute(system, check["command"], variables, check["timeout_s"], stop, max_bytes)
+        result = of_command(ended, violated_status, ignores_zero)
+    return _Answer(result, ended.output, ended.is_cut)
+
+
+def _of_listing(check: Check, answer: _Answer) -> Result:
+    """Return the result of a check that lists ids. Before the load, it only has to answer."""
+    if answer.result.result == UNABLE:
+        return answer.result
+    if answer.is_cut:
+        return Result(UNDECIDED, LISTING_TOO_LONG)
+    if "acknowledged" not in check:
+        return Result(NOTHING)
+    return compare_ids(answer.text, **check["acknowledged"])
 
 
 def of_command(ended: Ended, violated_status: Optional[int], ignores_zero: bool = False) -> Result:
@@ -128,19 +154,19 @@ def _shortened(text: str, limit: int = MOST_OUTPUT) -> str:
     return f"{text[: limit // 2 - 5]}\n...\n{text[-(limit // 2) :]}"
 
 
-def _get(check: Check, address: str) -> tuple[int, str]:
+def _get(check: Check, address: str, max_bytes: int) -> tuple[int, bytes]:
     """Send a request to this node's own server."""
     url, deadline_s, body = check["http"], time.monotonic() + check["timeout_s"], b""
     with contextlib.closing(http.client.HTTPConnection(address, url["port"], check["timeout_s"])) as server:
         server.request("GET", url["path"], headers={"Host": url["host"]})
         response = server.getresponse()
-        while len(body) < MOST_BODY_BYTES and (piece := response.read1(2**16)):
+        while len(body) < max_bytes and (piece := response.read1(2**16)):
             body += piece
             if time.monotonic() > deadline_s:
                 raise TimeoutError("timed out")
-        if response.length and len(body) < MOST_BODY_BYTES:
+        if response.length and len(body) < max_bytes:
             raise ConnectionError("the answer is incomplete")
-        return response.status, without_values(body.decode(errors="replace"))
+        return response.status, body
 
 
 def _query(check: Check, system: str) -> tuple[list[str], dict[str, str]]:

@@ -24,6 +24,7 @@ from ..load.schedule import NS
 from ..run_clock import RunClock
 from . import templates
 from .executing import STOPPED, Ended, execute
+from .receipts import receipt_of
 from .sighting import Sighting
 from .traffic import Traffic
 
@@ -240,16 +241,18 @@ class CommandLoad:
         if due_s is None:
             due_s = min(began_s, self._load["duration_s"] - 0.001)  # the measures leave out what is due later
         head = (number, round(due_s * NS), "command", name)
+        testbed_id = f"{self._checks['unique']}-{number}"
 
-        def record(kind: str, error: Optional[str] = None) -> None:
+        def record(kind: str, receipt: dict[str, Any], error: Optional[str] = None) -> None:
             now_ns = round(self._clock.now_s() * NS)
             process = number * self._load["generators"] + self._load["index"]
-            self._recorder.line(kind, head, process, name, None, now_ns, None, error, phase)
+            value = None if "request" in self._load else receipt  # a URL gets no id
+            self._recorder.line(kind, head, process, name, value, now_ns, None, error, phase)
             self._recorder.flush()
 
-        record("invoke")
+        record("invoke", {"id": testbed_id})
         self._tally.sent += phase == "main"
-        variables = {"TESTBED_USER": str(user), "TESTBED_ID": f"{self._checks['unique']}-{number}"}
+        variables = {"TESTBED_USER": str(user), "TESTBED_ID": testbed_id}
         timeout_s = min(timeout_s or float("inf"), self._load["operation_timeout_s"])
         ended = await self._attempt(name, variables, timeout_s)
         took_s = self._clock.now_s() - began_s
@@ -260,7 +263,7 @@ class CommandLoad:
         else:
             self._has_failed_last = ended.status != 0
         is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or name != RUN))
-        record("ok") if is_ok else record("info", ended.words)
+        record("ok" if is_ok else "info", receipt_of(testbed_id, ended), None if is_ok else ended.words)
         if phase == "main":
             self._tally.complete("ok" if is_ok else "info", is_ok, None, took_s)
         return ended

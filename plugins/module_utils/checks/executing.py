@@ -39,6 +39,8 @@ class Ended(NamedTuple):
     errors: str = ""
     lines: int = 0
     cause: str = ""
+    is_cut: bool = False
+    """Whether the middle of the output was left out."""
 
     @property
     def words(self) -> str:
@@ -52,13 +54,17 @@ class _Kept:
 
     def __init__(self, limit: int = MOST_OUTPUT) -> None:
         self._limit = limit
-        self._data, self.lines = b"", 0
+        self._data = bytearray()
+        self.lines = 0
+        self.is_cut = False
 
     def add(self, piece: bytes) -> None:
-        self._data, half = self._data + piece, self._limit // 2
+        self._data += piece
         self.lines += piece.count(b"\n")
         if len(self._data) > self._limit:
-            self._data = self._data[: half - 5] + b"\n...\n" + self._data[-half:]
+            half = self._limit // 2
+            self._data[half - 5 : -half] = b"\n...\n"
+            self.is_cut = True
 
     @property
     def text(self) -> str:
@@ -145,7 +151,8 @@ class Running:
     def so_far(self) -> Ended:
         """Return the output until now; the status is None while the command runs."""
         status = None if self._cause else self._process.poll()
-        return Ended(status, self._output.text, self._errors.text, self._output.lines, self._cause)
+        output = self._output
+        return Ended(status, output.text, self._errors.text, output.lines, self._cause, output.is_cut)
 
     def wait(self, stop: Stop = bool) -> Ended:
         """Wait until the command ends, its time is up, or `stop` returns true."""

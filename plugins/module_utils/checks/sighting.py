@@ -10,9 +10,20 @@ ALWAYS, EVENTUALLY, SOMETIMES = RULES = "always", "eventually", "sometimes"
 FOUND, NOTHING, UNABLE, UNREACHED = "found", "nothing", "unable", "unreached"
 """A check has found a violation, or what must `sometimes` be seen; or nothing; or it could not ask; or it is
 only known to exist."""
+UNDECIDED = "undecided"
+"""A check has an answer that shows neither that it holds nor that it is violated; its output says why."""
 EVENT = "sighting"
 """The event in the ledger."""
 MOST_OUTPUT = 2000
+
+
+class Result(NamedTuple):
+    """The fields of a `Sighting` that an answer decides."""
+
+    result: str
+    output: str = ""
+    size: int = 0
+    may_be_violation: bool = False
 
 
 class Sighting(NamedTuple):

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ...module_utils.checks.receipts import Acknowledged, acknowledged_among
 from ...module_utils.fault import ClusterView
 from ...module_utils.workload import workload_class
 from ..judge.client_errors import read_only_operations
@@ -35,6 +36,8 @@ class Chain:
     judged_until_ns: dict[str, int]
     """By node, the wall time until which its logs and exits were judged."""
     filler_bytes: int
+    acknowledged: Acknowledged
+    """The ids of all its episodes, if a check looks for them: a later fault may lose or repeat them."""
 
     def admits(self, plan: Plan) -> bool:
         """Whether a plan finds the system deployed as it needs it."""
@@ -75,7 +78,10 @@ def extended(
     }
     start_ns = records.run["start_wall_ns"]
     until_ns = {node: start_ns + int(at_s * 1e9) for node, at_s in until_s.items()}
-    return Chain(plan, left, earlier, until_ns, filler_bytes)
+    acknowledged = dict(chain.acknowledged) if chain else {}
+    if plan.checks.listing_ids:
+        acknowledged |= acknowledged_among(operation.value for operation in records.operations)
+    return Chain(plan, left, earlier, until_ns, filler_bytes, acknowledged)
 
 
 def _filler_bytes(plan: Plan, records: RunRecords) -> int:

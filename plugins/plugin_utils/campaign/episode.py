@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import shutil
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -19,6 +20,7 @@ import yaml
 from ...module_utils.agent.ledger import STOPPED_EARLY
 from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
+from ..engine.acknowledged import EARLIER_IDS
 from ..engine.admission import admit
 from ..engine.answers import Answer
 from ..engine.asking_again import ask_again
@@ -262,6 +264,8 @@ def _follow(run: Run, chain: Chain | None) -> None:
             run.folder / earlier_keys.NAME,
             earlier_keys.EARLIER.dump_json(chosen, exclude_unset=True).decode(),
         )
+        if run.plan.checks.listing_ids:
+            write_text(run.folder / EARLIER_IDS, json.dumps(chain.acknowledged))
     with run.editing() as state:
         state.follows = chain.last.scenario.name if chain else ""
         state.since_wall_ns = chain.judged_until_ns if chain else {}

@@ -24,6 +24,9 @@ from .outage import OutageTerms
 from .url_request import URL_ALONE, Headers, Method, Url, planned_request
 
 MOST_CHECKS, LONGEST_S = 20, 300.0
+ACKNOWLEDGED = "acknowledged"
+EXACTLY_ONCE = "everything acknowledged is there exactly once"
+"""The name of a check under `acknowledged` that was given none."""
 MAX_PROMISED_OUTAGE_S = 120.0
 MAX_URL_RATE = 500
 MAX_URL_TIMEOUT_S = 120.0
@@ -104,7 +107,11 @@ class Check(Command):
 
     def misfits(self, rule: str) -> Iterator[str]:
         """Yield a problem for each key that has no meaning under a rule."""
-        allowed = {"log": {SOMETIMES}, "within": {EVENTUALLY}, "violated_status": {*RULES} - {SOMETIMES}}
+        allowed = {
+            "log": {SOMETIMES},
+            "within": {EVENTUALLY, ACKNOWLEDGED},
+            "violated_status": {*RULES} - {SOMETIMES},
+        }
         for key in sorted(self.model_fields_set & allowed.keys()):
             if rule not in allowed[key]:
                 yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(allowed[key]))}"
@@ -150,6 +157,15 @@ def _load_in_long_form(given: Any) -> Any:
     return long_form(given)
 
 
+def _load_without_ids(load: OwnLoad | None) -> str:
+    """Describe a load that can acknowledge no id; empty for any other."""
+    if load is None:
+        return "without a load"
+    if load.url:
+        return "with a URL as the load"
+    return "with an endless load" if load.endless else ""
+
+
 def is_playbook(path: str) -> bool:
     """Return whether a path under `verify` is a playbook; pytest gets all others."""
     return path.endswith((".yml", ".yaml"))
@@ -187,6 +203,14 @@ Checks = Annotated[
 ]
 
 
+def _with_name(given: Any) -> Any:
+    """Return checks by name, also for a single check without a name."""
+    keys_of_a_check = {"in", "command", "shell", *Check.alternatives}
+    if isinstance(given, (str, list)) or (isinstance(given, dict) and given.keys() & keys_of_a_check):
+        return {EXACTLY_ONCE: given}
+    return given
+
+
 class OwnTests(HandWritten):
     """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
 
@@ -194,6 +218,7 @@ class OwnTests(HandWritten):
     always: Checks = Field(default={})
     eventually: Checks = Field(default={})
     sometimes: Checks = Field(default={})
+    acknowledged: Annotated[Checks, BeforeValidator(_with_name)] = Field(default={})
     verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
     antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
     no_faults_on: list[str] = Field(default=[])
@@ -223,7 +248,8 @@ class OwnTests(HandWritten):
     @property
     def checks(self) -> list[tuple[str, str, Check]]:
         """Each check with its rule and its name."""
-        return [(rule, name, check) for rule in RULES for name, check in getattr(self, rule).items()]
+        rules = (*RULES, ACKNOWLEDGED)
+        return [(rule, name, check) for rule in rules for name, check in getattr(self, rule).items()]
 
     @property
     def test_commands(self) -> dict[str, Command]:
@@ -251,6 +277,10 @@ class OwnTests(HandWritten):
                 problems.append(f"{rule}.{name}: given also under {rules[name]}; allowed: each name once")
         if self.load and self.antithesis:
             problems.append("antithesis: given services together with load; allowed: true, or no load")
+        if self.acknowledged and (given := _load_without_ids(self.load)):
+            problems.append(
+                f"acknowledged: given {given}; allowed: with a load whose command sends $TESTBED_ID and exits"
+            )
         if problems:
             raise Mistakes(problems)
         return self

@@ -32,6 +32,7 @@ RETURNED = {
     "arm": ("armed", "ahead_s"),
     "progress": ("done", "generators", "healthy"),
     "end_load": (),
+    "acknowledged": ("acknowledged",),
     "ask_checks": ("sightings", "test_commands", "unfinished"),
     "heal": ("stopped", "reverted", "swept"),
     "ask_state": ("health", "queries"),

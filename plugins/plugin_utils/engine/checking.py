@@ -12,7 +12,17 @@ from pydantic import BaseModel, ValidationError
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks import templates
-from ...module_utils.checks.sighting import ALWAYS, EVENT, EVENTUALLY, FOUND, SOMETIMES, UNABLE, UNREACHED
+from ...module_utils.checks.receipts import Acknowledged
+from ...module_utils.checks.sighting import (
+    ALWAYS,
+    EVENT,
+    EVENTUALLY,
+    FOUND,
+    SOMETIMES,
+    UNABLE,
+    UNDECIDED,
+    UNREACHED,
+)
 from ...module_utils.linux.cpu_time import machine_cpu
 from ...module_utils.linux.files import Lines
 from ...module_utils.words import listed
@@ -24,6 +34,7 @@ from ..plan.timeline import Placed, draw_timeline, having
 from ..records.plan import PlannedCheck
 from ..records.run_state import Refused
 from ..records.sightings import AFTER, ASKED, BEFORE, CHECKS, Seen
+from .acknowledged import UnknownIds, gather_acknowledged
 from .admission import BEFORE_THE_START
 from .answers import Answer, problem_of
 from .hosts import Host, Hosts
@@ -106,6 +117,8 @@ def _objections(sightings: Collection[Seen]) -> Iterator[str]:
     for each in sightings:
         if each.result == UNABLE:
             yield f'The check "{each.name}" cannot ask on {each.node}, even before any load: {each.start}'
+        elif each.result == UNDECIDED:
+            yield f'The check "{each.name}" is undecided, even before any load: {each.start}'
         elif each.result == FOUND and each.rule != SOMETIMES:
             yield (
                 f'The check "{each.name}" is violated before any load. If an earlier run has left that, '
@@ -127,7 +140,10 @@ def close_checks(run: Run, hosts: Hosts, user: User) -> None:
         return
     has_recovered = _await_health(run, hosts, user, wait_s)
     if has_recovered:
-        asking.until_decided([each for each in plan.checks.named if each.rule == EVENTUALLY], 0.0)
+        eventually = [check for check in plan.checks.named if check.rule == EVENTUALLY]
+        asking.until_decided([check for check in eventually if not check.lists_ids], 0.0)
+        if plan.checks.listing_ids:  # only now, as a backlog may still store an id a second time
+            asking.look_for_ids(plan.checks.listing_ids)
         if plan.checks.verify.paths and hosts.verifier:
             verify_recovery(run, hosts.verifier, user)
     asking.until_decided([each for each in plan.checks.named if each.rule == ALWAYS], wait_s * has_recovered)
@@ -156,6 +172,18 @@ class _Asking:
         self.latest: dict[tuple[str, ...], Seen] = {}
         self._of_check = defaultdict[str, list[Seen]](list)
         self.test_commands: set[Placed] = set()
+        self._acknowledged: dict[str, Acknowledged] = {}
+
+    def look_for_ids(self, checks: Sequence[PlannedCheck]) -> None:
+        """Ask checks that list ids until they have each acknowledged one once, or their time is up."""
+        try:
+            self._acknowledged = gather_acknowledged(self._run, self._hosts)
+        except UnknownIds as error:
+            for check in checks:
+                for node in check.nodes:
+                    self.note(node, name=check.name, rule=check.rule, result=UNDECIDED, output=str(error))
+        else:
+            self.until_decided(checks, 0.0)
 
     def until_decided(self, checks: Sequence[PlannedCheck], patience_s: float) -> None:
         """Ask each check until it has an answer; one for `eventually`, until it holds or its time is up."""
@@ -196,6 +224,9 @@ class _Asking:
         def ask_host(run: Run, host: Host) -> Answer:
             own = [name for node, name in commands if node == host.name]
             part = checks_part(plan, host.name, run.name, checks)
+            for check in part["asked"]:
+                if check.get("lists_ids") and self._phase == AFTER:
+                    check["acknowledged"] = self._acknowledged
             return host.ask("ask_checks", {"part": part, "test_commands": own})
 
         for node, given in self._hosts.each(ask_host, self._run, sorted(nodes)).items():

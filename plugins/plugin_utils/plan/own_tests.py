@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
+from ...module_utils.checks.sighting import EVENTUALLY
 from ...module_utils.checks.templates import LONGEST_S
 from ...module_utils.fault import ClusterView
 from ..cluster.outage import planned_outage
-from ..cluster.own_tests import MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests
+from ..cluster.own_tests import ACKNOWLEDGED, MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests
 from ..cluster.system_model import System
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
@@ -112,8 +113,9 @@ def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterVi
         key, names = "http", [url["service"]]
     elif check.log:
         names = names or list(layout.service_names())
+    judged_as = {"rule": EVENTUALLY, "lists_ids": True} if rule == ACKNOWLEDGED else {"rule": rule}
     return {
-        "name": name, "rule": rule, **own,
+        "name": name, **judged_as, **own,
         "nodes": layout.nodes_named(f"{rule}.{name}.{key}", names) or list(cluster.observers)[:1],
         "every_s": check.every, "timeout_s": check.timeout, "within_s": check.within,
     }  # fmt: skip

@@ -23,6 +23,8 @@ from pathlib import Path
 from sys import intern
 from typing import Any, Literal
 
+from ...module_utils.checks.receipts import is_receipt
+
 Outcome = Literal["ok", "fail", "info", "drop"]
 
 FIELDS = (
@@ -55,6 +57,7 @@ class Operation:
     or gave up; it is None without a completion. An ``info`` operation may take effect after its
     ``complete_ns``, or never. A ``drop`` was never sent; both times are when it was dropped. ``refused``
     marks a ``fail`` that is a valid answer of a healthy system, such as a failed comparison.
+    A command that has ended has its receipt as ``value``, whatever its outcome.
     """
 
     generator: str
@@ -246,7 +249,7 @@ class _Reader:
         if end is not None:
             outcome, complete, error = end[0], end[9], end[11]
             refused = outcome == "fail" and error in self.refusals
-            value = end[7] if refused or outcome == "ok" else value
+            value = end[7] if refused or outcome == "ok" or is_receipt(end[7]) else value
             node = end[10] or node
         generator, client, f, key, phase = map(intern, (generator, client, f, key, phase))
         if f == "cas" and value is not None:  # a dropped operation may have no value

@@ -328,6 +328,8 @@ class PlannedCheck(Strict):
     database: str = ""
     user: str = ""
     violated_status: int = 0
+    lists_ids: bool = False
+    """Whether it lists the stored ids of the load's commands, and not violations."""
     every_s: Seconds
     timeout_s: Seconds
     within_s: Seconds
@@ -354,6 +356,11 @@ class PlannedChecks(Strict):
     """The node that has each address, besides its first one."""
     floating_addresses: list[str] = Field(default=[])
     verify: PlannedVerify = PlannedVerify()
+
+    @property
+    def listing_ids(self) -> list[PlannedCheck]:
+        """The checks that `system.yml` has under `acknowledged`."""
+        return [check for check in self.named if check.lists_ids]
 
 
 class Plan(Strict):

@@ -33,7 +33,7 @@ class Seen(BaseModel):
 
     name: Annotated[str, AfterValidator(lambda name: printable(name, 200))]
     rule: Literal["always", "eventually", "sometimes"]
-    result: Literal["found", "nothing", "unable", "unreached"]
+    result: Literal["found", "nothing", "unable", "unreached", "undecided"]
     output: Annotated[str, AfterValidator(_lines)] = ""
     size: int = 0
     may_be_violation: bool = False

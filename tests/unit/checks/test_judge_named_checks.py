@@ -65,6 +65,7 @@ def judged(rule, *results, machine=IDLE, plan=None):
         ("eventually", [None, 5, 5], "undecided"),
         ("eventually", [None, 5, 5, 5, "unable"], "undecided"),
         ("eventually", [None, "unable", "unable", "unable", 5], "undecided"),
+        ("eventually", [None, 5, "undecided"], "undecided"),
         ("sometimes", [1, "nothing"], "seen"),
         ("sometimes", ["nothing", "unable"], "not seen"),
     ],

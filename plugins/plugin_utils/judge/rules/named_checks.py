@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE
+from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE, UNDECIDED
 from ....module_utils.words import counted, duration, listed
 from ...records.judgement import (
     CHECK,
@@ -55,6 +55,7 @@ def _judge_check(
     decisive = list(last.values()) if rule == EVENTUALLY else own
     found = next((seen for seen in decisive if seen.result == FOUND), None)
     unable = next((seen for seen in (last.values() if planned else own) if seen.result == UNABLE), None)
+    unclear = next((seen for seen in last.values() if seen.result == UNDECIDED), None)
     is_seen = bool(found) or (rule != SOMETIMES and any(seen.result == NOTHING for seen in own))
     check = NamedCheck(name=name, rule=rule, verdict="pass", is_seen=is_seen, is_own=bool(planned))
     if found:
@@ -78,6 +79,8 @@ def _judge_check(
         )  # fmt: skip
     elif unable:
         judgement = undecided(f"{start} could not ask on {unable.node}: {unable.start}")
+    elif unclear:
+        judgement = undecided(f"{start} is undecided: {unclear.start}")
     elif planned and any(node not in last or last[node].result != NOTHING for node in planned.nodes):
         doubt = Doubt.UNDECIDED if evidence.unhealthy else Doubt.HANG  # `comeback` judges such a server
         judgement = undecided(f"{start} was not asked after the recovery.", doubt)
