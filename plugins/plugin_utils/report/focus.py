@@ -19,6 +19,7 @@ from ..records.results import Anomaly, NamedCheck, ProofOperation
 from .events import CHECK, EXIT, OPERATION, Course, Event
 from .requests import question_of
 from .spacetime import label
+from .told import command_behind, ids_in, told_step
 
 MOST_WRITES, MOST_TERMS = 4, 3
 SHORTEST_VALUE = 3
@@ -107,7 +108,13 @@ def _of_check(course: Course, check: NamedCheck) -> Focus:
     facts = {"request": question_of(planned) if planned else ""} | circumstances(course, at_s)
     if check.rule == verifications.RULE:  # its output has only hosts and lines, which no log explains
         return Focus({event: facts}, [])
-    return Focus({event: facts}, terms_in(rows, is_table=bool(planned and planned.sql)))
+    if planned and planned.lists_ids:
+        focus = Focus({event: facts}, ids_in(check.output)[:1])
+    else:
+        focus = Focus({event: facts}, terms_in(rows, is_table=bool(planned and planned.sql)))
+    if command := command_behind(course.records.operations, check.output, focus.is_named_in):
+        focus.steps.update([told_step(course, command)])
+    return focus
 
 
 def terms_in(rows: list[str], is_table: bool) -> list[str]:

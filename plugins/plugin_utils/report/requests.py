@@ -43,6 +43,8 @@ def request_of(operation: Operation, records: RunRecords, is_read: bool) -> str:
 
 def _sent_value(operation: Operation, part: PlannedLoad | None, is_read: bool) -> Any:
     """Return the value of a request; an operation has only that of its answer."""
+    if part and part.command is not None:  # a test command's value is its receipt
+        return None
     if part and isinstance(operation.value, dict):
         with contextlib.suppress(LookupError):
             if fields := workload_class(part.workload, part.system)._request_fields:
