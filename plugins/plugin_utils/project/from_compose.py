@@ -49,6 +49,8 @@ log_errors: ["panic: runtime error", "fatal error: ", "PANIC: ", "Segmentation f
 #   every order is paid: {{http: "http://app:8080/unpaid"}}
 # sometimes:
 #   a payment was retried: {{log: retrying}}
+# FILL IN: if your load sends $TESTBED_ID, list the stored ids. Each acknowledged one must be there once.
+# acknowledged: {{in: db, sql: SELECT reference FROM orders}}
 """
 CLUSTER = """---
 # Each service of the Compose file is a node. All keys: docs/cluster.md.
