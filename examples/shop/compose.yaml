@@ -42,6 +42,6 @@ services:
     restart: "no"
     command: >-
       psql --host=db --username=postgres --command="
-      CREATE TABLE IF NOT EXISTS orders (id serial PRIMARY KEY, in_outbox boolean);
+      CREATE TABLE IF NOT EXISTS orders (id serial PRIMARY KEY, reference text, in_outbox boolean);
       CREATE TABLE IF NOT EXISTS charges (key text PRIMARY KEY, order_id int)"
     depends_on: {db: {condition: service_healthy}}

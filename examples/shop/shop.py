@@ -36,14 +36,18 @@ def query(statement: str, *values: object) -> list[Any]:
         return [row[0] for row in cursor] if cursor.description else []
 
 
-def accept_order(_path: str) -> None:
-    """Store an order, which the worker must then learn of."""
-    (order,) = query("INSERT INTO orders (in_outbox) VALUES (%s) RETURNING id", IS_CORRECTED)
+def accept_order(path: str) -> str:
+    """Store an order, which the worker must then learn of; returns the confirmation."""
+    reference = path.partition("?reference=")[2]
+    (order,) = query(
+        "INSERT INTO orders (reference, in_outbox) VALUES (%s, %s) RETURNING id", reference, IS_CORRECTED
+    )
     try:
         if not IS_CORRECTED:  # BUG: the order is committed, whether or not this works
             queue.rpush("orders", order)
     except redis.RedisError as error:
         log.warning("order %s was not queued: %s", order, error)
+    return f"accepted order {order}"
 
 
 def charge(path: str) -> None:
@@ -59,15 +63,17 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         """Answer 201, or 503 if the database does not."""
         status = 201
+        answer = ""
         try:
-            {"api": accept_order, "payments": charge}[sys.argv[1]](self.path)
+            answer = {"api": accept_order, "payments": charge}[sys.argv[1]](self.path) or ""
         except ERRORS as error:
             log.error("%s failed: %s", self.path, error)
             status = 503
         with contextlib.suppress(OSError):
             self.send_response_only(status)
-            self.send_header("Content-Length", "0")
+            self.send_header("Content-Length", str(len(answer)))
             self.end_headers()
+            self.wfile.write(answer.encode())
 
 
 def relay() -> None:

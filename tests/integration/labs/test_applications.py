@@ -46,6 +46,7 @@ def test_the_shop_violates_its_checks_unless_it_is_corrected(tmp_path):
         edit(folder / "scenarios/shop_corrected.yml", options={}, excuse_starvation=False)
         checks = run(folder, "shop_corrected", 10)[1]
         assert failed(checks) == {"every order is charged", "no order is charged twice"}
+        assert "accepted order" in (folder / "runs/latest/report.html").read_text()
         assert "violated before any load" in run(folder, "shop_corrected", 11)[0]["reasons"][0]
 
 

@@ -2,7 +2,8 @@
 title: shop
 compose: {files: [../../compose.yaml], images: {example-shop: "docker-archive:image.tar"}}
 chain_episodes: true
-load: curl -fsS -m 2 -X POST http://web/orders
+load: curl -fsS -m 2 -X POST "http://web/orders?reference=$TESTBED_ID"
+acknowledged: {in: db, within: 5s, sql: SELECT reference FROM orders}
 eventually:
   every order is charged: {in: db, within: 10s, sql: SELECT id FROM orders EXCEPT SELECT order_id FROM charges}
 always:
