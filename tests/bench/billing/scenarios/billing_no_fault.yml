@@ -1,0 +1,4 @@
+---
+name: Billing without a fault
+system: billing
+duration: 8s
