@@ -67,7 +67,9 @@ def parse_rows(output: str) -> FoundRows | None:
 
 def found_rows(results: Results, plan: Plan | None) -> dict[str, FoundRows]:
     """Return the rows of each violated query, by the name of its check."""
-    queries = {check.name for check in plan.checks.named if check.sql} if plan else set()
+    queries = (
+        {check.name for check in plan.checks.named if check.sql and not check.lists_ids} if plan else set()
+    )
     return {
         check.name: rows
         for check in results.named_checks
