@@ -40,6 +40,8 @@ VOLATILE_UNDO = Path("/run/foundation-testbed/undo")
 # The node's OCI container, and the unpacked images by id. Nodes that are containers see the controller's.
 CONTAINER = Path("/var/lib/testbed-container")
 CONTAINER_IMAGES = Path("/var/lib/testbed-images")
+# The same folder on all container nodes of a lab, for the volumes that their containers share.
+SHARED_VOLUMES = Path("/var/lib/testbed-shared")
 
 # Not the default ports, so that a host can also run its own exporter and Prometheus.
 EXPORTER_PORT = 19100

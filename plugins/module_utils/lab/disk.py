@@ -29,7 +29,7 @@ RELEASE_S = 20.0
 EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, struct.pack("I", 2)
 
 
-def make(paths: NodePaths, size_bytes: Optional[int]) -> None:
+def make(paths: NodePaths, size_bytes: Optional[int], bytes_per_inode: int = BYTES_PER_INODE) -> None:
     """Create a node's disk: an empty file system of this size, or a plain folder; raises LabError."""
     paths.disk.mkdir(parents=True, exist_ok=True)
     if size_bytes is None or paths.disk_image.exists():
@@ -37,17 +37,17 @@ def make(paths: NodePaths, size_bytes: Optional[int]) -> None:
     fresh = paths.disk_image.with_suffix(".new")
     with fresh.open("wb") as file:
         file.truncate(size_bytes)
-    run(mkfs_command(str(fresh)))
+    run(mkfs_command(str(fresh), bytes_per_inode))
     fresh.rename(paths.disk_image)
 
 
-def mkfs_command(image: str) -> list[str]:
+def mkfs_command(image: str, bytes_per_inode: int = BYTES_PER_INODE) -> list[str]:
     """Return the command that creates the file system: nothing reserved for root, the journal not zeroed.
 
     The inode tables are zeroed at once; the kernel would do it later and delay new files.
     """
     extended = "lazy_itable_init=0,lazy_journal_init=1,nodiscard"
-    return ["mkfs.ext4", "-q", "-F", "-m", "0", "-i", str(BYTES_PER_INODE), "-E", extended, image]
+    return ["mkfs.ext4", "-q", "-F", "-m", "0", "-i", str(bytes_per_inode), "-E", extended, image]
 
 
 def mount(paths: NodePaths) -> None:

@@ -19,6 +19,7 @@ from .command import LabError
 from .keys import ensure_key, known_hosts_line, write_known_hosts
 from .node import Node, NodeSpec, answers_ssh
 from .paths import LabPaths
+from .shared_disk import SharedDisk
 from .site_network import SiteNetwork
 
 
@@ -132,6 +133,7 @@ class Lab:
                     Node(self.paths, name).thaw()
             else:
                 SiteNetwork(self.paths).remove()
+            self._provide_shared_disk(specs, change)
             self._create([spec for spec in specs if spec.name in change.create], specs)
             starting = [spec for spec in specs if spec.name in change.start]
             self._start(starting)
@@ -153,12 +155,21 @@ class Lab:
             list(pool.map(lambda name: Node(self.paths, name).destroy(), names))
         bridge.remove(self.paths.testbed_id)
         SiteNetwork(self.paths).remove()
+        SharedDisk(self.paths).remove()
         shared_mount.remove(self.paths.home)
         if self.paths.home.exists():
             shutil.rmtree(self.paths.home)
         with contextlib.suppress(OSError):
             self.paths.home.parent.rmdir()
         return there
+
+    def _provide_shared_disk(self, specs: Sequence[NodeSpec], change: Change) -> None:
+        """Keep the shared disk for as long as one of its nodes is kept."""
+        users = [spec for spec in specs if spec.runs_images]
+        if all(spec.name in change.create for spec in users):
+            SharedDisk(self.paths).remove()
+        if users:
+            SharedDisk(self.paths).ensure([spec.disk_bytes for spec in users])
 
     def _create(self, fresh: Sequence[NodeSpec], everyone: Sequence[NodeSpec]) -> None:
         authorized_key = ensure_key(

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..node_names import is_address, kernel_host_name, node_label
-from ..paths import CONTAINER, CONTAINER_IMAGES
+from ..paths import CONTAINER, CONTAINER_IMAGES, SHARED_VOLUMES
 from . import bridge, disk, freezer, nspawn_remains, site_server
 from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
 from .command import LabError, run, wait_until
@@ -24,6 +24,7 @@ from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
 from .keys import ensure_key
 from .paths import LabPaths, unpacked_images
+from .shared_disk import SharedDisk
 from .site_network import ContainerLinks
 from .site_node import SiteNode, site_files
 from .systemd_limits import limit_properties, systemd_view
@@ -54,6 +55,13 @@ class NodeSpec:
     images: tuple[str, ...]
     disk_bytes: Optional[int] = None
     site: Optional[SiteNode] = None
+
+    @property
+    def runs_images(self) -> bool:
+        """Whether the node has the programs with which the testbed runs a container."""
+        return self.site is None and all(
+            any(Path(each, "usr/bin", name).exists() for each in self.images) for name in ("crun", "umoci")
+        )
 
     def identity(self) -> dict[str, Any]:
         """Return everything that cannot change without recreating the node; limits can."""
@@ -206,6 +214,8 @@ class Node:
             ("--bind", self.paths.container, CONTAINER),
             ("--bind-ro", unpacked_images(self.lab.state_dir), CONTAINER_IMAGES),
         ]
+        if (shared := SharedDisk(self.lab).folder).exists():
+            mounts.append(("--bind", shared, SHARED_VOLUMES))
         return mounts if any(Path(image, "usr/bin/crun").exists() for image in images) else []
 
     def _tell(self, limits: Limits) -> None:
@@ -398,15 +408,12 @@ def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -
         lab_address = f"{spec.address}/{spec.prefix_length}"
         return {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
     host_lines = "".join(_host_line(name, address, spec.name) for name, address in sorted(hosts.items()))
-    runs_images = all(
-        any(Path(each, "usr/bin", name).exists() for each in spec.images) for name in ("crun", "umoci")
-    )
     network = (
         f"[Match]\nName=host0\n\n[Network]\nAddress={spec.address}/{spec.prefix_length}\n"
         f"Gateway={spec.gateway}\nLinkLocalAddressing=no\nLLDP=no\nIPv6AcceptRA=no\n"
     )
     return {
-        **({AS_IN_DOCKER[0]: (AS_IN_DOCKER[1], 0o644)} if runs_images else {}),
+        **({AS_IN_DOCKER[0]: (AS_IN_DOCKER[1], 0o644)} if spec.runs_images else {}),
         "etc/hostname": (f"{kernel_host_name(spec.name)}\n", 0o644),
         "etc/hosts": (f"127.0.0.1 localhost\n{host_lines}", 0o644),
         "etc/systemd/network/10-testbed.network": (network, 0o644),

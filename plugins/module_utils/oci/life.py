@@ -11,11 +11,11 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 from ..linux import processes, service_units
 from ..linux.files import read_json, write_json
-from . import commands, grants, groups, health, hosts, root, sysctls
+from . import commands, grants, groups, health, hosts, root, shared, sysctls
 from .installed import (
     CONFIG,
     COPIES,
@@ -42,6 +42,7 @@ def compare(spec: Spec) -> dict[str, Any]:
     allowed = ARCHITECTURES.get(os.uname().machine, [spec["architecture"]])
     if spec["architecture"] not in allowed:
         raise ValueError(f"image: given one for {spec['architecture']}; allowed on this node: {allowed[0]}")
+    shared.require_disk(spec)
     texts = {name: (UNITS / name).exists() and (UNITS / name).read_text("utf-8") for name in units(spec)}
     keeps_data = _keeps_data(spec)
     return {
@@ -59,7 +60,7 @@ def is_same_container(installed: Spec, spec: Spec) -> bool:
 
 
 def _keeps_data(spec: Spec) -> bool:
-    exists = CONFIG.exists() and (IMAGES / spec["image_id"]).is_dir()
+    exists = CONFIG.exists() and (IMAGES / spec["image_id"]).is_dir() and shared.is_complete(spec)
     return exists and is_same_container(spec_of(spec["system"]) or {}, spec)
 
 
@@ -115,7 +116,8 @@ def _kill() -> None:
 
 def boot(spec: Spec) -> None:
     """Prepare the node after a boot or an installation."""
-    root.mount(spec)
+    if root.mount(spec):
+        shared.mount(spec)
     if CONFIG.exists():
         _prepare_node(spec)
 
@@ -176,14 +178,26 @@ def _last_lines(spec: Spec) -> str:
     return ""
 
 
+VERBS: dict[str, Callable[[Spec], None]] = {
+    "boot": boot,
+    "renew": renew,
+    "empty-shared": shared.empty,
+    "fill-shared": shared.fill,
+    "mount-shared": shared.finish_reset,
+    "settle": settle,
+    "wait": wait,
+    "watch": health.watch,
+    "hooks": commands.run_hooks,
+}
+
+
 def main(verb: str) -> int:
     """Run `agent container VERB`, and return the exit status."""
     os.umask(0o022)
     try:
         if not (spec := read_json(SPEC)):
             raise RuntimeError("this node has no container yet; run `testbed up`")
-        verbs = {"boot": boot, "renew": renew, "settle": settle, "wait": wait}
-        {**verbs, "watch": health.watch, "hooks": commands.run_hooks}[verb](spec)
+        VERBS[verb](spec)
     except (OSError, RuntimeError, ValueError) as error:
         print(error, file=sys.stderr)
         return 1

@@ -27,6 +27,8 @@ class PlannedContainer:
     """The names that Compose gives the container, such as shop-api-1."""
     links: Sequence[tuple[str, str]] = ()
     """Names that only this container knows, each with a node."""
+    shared: Sequence[str] = ()
+    """The paths of the volumes that it shares with other containers."""
 
     def on_node(self, key: str, path: str) -> str:
         """Return the node's path for one in the container; raises ValueError if that is not on the disk."""
@@ -36,8 +38,15 @@ class PlannedContainer:
             )
         return f"{ROOT}{path}".rstrip("/")
 
+    def on_own_disk(self, key: str, path: str) -> str:
+        """Return the same for the path of a disk fault, which cannot reach a shared volume."""
+        for volume in filter(Path(path).is_relative_to, self.shared):
+            raise ValueError(f"{key}: given {path!r}; allowed: a path outside the shared volume {volume}")
+        return self.on_node(key, path)
+
     def for_mount(self, key: str, path: str) -> str:
         """Return the same for a path that is covered or damaged, which must contain no other mount."""
-        for other in (each for each in (*self.in_memory, *PROVIDED) if Path(path) in Path(each).parents):
+        mounts = (*self.in_memory, *self.shared, *PROVIDED)
+        for other in (each for each in mounts if Path(path) in Path(each).parents):
             raise ValueError(f"{key}: given {path!r}; allowed: a path that does not contain {other}")
-        return self.on_node(key, path)
+        return self.on_own_disk(key, path)

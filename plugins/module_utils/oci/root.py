@@ -71,11 +71,13 @@ def _protect(spec: Spec) -> None:
             protected.append(path)
 
 
-def mount(spec: Spec) -> None:
-    """Mount the file system after a boot, if it has been created."""
-    if CONFIG.exists() and not os.path.ismount(ROOT):
-        _mount_layer(spec)
-        _protect(spec)
+def mount(spec: Spec) -> bool:
+    """Mount the file system after a boot, if it has been created; returns whether it did."""
+    if not CONFIG.exists() or os.path.ismount(ROOT):
+        return False
+    _mount_layer(spec)
+    _protect(spec)
+    return True
 
 
 def erase() -> None:
@@ -149,9 +151,11 @@ def _create_file(file: Spec) -> None:
 def _binds_over_tmpfs(spec: Spec) -> Iterator[groups.Bind]:
     """Copy what a tmpfs would hide, such as /run/secrets, and yield the mounts that show it again."""
     hiding = set(map(resolve, spec["tmpfs"]))
-    given = [*(each for each in spec["volumes"] if each["empty"]), *spec.get("files", ())]
+    given = [*(each for each in spec["volumes"] if each["empty"] or "shared" in each), *spec.get("files", ())]
     for number, each in enumerate(given):
         if hiding.intersection((path := resolve(each["target"])).parents):
+            if "shared" in each:
+                raise RuntimeError(f"a tmpfs hides the shared volume at {each['target']}")
             run("cp", "--archive", "--no-target-directory", path, copy := LAYER / f"mount{number}")
             yield each["target"], str(copy), "bind,nodev" + ",ro" * each.get("read_only", False)
 

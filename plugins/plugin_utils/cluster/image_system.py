@@ -48,7 +48,9 @@ def complete(system: System, role: Path, source: Source) -> Containers | None:
     if system.compose and "self_contained" not in system.model_fields_set:
         system.self_contained = not (role / "tasks").exists()
     system.packages += PACKAGES
-    start = [ResetStep(command=command) for command in (RENEW, *containers.start_steps)]
+    start = [
+        ResetStep(command=command) for command in (RENEW, *containers.sharing_steps, *containers.start_steps)
+    ]
     system.reset = [*start, *system.reset, ResetStep(command=SETTLE)]
     system.data_paths = [str(HOME), str(IMAGES)]
     system.config_paths.append(f"/etc/systemd/system/{UNIT}")

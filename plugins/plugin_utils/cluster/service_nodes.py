@@ -13,6 +13,7 @@ from typing import Any
 from ...module_utils.linux.files import read_json, write_json
 from ...module_utils.values import not_allowed
 from ..images.containers import Containers
+from ..images.shared_volumes import provider_problems
 from ..images.store import user_cache
 from ..inputs.hand_written import as_declared
 from ..inputs.validation import Source
@@ -90,6 +91,7 @@ def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: A
         tuned = [each.key for each in containers.members.values() if each.container.sysctls]
         if tuned and cluster.provider == "baremetal":
             yield f"provider: given baremetal, which {tuned[0]}.sysctls would change; allowed: container, vm"
+        yield from provider_problems(containers, cluster.provider)
         for service in sorted(
             {each.service for each in containers.nodes.values()} & set(cluster.node_groups())
         ):

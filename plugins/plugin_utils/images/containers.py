@@ -20,12 +20,21 @@ from ..inputs.validation import Source
 from . import copies, origin
 from .service import Container
 from .spec import merge
-from .start_order import start_order
+from .start_order import Step, start_order
 from .store import Image, Store
 
 EVERY_NODE = "*"
 RENEW, SETTLE = f"{COMMAND} renew", f"{COMMAND} settle"
 STEPS = {"start": f"systemctl start --no-block {UNIT}", "wait": f"{COMMAND} wait"}
+
+
+@dataclass(frozen=True)
+class Share:
+    """A shared volume: the user's `name`, its `target` in a container, and its `place` on the shared disk."""
+
+    name: str
+    target: str
+    place: str
 
 
 @dataclass(frozen=True)
@@ -48,6 +57,7 @@ class Member:
     links: tuple[tuple[str, str], ...] = ()
     """Names that only this container knows, each with a node."""
     extra_hosts: tuple[tuple[str, str], ...] = ()
+    shares: tuple[Share, ...] = ()
 
     @property
     def planned(self) -> PlannedContainer:
@@ -60,6 +70,7 @@ class Member:
             self.service,
             self.numbered,
             self.links,
+            [share.target for share in self.shares],
         )
 
 
@@ -67,7 +78,7 @@ class Member:
 class Containers:
     """The members by node; paths are relative to `folder`."""
 
-    members: Mapping[str, Member]
+    members: dict[str, Member]
     folder: Path
     source: Source
     warnings: list[str] = field(default_factory=list)
@@ -91,13 +102,30 @@ class Containers:
     @property
     def start_steps(self) -> list[str]:
         """The commands that start all containers. Every node runs each; some have nothing to do."""
-        jobs = [name for name, each in self.members.items() if each.is_job]
+        return [self._only_on(nodes, STEPS[verb]) for verb, nodes in self._start_order()]
+
+    @property
+    def sharing_steps(self) -> list[str]:
+        """The commands that give new containers empty shared volumes; none if they share nothing."""
+        in_order = (node for verb, nodes in self._start_order() if verb == "start" for node in nodes)
+        sharing = [node for node in in_order if self.members[node].shares]
+        if not sharing:
+            return []
+        one_of_each_service = {self.members[node].key: node for node in sharing}.values()
         return [
-            STEPS[verb]
-            if len(nodes) == len(self.members)
-            else shlex.join(["sh", "-c", f'! grep -qxE "{"|".join(nodes)}" {NODE} || {STEPS[verb]}'])
-            for verb, nodes in start_order({name: each.needs for name, each in self.members.items()}, jobs)
+            self._only_on(sharing[:1], f"{COMMAND} empty-shared"),
+            *(self._only_on([node], f"{COMMAND} fill-shared") for node in one_of_each_service),
+            self._only_on(sharing, f"{COMMAND} mount-shared"),
         ]
+
+    def _start_order(self) -> Iterator[Step]:
+        jobs = [name for name, each in self.members.items() if each.is_job]
+        return start_order({name: each.needs for name, each in self.members.items()}, jobs)
+
+    def _only_on(self, nodes: Sequence[str], command: str) -> str:
+        if len(nodes) == len(self.members):
+            return command
+        return shlex.join(["sh", "-c", f'! grep -qxE "{"|".join(nodes)}" {NODE} || {command}'])
 
     @cached_property
     def checksum(self) -> str:
@@ -140,5 +168,9 @@ class Containers:
             raise self.source.refused(
                 [f"{member.key}.healthcheck: is required but missing; others wait for it"]
             )
+        places = {share.target: share.place for share in member.shares}
+        for volume in spec["volumes"]:
+            if volume["target"] in places:
+                volume["shared"] = places[volume["target"]]
         own_part = {"node": node, "hostname": member.hostname or node, "serves": member.serves}
         return image, {**spec, **own_part, "is_awaited": is_awaited}

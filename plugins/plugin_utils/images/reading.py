@@ -8,6 +8,7 @@ import os
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
 
@@ -27,6 +28,7 @@ from .members import members_of
 from .mounted_files import attach_files
 from .resolving import is_resolved, resolve
 from .service import Container, Reference
+from .shared_volumes import share_problems
 
 JOB = "service_completed_successfully"
 
@@ -120,7 +122,7 @@ class ComposeFile:
 
 
 def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Mapping[str, str]) -> None:
-    """Locate the bind mounts, protect the shared ones and add warnings; raises InputError."""
+    """Locate the bind mounts, decide about the shared ones and add warnings; raises InputError."""
     members, sources = containers.members, dict[Path, str]()
     for member in reversed(list(members.values())):
         copies.locate(member.container, containers.folder)
@@ -130,14 +132,19 @@ def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Map
         for path, key in sources.items()
         if (why := copies.source_problem(path, containers.allowed))
     ]
-    shared = sharing.Sharing() if problems else sharing.decide(members, containers.folder, volume_names)
-    if problems := sorted([*problems, *shared.problems.items()]):
-        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in problems)
+    if problems:
+        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
+    shared = sharing.decide(members, containers.folder, volume_names)
+    for node, shares in shared.shares.items():
+        members[node] = replace(members[node], shares=tuple(shares))
+        sharing.split_off(members[node].container, shares)
+    if misplaced := list(share_problems(containers)):
+        raise containers.source.refused(dict.fromkeys(misplaced))
     for node, paths in shared.read_only.items():
-        sharing.protect(members[node].container, paths)
+        sharing.protect(members[node].container, paths, members[node].shares)
     warnings = list(mount_warnings(sources, boundary))
     if shared.folders:
-        warnings.append(f"nodes cannot share {listed(sorted(shared.folders))}, and get read-only copies")
+        warnings.append(f"nodes do not share {listed(sorted(shared.folders))}, and get read-only copies")
     if files := sharing.shared_files(members):
         warnings.append(f"each service gets its own copy of {listed(files)}")
     if missing := sorted(os.path.relpath(path) for path in sources if not path.exists()):

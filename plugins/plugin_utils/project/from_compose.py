@@ -19,6 +19,7 @@ from ..images.compose import Project
 from ..images.compose_service import Service
 from ..images.notes import new_notes
 from ..images.reading import JOB, Compose, ComposeFile
+from ..images.shared_volumes import sharing_notes
 from ..inputs.validation import InputError, Source
 
 SYSTEM = """---
@@ -100,7 +101,8 @@ def from_compose(
         request.warn(NOTHING_TO_BUILD)
     if problems := list(containers.unbuilt()):
         raise file.source.refused(problems)
-    for warning in (*new_notes(containers, project / "roles" / name, again=True), *containers.warnings):
+    notes = new_notes(containers, project / "roles" / name, again=True)
+    for warning in (*notes, *containers.warnings, *sharing_notes(containers)):
         request.warn(warning)
     nodes = [node for node, each in containers.members.items() if each.serves]
     lists = {key: _line(value) for key, value in settings}

@@ -46,7 +46,10 @@ def containers_for(name: str, task_vars: Mapping[str, Any], templar: Any, loader
     containers = read_compose(system.compose, role, source, environment)
     if _layout(containers) != _layout(system.containers):
         raise source.refused(
-            ["options: given one that changes names, addresses, limits or depends_on; allowed: others"]
+            [
+                "options: given one that changes names, addresses, limits, shared volumes or depends_on; "
+                "allowed: others"
+            ]
         )
     return containers
 
