@@ -191,7 +191,7 @@ class ClusterView:
     def disk_path(self, node: str, given: Optional[str]) -> Optional[str]:
         """Return a node's path on the disk of a given one, by default that of its data; raises ValueError."""
         if node in self.containers:
-            self.containers[node].on_node("path", given or "/")
+            self.containers[node].on_own_disk("path", given or "/")
             return str(CONTAINER)
         return given or next(iter(self.data_paths_on(node)), None)
 

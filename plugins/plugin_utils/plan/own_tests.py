@@ -13,6 +13,7 @@ from ...module_utils.fault import ClusterView
 from ..cluster.outage import planned_outage
 from ..cluster.own_tests import MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests
 from ..cluster.system_model import System
+from ..images.shared_volumes import sharing_notes
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
 from ..records.plan import PlannedOutage
@@ -27,10 +28,14 @@ def tests_of(system: str, cluster: ClusterView) -> OwnTests:
     return tests
 
 
-def shell_warnings_of(cluster: ClusterView) -> list[str]:
-    """Return the warnings about shell syntax that will not act, in all systems of a cluster."""
-    systems = (tests for tests in cluster.own_tests.values() if isinstance(tests, System))
-    return [warning for system in systems for warning in system.shell_warnings]
+def system_caveats(cluster: ClusterView) -> list[str]:
+    """Return what every verdict states about the systems: shell syntax without effect, shared volumes."""
+    caveats = []
+    for system in (tests for tests in cluster.own_tests.values() if isinstance(tests, System)):
+        caveats += system.shell_warnings
+        if system.containers:
+            caveats += sharing_notes(system.containers)
+    return caveats
 
 
 def is_application(system: str, cluster: ClusterView) -> bool:

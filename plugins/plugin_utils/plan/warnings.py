@@ -15,7 +15,7 @@ from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .holders import with_all_holders
 from .load import generator_hosts
-from .own_tests import shell_warnings_of
+from .own_tests import system_caveats
 from .unused import unused_parts
 
 
@@ -32,7 +32,7 @@ def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]
 def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
     """Yield the warnings about a plan's system, and about client options that may have no effect."""
     system = plan["scenario"]["system"]
-    yield from dict.fromkeys([*cluster.warnings.get(system, ()), *shell_warnings_of(cluster)])
+    yield from dict.fromkeys([*cluster.warnings.get(system, ()), *system_caveats(cluster)])
     options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}
     if options and not cluster.checks_client_options(system):
         yield (

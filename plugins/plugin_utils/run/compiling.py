@@ -24,7 +24,7 @@ from ..engine.user import Output
 from ..inputs.validation import InputError
 from ..plan.client_options import used_settings
 from ..plan.importing import Importing, compiled, is_saved_plan
-from ..plan.own_tests import shell_warnings_of
+from ..plan.own_tests import system_caveats
 from ..plan.playbook_scenario import find_runnable
 from ..plan.requests import used_requests
 from ..records import run_folder
@@ -99,7 +99,7 @@ def shared_state(cluster: ClusterView) -> RunState:
         agent_sha256=sha256(agent_archive()).hexdigest(),
         core_sha256=core_checksum(),
         roles_sha256=role_checksums(cluster.workloads),
-        warnings=shell_warnings_of(cluster),
+        warnings=system_caveats(cluster),
         provider=next(iter(cluster.provider.values())),
         versions={"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]},
     )

@@ -20,7 +20,7 @@ from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, no_effect, parse_model
 from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
-from ..plan.own_tests import shell_warnings_of, tests_of
+from ..plan.own_tests import system_caveats, tests_of
 from ..plan.warnings import scenario_warnings
 from ..records.plan import LONGEST_OUTAGE
 from ..scenario.promises import is_built_in, threshold
@@ -153,7 +153,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
     if parsed.workload.runs_commands and (unsent := cluster.workloads[parsed.system]):
         notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
-    notes += shell_warnings_of(cluster)
+    notes += system_caveats(cluster)
     warnings = [*source.warnings, *map(source.located, scenario_warnings(parsed, cluster))]
     if outage_s is None and (tests.outage.also or (tests.outage.exempt and not cluster.terms)):
         key = "outage.also" if tests.outage.also else "outage.exempt"

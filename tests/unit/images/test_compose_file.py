@@ -75,9 +75,7 @@ def test_compose_resolves_variables_overrides_and_profiles():
     [
         ({"privileged": True}, "privileged: is not supported"),
         ({"build": {"context": "."}}, "first run: docker compose"),
-        ({"volumes": ["shared:/data"]}, "shared with services.main_db"),
-        ({"volumes": ["./logs/app:/data:ro"]}, "shared with services.app"),
-        ({"volumes": ["./logs:/data"]}, "does not exist"),
+        ({"volumes": ["./logs:/run/logs"], "tmpfs": ["/run"]}, "outside of any tmpfs"),
         ({"volumes": ["/etc/passwd:/data"]}, "--copy-from"),
         ({"volumes": ["./link:/data"]}, "--copy-from"),
         ({"volumes": ["/dev/null:/data"]}, "a file or a folder"),

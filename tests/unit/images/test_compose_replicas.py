@@ -62,7 +62,6 @@ def test_a_fault_cannot_name_the_service_of_a_job(shop):
         ({"container_name": "one"}, {}, "container_name: given 'one' for 2 replicas"),
         ({"networks": {"n": {"ipv4_address": "10.0.0.9"}}}, {}, "given '10.0.0.9' for 2 replicas"),
         ({"deploy": {"replicas": 3}}, {}, "scale: given 2; allowed: 3"),
-        ({"volumes": ["data:/data"]}, {}, "is shared with"),
         ({}, {"app-1": {}}, "would have the name of services.app"),
         ({}, {"other": {"hostname": "app-2"}}, "that no replica has"),
     ],
