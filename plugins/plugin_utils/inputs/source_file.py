@@ -14,6 +14,7 @@ import yaml
 
 from .secrets import is_secret
 from .text import TabLoader, read_text
+from .unquoted_text import cut_texts, quoting_hint
 from .validation import InputError, Source, key_text, word
 
 # More than any real file has. Nested aliases could expand to far more and exhaust the memory.
@@ -47,15 +48,16 @@ def _parsed(text: str, called: str) -> tuple[Any, Source]:
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
         line = 1 if mark is None else mark.line + 1
-        problem = f"{error.problem or error.context}{_invisible_cause(text, line)}"
+        hint = _invisible_cause(text, line) or quoting_hint(text, error)
+        problem = f"{error.problem or error.context}{hint}"
         raise InputError([f"{called}:{line}: is not valid YAML: {problem}"]) from error
     except Exception as error:
         # PyYAML does not wrap errors of value constructors, such as those for 31 February or !!int x.
         reason = " ".join(str(error).split()) or "no details"
         problem = f"holds a value that cannot be read: {type(error).__name__}: {reason}"
         raise InputError([f"{called}:{loader.value_line if loader else 1}: {problem}"]) from error
-    if loader.repeated:
-        raise InputError([f"{called}:{problem}" for problem in loader.repeated])
+    if loader.problems:
+        raise InputError([f"{called}:{problem}" for problem in loader.problems])
     warnings = map(Source(called, lines).located, _misread_numbers(root, (), loader))
     return data, Source(called, lines, list(warnings))
 
@@ -84,14 +86,14 @@ def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loa
 
 
 class _Loader(TabLoader):
-    """A safe loader that also records duplicate keys.
+    """A safe loader that also records duplicate keys, and texts that a comma has cut short.
 
     `value_line` is the line of the value that is being constructed.
     """
 
     def __init__(self, text: str):
         super().__init__(text)
-        self.repeated: list[str] = []
+        self.problems: list[str] = []
         self.value_line = 1
         self._depth = 0
 
@@ -113,11 +115,14 @@ class _Loader(TabLoader):
     def compose_mapping_node(self, anchor: Any) -> yaml.MappingNode:
         """Record duplicate keys before merges (`<<`) are resolved."""
         mapping = super().compose_mapping_node(anchor)
+        if cut := list(cut_texts(mapping)):
+            self.problems += cut
+            return mapping
         first: dict[tuple[str, str], yaml.ScalarNode] = {}
         for key in (key for key, _value in mapping.value if isinstance(key, yaml.ScalarNode)):
             before = first.setdefault((key.tag, key.value), key)
             if before is not key:
-                self.repeated.append(
+                self.problems.append(
                     f"{key.start_mark.line + 1}: {word(key.value)}: given again, first on line "
                     f"{before.start_mark.line + 1}; allowed: each key once"
                 )

@@ -1,0 +1,44 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Explain a query or a command that YAML has cut short, because it stands unquoted between braces. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import pairwise
+
+import yaml
+
+TEXT_KEYS = ("command", "http", "log", "shell", "sql", "undo")
+_UNQUOTED = re.compile(rf"""[{{,]\s*({"|".join(TEXT_KEYS)}):\s+[^\s"'\[{{]""")
+
+
+def cut_texts(mapping: yaml.MappingNode) -> Iterator[str]:
+    """Yield a problem, starting with its line, for each text whose rest has become a key without a value."""
+    for (key, value), (_rest, after) in pairwise(mapping.value if mapping.flow_style else ()):
+        if key.value in TEXT_KEYS and _is_plain(value) and _has_no_colon(after):
+            yield f"{key.start_mark.line + 1}: {key.value}: ends at its first comma; {_advice(key.value)}"
+
+
+def quoting_hint(text: str, error: yaml.MarkedYAMLError) -> str:
+    """Return a hint if the lines of a syntax error have such a text; otherwise nothing."""
+    numbers = [mark.line for mark in (error.context_mark, error.problem_mark) if mark]
+    if "flow" not in str(error.context):  # then the context may be the whole file
+        numbers = numbers[-1:]
+    match = _UNQUOTED.search("\n".join(text.split("\n")[numbers[0] : numbers[-1] + 1])) if numbers else None
+    return f"; {_advice(match[1])}" if match else ""
+
+
+def _is_plain(node: yaml.Node) -> bool:
+    return isinstance(node, yaml.ScalarNode) and not node.style
+
+
+def _has_no_colon(value: yaml.Node) -> bool:
+    """Whether a value is missing as in `{key}`, and not as in `{key: }`."""
+    mark = value.start_mark
+    return _is_plain(value) and not value.value and mark.buffer[mark.pointer - 1] != ":"
+
+
+def _advice(key: str) -> str:
+    return f'between braces, quote text that has commas, colons or brackets: {key}: "..."'
