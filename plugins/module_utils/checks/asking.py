@@ -18,7 +18,8 @@ from ..oci.runtime_config import PATH
 from .answers import is_none, size_of
 from .executing import Ended, Stop, execute
 from .sighting import FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, Sighting
-from .sql import PREFIXES, PROGRAMS, PSQL, Table, sql_command, tables_in
+from .sql import PROGRAMS, PSQL, Table, sql_command, tables_in
+from .sql_login import PREFIXES
 
 Check = Mapping[str, Any]
 """A check as in the plan."""

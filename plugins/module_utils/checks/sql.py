@@ -13,10 +13,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from .sql_login import mysql_login, postgres_login
+
 PSQL = "psql"
 PROGRAMS = (PSQL, "mariadb", "mysql")
-PREFIXES = ("POSTGRES_", "MARIADB_", "MYSQL_")
-"""Of the variables with which the official images create their users and databases."""
 
 _TOKEN = re.compile(
     r"""
@@ -50,24 +50,22 @@ def sql_command(
     program: str, check: Mapping[str, Any], given: Mapping[str, str]
 ) -> tuple[list[str], dict[str, str]]:
     """Return a command whose output `tables_in` can read, and the variables that it needs."""
-
-    def setting(name: str) -> str:
-        return next(filter(None, (given.get(prefix + name) for prefix in PREFIXES)), "")
-
     if program == PSQL:
-        user = check.get("user") or setting("USER") or "postgres"
+        login = postgres_login(check, given)
         variables = {
-            "PGUSER": user, "PGDATABASE": check.get("database") or setting("DB") or user,
-            "PGPASSWORD": setting("PASSWORD") or given.get("PGPASSWORD", ""),
+            "PGUSER": login.user, "PGDATABASE": login.database, "PGPASSWORD": login.password,
             "PGCLIENTENCODING": "UTF8", "LC_ALL": "C",
         }  # fmt: skip
+        if login.port:
+            variables["PGPORT"] = login.port
         return [program, "-XAqw", "--host=127.0.0.1", *_psql_commands(check["sql"])], variables
-    user = check.get("user") or (not setting("ROOT_PASSWORD") and setting("USER")) or "root"
-    database = check.get("database") or setting("DATABASE")
-    options = [f"--user={user}", *[f"--database={database}"] * bool(database), f"--execute={check['sql']}"]
-    return [program, "--batch", "--xml", "--default-character-set=utf8mb4", *options], {
-        "MYSQL_PWD": setting("ROOT_PASSWORD" if user == "root" else "PASSWORD")
-    }
+    login = mysql_login(check, given)
+    options = ["--batch", "--xml", "--default-character-set=utf8mb4", f"--user={login.user}"]
+    if login.database:
+        options.append(f"--database={login.database}")
+    if login.port:  # without a host, the client would use its socket
+        options += ["--host=127.0.0.1", f"--port={login.port}"]
+    return [program, *options, f"--execute={check['sql']}"], {"MYSQL_PWD": login.password}
 
 
 def _psql_commands(query: str) -> list[str]:
