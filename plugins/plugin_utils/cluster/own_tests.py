@@ -34,6 +34,7 @@ URL = re.compile(
 )
 ONLY_WITH = {
     "database": ("sql",), "user": ("sql",), "violated_status": ("command", "shell", "http"),
+    "port": ("sql",),
     "in_": ("command", "shell", "sql", "log"),
     **dict.fromkeys(("every", "timeout"), ("command", "shell", "sql", "http")),
 }  # fmt: skip
@@ -82,6 +83,7 @@ class Check(Command):
     log: RegularExpression | None = None
     database: str = ""
     user: str = ""
+    port: Annotated[int, Field(ge=1, lt=2**16)] | None = None
     violated_status: int = 0
     every: Time = 1.0
     timeout: Time = 5.0

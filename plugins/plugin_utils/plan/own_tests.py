@@ -104,7 +104,7 @@ def planned_checks(system: str, cluster: ClusterView) -> dict[str, Any] | None:
 
 def _planned(rule: str, name: str, check: Check, system: str, cluster: ClusterView) -> dict[str, Any]:
     layout = cluster.layout(system)
-    keys = {"sql", "log", "database", "user", "violated_status"}
+    keys = {"sql", "log", "database", "user", "port", "violated_status"}
     own, key, names = check.model_dump(include=keys, exclude_defaults=True), "in", check.in_
     if check.arguments:
         own = {"command": check.arguments, **own}

@@ -327,6 +327,7 @@ class PlannedCheck(Strict):
     log: str = ""
     database: str = ""
     user: str = ""
+    port: int = 0
     violated_status: int = 0
     every_s: Seconds
     timeout_s: Seconds
