@@ -34,6 +34,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             ):
                 Display().warning(NOTHING_TO_BUILD)
             for containers in of_systems:
+                for warning in containers.pulled_instead():
+                    Display().warning(warning)
                 for node in () if self._task.check_mode else containers.members:
                     image, _spec = containers.prepare(node, store, runs_here)
                     for warning in profile_warnings(store.unpacked / image.id) if runs_here else ():

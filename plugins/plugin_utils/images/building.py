@@ -8,15 +8,15 @@ import contextlib
 import os
 import subprocess
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatch
-from graphlib import TopologicalSorter
+from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from typing import Annotated
 
 from pydantic import Field, ValidationError
 
-from ...module_utils.values import quoted
+from ...module_utils.values import not_allowed, quoted
 from ..inputs.hand_written import HandWritten
 from ..inputs.printable import printable
 from ..inputs.validation import InputError, joined, no_effect, problems_of
@@ -28,6 +28,7 @@ from .programs import output_of
 from .service import Container, Platform, Text, Variables
 
 TIMEOUT_S, SHOWN_LINES = 3600, 15
+SERVICE = "service:"
 NOTHING_TO_BUILD = no_effect("--build", "no service has `build`")
 
 
@@ -56,6 +57,23 @@ class Build(HandWritten):
         return self.model_copy(update={"context": context, "dockerfile": file, "additional_contexts": more})
 
     @property
+    def bases(self) -> dict[str, str]:
+        """The services whose images are contexts, by the name of the context."""
+        contexts = self.additional_contexts.items()
+        return {
+            name: place.removeprefix(SERVICE)
+            for name, place in contexts
+            if place and place.startswith(SERVICE)
+        }
+
+    def with_images(self, members: Mapping[str, Member]) -> Build:
+        """Return a copy in which those contexts name the images of their services."""
+        images = {
+            name: f"docker-image://{members[base].container.image}" for name, base in self.bases.items()
+        }
+        return self.model_copy(update={"additional_contexts": self.additional_contexts | images})
+
+    @property
     def paths(self) -> dict[str, Path]:
         """What a located build reads on this machine, by key."""
         places = {
@@ -67,7 +85,9 @@ class Build(HandWritten):
 
 
 def _place(given: str, folder: Path) -> str:
-    return given if REMOTE.match(given.removeprefix("docker-")) else str(copies.absolute(given, folder))
+    if given.startswith(SERVICE) or REMOTE.match(given.removeprefix("docker-")):
+        return given
+    return str(copies.absolute(given, folder))
 
 
 def build_command(program: str, build: Build, container: Container) -> list[str]:
@@ -98,18 +118,47 @@ def build_images(
 ) -> int:
     """Build each image after those of the services that it needs; returns how many. Raises InputError."""
     order = TopologicalSorter({node: each.needs for node, each in containers.members.items()}).static_order()
-    members = {each.key: each for each in map(containers.on, order) if getattr(each.container, "build", None)}
-    builds = {key: _checked(member, containers) for key, member in members.items()}
+    services = [*containers.only_built, *map(containers.on, order)]
+    members = {each.service: each for each in services if getattr(each.container, "build", None)}
+    builds = {service: _checked(member, containers) for service, member in members.items()}
+    if problems := list(_base_problems(builds)):
+        raise containers.source.refused(problems)
     program = _program() if builds else ""
     if exposed := sorted({path for each in builds.values() for path in _private_folders(each)}):
         shown = printable(", ".join(map(os.path.relpath, exposed)), 500)
         warn(f"{containers.source.name}: builds may copy secrets from {shown}; add them to .dockerignore")
-    for key, build in builds.items():
-        report(f"building {printable(members[key].container.image, 200)} with {program}")
-        if output := _failure(program, build, members[key].container):
-            problem = containers.source.located(f"{key}.build: {program} failed. Its last output:")
+    for service in _bases_first(builds):
+        member = members[service]
+        report(f"building {printable(member.container.image, 200)} with {program}")
+        if output := _failure(program, builds[service].with_images(members), member.container):
+            problem = containers.source.located(f"{member.key}.build: {program} failed. Its last output:")
             raise InputError([problem, *(f"  {printable(line, 300)}" for line in output[-SHOWN_LINES:])])
     return len(builds)
+
+
+def _base_problems(builds: Mapping[str, Build]) -> Iterator[str]:
+    for service, build in builds.items():
+        for base in sorted(set(build.bases.values()) - set(builds)):
+            yield f"services.{service}.build.additional_contexts: {not_allowed(base, builds)}, which are built"
+    try:
+        TopologicalSorter({service: build.bases.values() for service, build in builds.items()}).prepare()
+    except CycleError as error:
+        yield f"services.{error.args[1][0]}.build.additional_contexts: given a cycle; allowed: none"
+
+
+def _bases_first(builds: Mapping[str, Build]) -> list[str]:
+    """Return the services in their order, except that each comes after its `bases`."""
+    ordered: list[str] = []
+
+    def add(service: str) -> None:
+        if service not in ordered:
+            for base in builds[service].bases.values():
+                add(base)
+            ordered.append(service)
+
+    for service in builds:
+        add(service)
+    return ordered
 
 
 def _checked(member: Member, containers: Containers) -> Build:

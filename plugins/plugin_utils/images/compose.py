@@ -55,7 +55,9 @@ class Project(Strict):
             parts["services"], parts["ignored_keys"] = {}, []
             for name, service in services.items():
                 keys, ignored = used_keys(service)
-                parts["services"][name] = {"image": f"{prefix}{name}", **keys} if "build" in keys else keys
+                if "build" in keys and "image" not in keys:  # in a registry, this name is a stranger's
+                    keys |= {"image": f"{prefix}{name}", "pull_policy": "build"}
+                parts["services"][name] = keys
                 parts["ignored_keys"] += ignored
             if problems := list(unsupported(parts["services"])):
                 raise Mistakes(problems)

@@ -19,6 +19,8 @@ IGNORED = (
     "deploy.endpoint_mode", "deploy.labels", "deploy.mode", "deploy.placement", "deploy.rollback_config",
     "deploy.update_config", "deploy.restart_policy.delay", "deploy.restart_policy.window",
 )  # fmt: skip
+AS_IT_IS = {"ipc": ("private", "shareable"), "dns_search": (".", ["."])}
+"""Values that ask for what every container gets."""
 REASONS = {
     "privileged": "a privileged container could undo the faults of its node",
     "env_file": "give the Compose file itself, or its resolved output",
@@ -40,9 +42,13 @@ def used_keys(keys: Mapping[str, Any], above: str = "") -> tuple[dict[str, Any],
         elif isinstance(value, dict) and any(each.startswith(f"{name}.") for each in IGNORED):
             used[key], inner = used_keys(value, f"{name}.")
             ignored += inner
-        elif above or key in Service.model_fields or not (value is False or value == []):
+        elif above or key in Service.model_fields or not _asks_for_nothing(key, value):
             used[key] = value
     return used, ignored
+
+
+def _asks_for_nothing(key: str, value: Any) -> bool:
+    return value is False or value in ("", [], [""], {}) or value in AS_IT_IS.get(key, ())
 
 
 def unsupported(services: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:

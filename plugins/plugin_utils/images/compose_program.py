@@ -19,6 +19,7 @@ import yaml
 
 PROGRAMS = (("docker", "compose"), ("docker-compose",))
 TIMEOUT_S = 60
+UNSET = "unset-for-the-testbed"
 ERRORS = (OSError, ValueError, yaml.YAMLError, subprocess.TimeoutExpired)
 
 
@@ -43,7 +44,7 @@ class ComposeProgram:
         return sorted(_run(self, *options, "config", "--profiles")[0].split())
 
     def values(self, names: Iterable[str]) -> dict[str, str]:
-        """Return those variables that have a value in the environment or in `.env`, as Compose reads it."""
+        """Return those variables that are set in the environment or in `.env`, as Compose reads it."""
         return _values(self, *sorted(names))
 
 
@@ -51,13 +52,15 @@ class ComposeProgram:
 def _values(compose: ComposeProgram, *names: str) -> dict[str, str]:
     if not names:
         return {}
-    service = {"image": "none", "environment": {name: f"${{{name}:-}}" for name in names}}
+    service = {"image": "none", "environment": {name: f"${{{name}-{UNSET}}}" for name in names}}
     with tempfile.TemporaryDirectory() as folder:
         (file := Path(folder, "variables.yaml")).write_text(
             json.dumps({"services": {"one": service}}), "utf-8"
         )
         project, _ = compose.project([f"--file={file}", f"--project-directory={compose.folder}"])
-    return {name: value for name, value in project["services"]["one"]["environment"].items() if value}
+    return {
+        name: value for name, value in project["services"]["one"]["environment"].items() if value != UNSET
+    }
 
 
 @functools.cache

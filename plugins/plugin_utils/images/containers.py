@@ -89,6 +89,8 @@ class Containers:
     """The paths from which nodes may get files."""
     ignored: Sequence[str] = ()
     """What the Compose file sets, but the testbed does not use."""
+    only_built: Sequence[Member] = ()
+    """The services with 0 replicas, whose images may be the base of others."""
 
     @property
     def nodes(self) -> Mapping[str, Member]:
@@ -142,15 +144,30 @@ class Containers:
         return sha256(ascii(parts).encode()).hexdigest()
 
     def unbuilt(self) -> Iterator[str]:
-        """Yield a problem for each service with `build` whose image does not exist."""
+        """Yield a problem for each service with `build` whose image neither exists nor can be pulled."""
+        for member, missing in self._missing_builds():
+            if not origin.may_be_pulled(member.container):
+                yield f"{missing}; {self._build_advice}"
+
+    def pulled_instead(self) -> Iterator[str]:
+        """Yield a warning for each service with `build` that gets its image from a registry."""
+        for member, missing in self._missing_builds():
+            if origin.may_be_pulled(member.container):
+                yield self.source.located(
+                    f"{missing}, so it is pulled; to test your code, {self._build_advice}"
+                )
+
+    def _missing_builds(self) -> Iterator[tuple[Member, str]]:
         built = {each.key: each for each in self.members.values() if getattr(each.container, "build", None)}
         for member in built.values():
             try:
-                origin.find(member.container, self.folder)
+                origin.find(member.container.model_copy(update={"pull_policy": "never"}), self.folder)
             except OSError:
-                missing = f"the image {quoted(member.container.image)} is not built"
-                advice = f"add --build to `testbed new` or `testbed up`, or first run: {self.build_command}"
-                yield f"{member.key}.build: {missing}; {advice}"
+                yield member, f"{member.key}.build: the image {quoted(member.container.image)} is not built"
+
+    @property
+    def _build_advice(self) -> str:
+        return f"add --build to `testbed new` or `testbed up`, or first run: {self.build_command}"
 
     def prepare(self, node: str, store: Store, unpack: bool) -> tuple[Image, Spec]:
         """Fetch a node's image, and merge it with its container; raises InputError."""
@@ -163,6 +180,8 @@ class Containers:
                 store.unpack(image)
         except (OSError, ValueError) as error:
             problem = f"{member.key}.image: given {quoted(container.image)}, which cannot be used: {error}"
+            if getattr(container, "build", None):
+                problem += f"; to build it, {self._build_advice}"
             raise self.source.refused(list(self.unbuilt()) or [problem]) from None
         if is_awaited and not (member.is_job or spec["health"]):
             raise self.source.refused(

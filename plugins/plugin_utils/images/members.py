@@ -34,6 +34,8 @@ def members_of(
         if name in jobs and service.post_start:
             raise Mistakes([f"services.{name}.post_start: given for a job; allowed: for a server"])
         replaced = {"image": images[service.image], "build": None} if service.image in images else {}
+        if replaced and service.pull_policy == "build":
+            replaced["pull_policy"] = "missing"
         needs = {node: how for other, how in service.depends_on.items() for node in nodes.get(other, ())}
         for number, node in enumerate(nodes[name], 1):
             numbered = (each.join([project.name, name, str(number)]) for each in "-_")  # Compose 2 and 1

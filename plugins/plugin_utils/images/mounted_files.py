@@ -64,5 +64,5 @@ def _mount(service: Service, used: MountedFile, path: Path, allowed: Sequence[Pa
 
 def _content(source: FileSource, values: Mapping[str, str]) -> str:
     if source.environment and source.environment not in values:
-        raise ValueError(f"given the variable {source.environment}; allowed: one that has a value in .env")
+        raise ValueError(f"given the variable {source.environment}; allowed: one that is set in .env")
     return values.get(source.environment, source.content)

@@ -52,8 +52,9 @@ def find(container: Container, folder: Path) -> Origin:
     transport, _, rest = name.partition(":")
     if transport in FILES:
         return Origin(f"{transport}:{folder / rest}", _index_digest(folder / rest.partition(":")[0]))
-    only_local = transport in STORES or policy in ("never", "build") or getattr(container, "build", None)
-    if only_local or (policy != "always" and not name.startswith("docker://")):
+    only_local = not may_be_pulled(container)
+    only_remote = policy == "always" or name.startswith("docker://")
+    if only_local or getattr(container, "build", None) or not only_remote:
         for store in STORES.get(transport, PROGRAMS):
             with contextlib.suppress(OSError):
                 own = rest if transport in STORES else name
@@ -63,6 +64,12 @@ def find(container: Container, folder: Path) -> Origin:
     # skopeo refuses a tag beside a digest.
     remote = Origin("docker://" + re.sub(r":[\w.-]+@", "@", name.removeprefix("docker://")))
     return Origin(remote.name, manifest_digest(remote)) if policy == "always" else remote
+
+
+def may_be_pulled(container: Container) -> bool:
+    """Whether a registry may be asked for a container's image."""
+    transport = container.image.partition(":")[0]
+    return transport not in (*FILES, *STORES) and container.pull_policy not in ("never", "build")
 
 
 def _local_id(store: str, name: str) -> str:

@@ -96,6 +96,11 @@ class ComposeFile:
             words=frozenset(re.findall(r"\w+", " ".join(texts))),
             allowed=allowed,
             ignored=[*whole.ignored, *self._resolved.left_out],
+            only_built=[
+                Member(f"services.{name}", service, service=name)
+                for name, service in whole.services.items()
+                if not service.replicas and service.image not in settings.images
+            ],
         )
         _check_volumes(containers, boundary, whole.volume_names)
         return containers

@@ -34,9 +34,9 @@ class Resolved:
     program: ComposeProgram | None = None
 
     def values(self, names: Iterable[str]) -> dict[str, str]:
-        """Return those variables that have a value; raises InputError."""
+        """Return those variables that are set; raises InputError."""
         if not self.program:
-            return {name: os.environ[name] for name in names if os.environ.get(name)}
+            return {name: os.environ[name] for name in names if name in os.environ}
         try:
             return self.program.values(names)
         except ERRORS as error:
@@ -52,7 +52,8 @@ def resolve(given: Sequence[Path], profiles: Sequence[str], variables: Mapping[s
     try:
         program = ComposeProgram(folder, tuple(variables.items()), (_env_text(folder),))
         mentioned = ascii([program.contents, *variables, *os.environ])
-        settings = program.values(SETTINGS if "COMPOSE_" in mentioned else ())
+        values = program.values(SETTINGS if "COMPOSE_" in mentioned else ())
+        settings = {name: value for name, value in values.items() if value}
         files, options, left_out = _choose_files(given, settings)
         options += (f"--profile={name}" for name in profiles)
         reader = replace(program, contents=(*program.contents, *_contents(files)))

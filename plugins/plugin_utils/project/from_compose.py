@@ -102,7 +102,7 @@ def from_compose(
     if problems := list(containers.unbuilt()):
         raise file.source.refused(problems)
     notes = new_notes(containers, project / "roles" / name, again=True)
-    for warning in (*notes, *containers.warnings, *sharing_notes(containers)):
+    for warning in (*notes, *containers.warnings, *containers.pulled_instead(), *sharing_notes(containers)):
         request.warn(warning)
     nodes = [node for node, each in containers.members.items() if each.serves]
     lists = {key: _line(value) for key, value in settings}

@@ -7,8 +7,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.images.origin import find
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.tests.support.compose_files import convert, write_compose
+from ansible_collections.foundation.testbed.tests.support.compose_files import convert, members, write_compose
 
 RECORDS = 'if [ "$1" = build ]; then echo "${0##*/} $*" >> calls; fi'
 
@@ -80,3 +81,42 @@ def test_a_private_folder_in_the_context_is_named_unless_it_is_ignored(install):
     Path(".dockerignore").write_text("**/.git\n")
     write_compose(app={"image": None, "build": "."})
     assert "may copy secrets from runs;" in convert(build=True)[0]
+
+
+def built_on(base):
+    return {"image": None, "build": {"additional_contexts": {"below": f"service:{base}"}}}
+
+
+def test_a_base_is_built_first_even_if_it_has_no_replicas(install):
+    install(docker=RECORDS)
+    write_compose(
+        main_db=built_on("app"), app=built_on("base"), base={"image": None, "build": ".", "scale": 0}
+    )
+    convert(build=True)
+    calls = Path("calls").read_text().splitlines()
+    assert [call.split()[2] for call in calls] == ["--tag=shop-base", "--tag=shop-app", "--tag=shop-main_db"]
+    assert "--build-context=below=docker-image://shop-base " in calls[1]
+
+
+@pytest.mark.parametrize(("base", "message"), [("app", "a cycle"), ("migrate", "'migrate'")])
+def test_a_base_that_cannot_be_built_first_is_refused(install, base, message):
+    write_compose(app=built_on(base))
+    with pytest.raises(InputError, match=f"additional_contexts: given {message}"):
+        convert(build=True)
+
+
+@pytest.mark.parametrize("policy", ["always", "missing"])
+def test_a_named_image_is_pulled_with_a_warning_until_it_is_built(install, project, policy):
+    write_compose(app={"image": "localhost:5000/app:1", "build": ".", "pull_policy": policy})
+    assert any("is not built, so it is pulled" in warning for warning in convert())
+    install(skopeo="true")
+    assert find(members()["app"].container, project).name == "docker://localhost:5000/app:1"
+    install(docker="true")
+    assert find(members()["app"].container, project).store == "docker"
+
+
+@pytest.mark.parametrize("keys", [{"image": None}, {"image": "app", "pull_policy": "build"}])
+def test_any_other_image_must_be_built(install, keys):
+    write_compose(app={"build": ".", **keys})
+    with pytest.raises(InputError, match="is not built; add --build"):
+        convert()

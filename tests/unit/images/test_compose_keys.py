@@ -148,3 +148,18 @@ def test_any_value_of_any_key_is_taken_or_refused_without_a_traceback(value):
         with contextlib.suppress(InputError):
             project = parse_model(Project, {"services": {"a": {"image": "a", key: value}}}, "file")
             json.dumps([project.ignored, project.services["a"].spec_part])
+
+
+@pytest.mark.parametrize("keys", [{"dns_search": ""}, {"dns_search": [""]}, {"ipc": "private"}])
+def test_a_value_that_asks_for_what_a_container_gets_anyway_is_accepted(project, keys):
+    write_compose(app=keys)
+    convert()
+
+
+def test_a_secret_may_be_empty_but_not_unset(project, monkeypatch):
+    write_compose({"secrets": {"word": {"environment": "WORD"}}}, app={"secrets": ["word"]})
+    with pytest.raises(InputError, match="one that is set"):
+        convert()
+    monkeypatch.setenv("WORD", "")
+    convert()
+    assert members()["app"].container.secrets[0].content == ""
