@@ -22,6 +22,7 @@ PROGRAMS = ROOT / ".venv/bin"
 KEYS = ("artifact", "inventory", "run", "working-directory")
 # Docker's firewall drops the packets between nodes. A search adds labs, so the rule is for all of them.
 RULE = ("FORWARD", "-i", "tb-+", "-o", "tb-+", "-j", "ACCEPT")
+OF_THE_USER = ("HOME", "LOGNAME", "USER")
 BAD_INPUT, INTERRUPTED = 12, 130
 
 
@@ -85,7 +86,9 @@ def as_root(inputs: Inputs, *command: str) -> list[str]:
         "DOCKER_CONFIG": os.environ.get("DOCKER_CONFIG", str(Path.home() / ".docker")),
         **({"TESTBED_INVENTORY": inputs.inventory} if inputs.inventory else {}),
     }
-    sudo = ["sudo", "--non-interactive", "--preserve-env", "--set-home"] if os.geteuid() else []
+    # sudo-rs ignores --preserve-env without names.
+    names = ",".join(name for name in os.environ if name.isidentifier() and name not in OF_THE_USER)
+    sudo = ["sudo", "--non-interactive", f"--preserve-env={names}", "--set-home"] if os.geteuid() else []
     return [*sudo, "env", *(f"{name}={value}" for name, value in variables.items()), *command]
 
 

@@ -11,23 +11,39 @@ from urllib.parse import unquote
 from .command import run
 
 HOST = Path("/")
+KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
+OWN_SOURCES = "etc/apt/foundation-testbed.list"
+"""Debian sources that replace the host's. apt itself does not read this file."""
 _MIRROR_LIST = re.compile(r"\bmirror\+(?:file|copy):/+(\S+)")
 
 
 def for_suite(suite: str, host: Path = HOST) -> dict[str, str]:
-    """Return the host's Debian sources, rewritten for a suite, by file name; none if it is not Debian."""
-    release = (host / "etc/os-release").read_text(encoding="utf-8")
-    own = re.search(r"^VERSION_CODENAME=(\w+)$", release, re.M)
-    if not own or "ID=debian" not in release.splitlines():
+    """Return the host's Debian sources, rewritten for a suite, by file name; it may have none."""
+    if (host / OWN_SOURCES).is_file():
+        text = (host / OWN_SOURCES).read_text(encoding="utf-8")
+        return {"sources.list": re.sub(r"(?<=\s)(bookworm|trixie)\b", suite, text)}
+    if not (own := _debian_suite(host)):
         return {}
     folder = host / "etc/apt/sources.list.d"
     paths = [folder.with_suffix(""), *sorted(folder.glob("*.list")), *sorted(folder.glob("*.sources"))]
     texts = {path.name: path.read_text(encoding="utf-8") for path in paths if path.is_file()}
     return {
-        name: text.replace(own[1], suite).replace("keyring.pgp", "keyring.gpg")
+        name: text.replace(own, suite).replace("keyring.pgp", "keyring.gpg")
         for name, text in texts.items()
         if is_debians(text)
     }
+
+
+def _debian_suite(host: Path) -> str:
+    """Return the host's release of Debian; empty on another distribution."""
+    release = (host / "etc/os-release").read_text(encoding="utf-8")
+    own = re.search(r"^VERSION_CODENAME=(\w+)$", release, re.M)
+    return own[1] if own and "ID=debian" in release.splitlines() else ""
+
+
+def keyring_options(host: Path = HOST) -> list[str]:
+    """Return what makes mmdebstrap trust Debian's keys. Elsewhere, it finds them only with gpg."""
+    return [] if _debian_suite(host) else [f"--keyring={KEYRING}"]
 
 
 def is_debians(text: str) -> bool:

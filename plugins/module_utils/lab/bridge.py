@@ -128,6 +128,6 @@ def refuse_dropping_firewall(name: str) -> None:
         owner = "Docker" if any("DOCKER" in rule for rule in rules) else "this machine"
         raise LabError(
             f"{owner}'s firewall drops forwarded packets, including bridged ones (FORWARD policy DROP, "
-            "net.bridge.bridge-nf-call-iptables=1): nodes could not reach each other. Allow the lab first: "
-            f"iptables -I FORWARD -i {name} -o {name} -j ACCEPT"
+            "net.bridge.bridge-nf-call-iptables=1): nodes could not reach each other. Allow all labs, as a "
+            "search adds some: iptables -I FORWARD -i tb-+ -o tb-+ -j ACCEPT"
         )

@@ -25,7 +25,7 @@ RECIPE_VERSION = 3
 
 SUITE = "bookworm"
 TOOLS = {
-    "/usr/share/keyrings/debian-archive-keyring.gpg": "debian-archive-keyring",
+    apt_sources.KEYRING: "debian-archive-keyring",
     "mkfs.ext4": "e2fsprogs",
     "ip": "iproute2",
     "mmdebstrap": "mmdebstrap",
@@ -191,6 +191,7 @@ class ImageStore:
                     "--variant=minbase",
                     "--mode=root",
                     "--skip=cleanup/apt/lists",
+                    *apt_sources.keyring_options(),
                     f"--aptopt={options.name}",
                     f"--include={','.join(wanted['packages'])}",
                     wanted["suite"],

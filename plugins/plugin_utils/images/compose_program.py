@@ -8,6 +8,7 @@ import contextlib
 import functools
 import json
 import os
+import platform
 import subprocess
 import tempfile
 from collections.abc import Iterable, Sequence
@@ -17,7 +18,8 @@ from typing import Any
 
 import yaml
 
-PROGRAMS = (("docker", "compose"), ("docker-compose",))
+STANDALONE = ("docker-compose",)
+PROGRAMS = (("docker", "compose"), STANDALONE)
 TIMEOUT_S = 60
 UNSET = "unset-for-the-testbed"
 ERRORS = (OSError, ValueError, yaml.YAMLError, subprocess.TimeoutExpired)
@@ -83,15 +85,29 @@ def is_first_version() -> bool:
 @functools.cache
 def _program() -> tuple[Sequence[str], bytes]:
     """Return the command of Compose, and its version; raises OSError."""
+    broken = ""
     for program in PROGRAMS:
-        with contextlib.suppress(OSError, subprocess.CalledProcessError):
-            return program, subprocess.check_output(
-                [*program, "version", "--short"], stderr=subprocess.DEVNULL, timeout=TIMEOUT_S
+        with contextlib.suppress(OSError):
+            done = subprocess.run(
+                [*program, "version", "--short"], capture_output=True, timeout=TIMEOUT_S, check=False
             )
+            if done.returncode == 0:
+                return program, done.stdout
+            if program == STANDALONE:  # Docker's error only says that it has no such command
+                last_line = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+                broken = f". The installed docker-compose fails: {last_line}"
     raise OSError(
-        "needs Docker Compose, but no daemon; run `apt-get install --no-install-recommends docker-compose`, "
-        "or give the output of `docker compose config --format json` as a .json file"
+        f"needs Docker Compose, but no daemon; run `apt-get install --no-install-recommends {_package()}`, "
+        f"or give the output of `docker compose config --format json` as a .json file{broken}"
     )
+
+
+def _package() -> str:
+    """Return the package of Compose. Ubuntu's `docker-compose` is version 1, which fails on Python 3.12."""
+    with contextlib.suppress(OSError):
+        if "UBUNTU_CODENAME" in platform.freedesktop_os_release():
+            return "docker-compose-v2"
+    return "docker-compose"
 
 
 def unescaped(value: Any) -> Any:

@@ -76,3 +76,13 @@ def test_a_list_that_the_host_lacks_is_skipped(host: Path, tmp_path: Path) -> No
     (host / "etc/apt/mirrors/debian.list").unlink()
     apt_sources.copy_mirror_lists("bookworm", tmp_path / "image", host)
     assert not (tmp_path / "image").exists()
+
+
+def test_another_distribution_gets_debians_keys_and_can_name_a_mirror(host: Path) -> None:
+    assert apt_sources.keyring_options(host) == []
+    (host / "etc/os-release").write_text("VERSION_CODENAME=noble\nID=ubuntu\n")
+    (host / apt_sources.OWN_SOURCES).write_text("deb http://example.org/debian bookworm main\n")
+    assert apt_sources.keyring_options(host) == [f"--keyring={apt_sources.KEYRING}"]
+    assert [*apt_sources.for_suite("trixie", host).values()] == [
+        "deb http://example.org/debian trixie main\n"
+    ]

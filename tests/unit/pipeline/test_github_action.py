@@ -99,3 +99,10 @@ def test_the_archive_that_the_runner_copies_has_no_link_that_loops_or_dangles():
     with tarfile.open(fileobj=io.BytesIO(archive)) as files:
         links = [ROOT / each.name for each in files if each.issym()]
     assert [link for link in links if link.resolve(strict=True) in link.parents] == []
+
+
+def test_sudo_gets_the_names_of_the_jobs_variables_but_not_their_values(monkeypatch):
+    monkeypatch.setattr(github_action.os, "geteuid", lambda: 1001)
+    monkeypatch.setattr(github_action.os, "environ", {"PATH": "/bin", "HOME": "/home/a", "WORD": "hunter2"})
+    command = github_action.as_root(github_action.Inputs([], "", Path()), "true")
+    assert "--preserve-env=PATH,WORD" in command and "hunter2" not in str(command)
