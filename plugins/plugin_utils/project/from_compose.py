@@ -45,7 +45,7 @@ compose:
 log_errors: ["panic: runtime error", "fatal error: ", "PANIC: ", "Segmentation fault"]
 {load}# FILL IN: each check lists what it finds
 # always:
-#   no stock is negative: {{in: db, sql: SELECT * FROM stock WHERE amount < 0}}
+#   no stock is negative: {{in: db, sql: "SELECT * FROM stock WHERE amount < 0"}}
 # eventually:
 #   every order is paid: {{http: "http://app:8080/unpaid"}}
 # sometimes:
