@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 import socket
 import subprocess
 import sys
@@ -30,6 +31,16 @@ class NotProved(LabError):
     """The evidence does not show that a fault was in effect."""
 
 
+def _python_of_testbed() -> str:
+    """Return this Python if it has the testbed, else that beside the `testbed` command."""
+    if any(Path(folder, "ansible_collections/foundation/testbed").is_dir() for folder in sys.path):
+        return sys.executable
+    command = shutil.which("testbed")
+    if command and (python := Path(command).resolve().with_name("python")).exists():
+        return str(python)
+    return sys.executable
+
+
 class Connection:
     """One line of JSON for each request and answer. The process heals and exits when the connection ends."""
 
@@ -40,7 +51,7 @@ class Connection:
         chosen = ["-i", inventory] if inventory else []
         with other:
             self._process = subprocess.Popen(
-                [sys.executable, "-P", "-m", SERVER, str(other.fileno()), *chosen],
+                [_python_of_testbed(), "-P", "-m", SERVER, str(other.fileno()), *chosen],
                 cwd=project,
                 stdin=subprocess.DEVNULL,
                 stdout=self._output,
@@ -73,6 +84,8 @@ class Connection:
         status = self._process.wait()
         self._output.seek(0)
         output = self._output.read().decode(errors="replace").strip()
+        if "No module named 'ansible_collections" in output:
+            output += "\nInstall the testbed into a virtual environment, and add its bin folder to the PATH."
         if status == BAD_INPUT_STATUS:
             return {"cause": "input", "error": output}
         return {"cause": "lab", "error": f"the lab's process ended with status {status}: {output}"}

@@ -97,3 +97,17 @@ def test_a_lab_in_a_subfolder_uses_the_projects_cluster(tmp_path):
     for folder, options in ((tmp_path / "tests", []), (tmp_path.parent, ["-pxdist.plugin", "-n1"])):
         output = subprocess.check_output([*line, *options, str(tmp_path / "tests")], cwd=folder, text=True)
         assert f"the fixture lab used the cluster {cluster.parent}\n" in output
+
+
+def test_the_fixture_alone_uses_the_python_of_the_testbed_command(tmp_path, monkeypatch):
+    for name in ("testbed", "python"):
+        (tmp_path / name).write_text("#!/bin/sh\necho the other environment; exit 12")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setenv("PYTHONPATH", f"{ROOT}/python")
+    command = [sys.executable, "-S", "-c", "from foundation_testbed import Lab; Lab()"]
+    assert (
+        b"BadInput: the other environment" in subprocess.run(command, capture_output=True, check=False).stderr
+    )
+    (tmp_path / "testbed").unlink()
+    assert b"bin folder to the PATH" in subprocess.run(command, capture_output=True, check=False).stderr
