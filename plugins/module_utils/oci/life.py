@@ -15,7 +15,7 @@ from typing import Any, Callable
 
 from ..linux import processes, service_units
 from ..linux.files import read_json, write_json
-from . import commands, grants, groups, health, hosts, root, shared, sysctls
+from . import commands, grants, groups, health, hosts, root, setup_message, shared, sysctls
 from .installed import (
     CONFIG,
     COPIES,
@@ -141,15 +141,24 @@ def renew(spec: Spec) -> None:
 
 
 def settle(spec: Spec) -> None:
-    """Wait for the hooks and the first health check of a new container, as a run waits less."""
+    """Wait for a new container's hooks, `setup_complete` and first health check, as a run waits less."""
     deadline = time.monotonic() + LONGEST_WAIT_S
     while hook_names(spec) and commands.hooks_pending() and time.monotonic() < deadline and not _has_ended():
         time.sleep(health.POLL_S)
     if error := commands.hook_error():
         raise RuntimeError(f"{spec['node']}: {error}")
+    if spec.get("sends_setup_complete"):
+        _await_setup(spec, deadline)
     deadline = min(deadline, time.monotonic() + health.LATEST_FIRST_CHECK_S)
     while spec["health"] and not HEALTH.exists() and time.monotonic() < deadline and not _has_ended():
         time.sleep(health.POLL_S)
+
+
+def _await_setup(spec: Spec, deadline: float) -> None:
+    while not setup_message.has_arrived(spec) and time.monotonic() < deadline and not _has_ended():
+        time.sleep(health.POLL_S)
+    if not setup_message.has_arrived(spec):
+        raise RuntimeError(f"{spec['node']}: it has not sent setup_complete. {_last_lines(spec)}")
 
 
 def wait(spec: Spec) -> None:

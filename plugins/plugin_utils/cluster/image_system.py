@@ -40,6 +40,8 @@ def read_compose(compose: Compose, role: Path, source: Source, variables: Mappin
 def complete(system: System, role: Path, source: Source) -> Containers | None:
     """Add what a system's containers need to its description, and return them; raises InputError."""
     if system.compose:
+        if system.compose.setup_complete and system.antithesis is None:
+            raise source.refused(["compose.setup_complete: given without antithesis; allowed: with it"])
         containers = read_compose(system.compose, role, source, {})
     elif system.container:
         containers = of_container(system.container.model_copy(deep=True), role, source)

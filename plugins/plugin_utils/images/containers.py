@@ -91,6 +91,8 @@ class Containers:
     """What the Compose file sets, but the testbed does not use."""
     only_built: Sequence[Member] = ()
     """The services with 0 replicas, whose images may be the base of others."""
+    setup_senders: Sequence[str] = ()
+    """The services whose `setup_complete` a reset waits for."""
 
     @property
     def nodes(self) -> Mapping[str, Member]:
@@ -191,5 +193,7 @@ class Containers:
         for volume in spec["volumes"]:
             if volume["target"] in places:
                 volume["shared"] = places[volume["target"]]
+        if member.service in self.setup_senders:
+            spec["sends_setup_complete"] = True
         own_part = {"node": node, "hostname": member.hostname or node, "serves": member.serves}
         return image, {**spec, **own_part, "is_awaited": is_awaited}

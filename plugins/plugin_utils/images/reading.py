@@ -39,6 +39,7 @@ class Compose(HandWritten):
     files: Annotated[list[str], Field(min_length=1)]
     clients_use: list[str] = Field(default=[])
     jobs: list[str] = Field(default=[])
+    setup_complete: list[str] = Field(default=[])
     profiles: list[str] = Field(default=[])
     copy_from: list[str] = Field(default=[])
     images: dict[str, Reference] = Field(default={})
@@ -96,6 +97,7 @@ class ComposeFile:
             words=frozenset(re.findall(r"\w+", " ".join(texts))),
             allowed=allowed,
             ignored=[*whole.ignored, *self._resolved.left_out],
+            setup_senders=settings.setup_complete,
             only_built=[
                 Member(f"services.{name}", service, service=name)
                 for name, service in whole.services.items()
@@ -109,6 +111,7 @@ class ComposeFile:
         services = self.project.services
         allowed = {
             "clients_use": {name for name, each in services.items() if each.replicas} - jobs,
+            "setup_complete": {name for name, each in services.items() if each.replicas},
             "jobs": set(services),
             "images": {each.image for each in services.values()},
             "profiles": {name for each in services.values() for name in each.profiles},
