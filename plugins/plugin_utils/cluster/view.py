@@ -191,7 +191,12 @@ def loose_view(task_vars: Mapping[str, Any]) -> ClusterView:
 
 def _address(name: str, variables: Mapping[str, Any]) -> str:
     """Return a host's IPv4 address, or its name if this machine cannot resolve that."""
-    given = str(variables.get("testbed_address") or variables.get("ansible_host") or name)
+    keys = (
+        "testbed_address",
+        "ansible_ssh_host",
+        "ansible_host",
+    )  # the last two in the order of Ansible's ssh
+    given = str(next(filter(None, map(variables.get, keys)), name))
     try:
         return socket.gethostbyname(given)
     except (OSError, UnicodeError):

@@ -65,7 +65,9 @@ class Clock:
         has_time = is_time(time)
         if has_time is not self._has_times:
             if self._has_times is not None:
-                raise LineError(line, "must have a :time in nanoseconds, as must all events or none")
+                raise LineError(
+                    line, "must have a :time from 0 to below 2^62 nanoseconds, as must all events or none"
+                )
             self._has_times, self.timed = has_time, has_time and type(time) is int
         if time is not None and (moment := moment_of(time)) is not None and not self._advance(moment, since):
             advice = "say which is right with --order-by time or --order-by line"

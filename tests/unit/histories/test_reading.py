@@ -158,6 +158,8 @@ MALFORMED = {
     "a value that cas cannot have: 5": (edn(ONE, "1 invoke cas 5"), 2),
     "is not EDN: there is an unexpected end": (edn(ONE)[:-1], 1),
     "must have a :time": (f"{edn(ONE)}\n{{:process 1, :type :invoke, :f :read, :time 5}}", 2),
+    "below 2^62": (f"{{:type :invoke, :f :read, :process 1, :time 1}}\n"
+    f"{{:type :ok, :f :read, :process 1, :time {2**63 - 1}}}", 2),
     "completes an operation at 4, before": (
         "{:process 1, :type :invoke, :f :read, :time 2000000000}\n{:process 1, :type :ok, :f :read, :time 4}",
         2,
