@@ -139,7 +139,8 @@ def build_images(
 def _base_problems(builds: Mapping[str, Build]) -> Iterator[str]:
     for service, build in builds.items():
         for base in sorted(set(build.bases.values()) - set(builds)):
-            yield f"services.{service}.build.additional_contexts: {not_allowed(base, builds)}, which are built"
+            problem = f"{not_allowed(base, builds)}; a base needs `build`, and its profile must be on"
+            yield f"services.{service}.build.additional_contexts: {problem}"
     try:
         TopologicalSorter({service: build.bases.values() for service, build in builds.items()}).prepare()
     except CycleError as error:

@@ -28,6 +28,7 @@ def test_a_message_that_cannot_come_is_refused(project, more, message):
     write_compose()
     convert(load="true")
     file = Path("roles/own/system.yml")
-    file.write_text(file.read_text().replace("  jobs:", "  setup_complete: ap\n  jobs:") + more)
+    text = file.read_text().replace("chain_episodes: true", more)
+    file.write_text(text.replace("  jobs:", "  setup_complete: ap\n  jobs:"))
     with pytest.raises(InputError, match=f"compose.setup_complete: given {message}"):
         members()
