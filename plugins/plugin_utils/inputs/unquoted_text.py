@@ -37,7 +37,7 @@ def _is_plain(node: yaml.Node) -> bool:
 def _has_no_colon(value: yaml.Node) -> bool:
     """Whether a value is missing as in `{key}`, and not as in `{key: }`."""
     mark = value.start_mark
-    return _is_plain(value) and not value.value and mark.buffer[mark.pointer - 1] != ":"
+    return _is_plain(value) and not value.value and str(mark.buffer)[mark.pointer - 1] != ":"
 
 
 def _advice(key: str) -> str:

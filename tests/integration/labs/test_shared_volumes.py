@@ -7,8 +7,11 @@ from __future__ import annotations
 import contextlib
 import copy
 import json
+import os
+import signal
+import subprocess
+import sys
 import tarfile
-from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 import yaml
@@ -17,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths impor
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.shared_disk import SharedDisk
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.installed import CRUN
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import STATE
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.tests.support.oci_images import (
     debian_layers,
     entry,
@@ -24,6 +28,7 @@ from ansible_collections.foundation.testbed.tests.support.oci_images import (
     write_image,
 )
 from own_project import call, cluster
+from support import ROOT, wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 NOTE = "do not reach what services share: ./spool and media"
@@ -50,7 +55,6 @@ hostname -i >> /media/labs
 echo '{"antithesis_setup": {"status": "complete"}}' >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl
 exec sleep infinity
 """
-NO_OTHER_LAB = {"in": "worker", "command": "grep -vxF $TESTBED_ADDRESS /media/labs || true"}
 
 
 def edit(path, **keys):
@@ -86,7 +90,6 @@ def project(tmp_path_factory):
         compose={"files": ["../../compose.yaml"], "setup_complete": ["worker"]},
         antithesis=True,
         chain_episodes=False,
-        always={"no other lab writes here": NO_OTHER_LAB},
     )
     with cluster(folder, "sharing"):
         yield folder
@@ -140,15 +143,27 @@ def test_up_keeps_the_volumes_and_a_reset_empties_them(project):
     assert inside(project, "web", "ls -A /spool; ls -A /srv") == "labs logo own word"
 
 
+def writers_in(lab):
+    """Return the addresses of the workers that have written to a lab's volume since its reset."""
+    with contextlib.suppress(OSError):  # a reset has just removed the file
+        return {word for file in SharedDisk(lab).folder.glob("*/labs") for word in file.read_text().split()}
+    return set()
+
+
 def test_each_lab_of_a_search_has_its_own_volumes(project):
-    second = copy_of(LabPaths(STATE, "sharing"), 2)
-    writers = set()
-    with ThreadPoolExecutor(1) as pool:
-        search = pool.submit(call, project, "search", "sharing", "--labs", "2", "--budget", "80s", status=11)
-        while wait([search], timeout=0.5).not_done:
-            with contextlib.suppress(OSError):  # a reset or the end has removed it
-                for file in SharedDisk(second).folder.glob("*/labs"):
-                    writers.update(file.read_text().split())
-    assert NOTE in " ".join(search.result().split())
-    assert [address.startswith("10.77.181.") for address in writers] == [False]
+    first = LabPaths(STATE, "sharing")
+    second = copy_of(first, 2)
+    line = [sys.executable, "-m", command.__name__, "search", "sharing", "--labs", "2"]
+    variables = {**os.environ, "PYTHONPATH": str(ROOT / ".collections")}
+    with subprocess.Popen(
+        line, cwd=project, env=variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+    ) as search:
+        try:
+            (theirs,) = wait_until(lambda: writers_in(second), "the second lab's worker", 240)
+            (ours,) = wait_until(lambda: writers_in(first), "the first lab's worker", 60)
+        finally:
+            search.send_signal(signal.SIGINT)
+            print(output := search.communicate()[0])
+    assert ours != theirs
+    assert NOTE in " ".join(output.split())
     assert not second.home.exists()
