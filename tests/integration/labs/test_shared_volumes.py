@@ -84,7 +84,12 @@ def project(tmp_path_factory):
     assert NOTE in call(
         folder, "new", "sharing", "--compose", "compose.yaml", "--load", "curl -fsS -m 2 web/labs"
     )
-    edit(folder / "inventories/sharing/cluster.yml", subnet="10.77.181.0/24", metrics=False)
+    edit(
+        folder / "inventories/sharing/cluster.yml",
+        testbed_id="sharing",
+        subnet="10.77.181.0/24",
+        metrics=False,
+    )
     edit(
         folder / "roles/sharing/system.yml",
         compose={"files": ["../../compose.yaml"], "setup_complete": ["worker"]},
