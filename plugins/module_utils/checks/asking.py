@@ -19,7 +19,8 @@ from .answers import is_none, size_of
 from .exactly_once import compare_ids
 from .executing import Ended, Stop, execute
 from .sighting import FOUND, MOST_OUTPUT, NOTHING, SOMETIMES, UNABLE, UNDECIDED, Result, Sighting
-from .sql import PREFIXES, PROGRAMS, PSQL, Table, sql_command, tables_in
+from .sql import PROGRAMS, PSQL, Table, sql_command, tables_in
+from .sql_login import PREFIXES
 
 Check = Mapping[str, Any]
 """A check as in the plan. After the load, one that `lists_ids` also has what was `acknowledged`."""

@@ -40,6 +40,8 @@ def read_compose(compose: Compose, role: Path, source: Source, variables: Mappin
 def complete(system: System, role: Path, source: Source) -> Containers | None:
     """Add what a system's containers need to its description, and return them; raises InputError."""
     if system.compose:
+        if system.compose.setup_complete and system.antithesis is None:
+            raise source.refused(["compose.setup_complete: given without antithesis; allowed: with it"])
         containers = read_compose(system.compose, role, source, {})
     elif system.container:
         containers = of_container(system.container.model_copy(deep=True), role, source)
@@ -48,7 +50,9 @@ def complete(system: System, role: Path, source: Source) -> Containers | None:
     if system.compose and "self_contained" not in system.model_fields_set:
         system.self_contained = not (role / "tasks").exists()
     system.packages += PACKAGES
-    start = [ResetStep(command=command) for command in (RENEW, *containers.start_steps)]
+    start = [
+        ResetStep(command=command) for command in (RENEW, *containers.sharing_steps, *containers.start_steps)
+    ]
     system.reset = [*start, *system.reset, ResetStep(command=SETTLE)]
     system.data_paths = [str(HOME), str(IMAGES)]
     system.config_paths.append(f"/etc/systemd/system/{UNIT}")

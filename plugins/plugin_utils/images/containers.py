@@ -20,12 +20,21 @@ from ..inputs.validation import Source
 from . import copies, origin
 from .service import Container
 from .spec import merge
-from .start_order import start_order
+from .start_order import Step, start_order
 from .store import Image, Store
 
 EVERY_NODE = "*"
 RENEW, SETTLE = f"{COMMAND} renew", f"{COMMAND} settle"
 STEPS = {"start": f"systemctl start --no-block {UNIT}", "wait": f"{COMMAND} wait"}
+
+
+@dataclass(frozen=True)
+class Share:
+    """A shared volume: the user's `name`, its `target` in a container, and its `place` on the shared disk."""
+
+    name: str
+    target: str
+    place: str
 
 
 @dataclass(frozen=True)
@@ -48,6 +57,7 @@ class Member:
     links: tuple[tuple[str, str], ...] = ()
     """Names that only this container knows, each with a node."""
     extra_hosts: tuple[tuple[str, str], ...] = ()
+    shares: tuple[Share, ...] = ()
 
     @property
     def planned(self) -> PlannedContainer:
@@ -60,6 +70,7 @@ class Member:
             self.service,
             self.numbered,
             self.links,
+            [share.target for share in self.shares],
         )
 
 
@@ -67,7 +78,7 @@ class Member:
 class Containers:
     """The members by node; paths are relative to `folder`."""
 
-    members: Mapping[str, Member]
+    members: dict[str, Member]
     folder: Path
     source: Source
     warnings: list[str] = field(default_factory=list)
@@ -78,6 +89,10 @@ class Containers:
     """The paths from which nodes may get files."""
     ignored: Sequence[str] = ()
     """What the Compose file sets, but the testbed does not use."""
+    only_built: Sequence[Member] = ()
+    """The services with 0 replicas, whose images may be the base of others."""
+    setup_senders: Sequence[str] = ()
+    """The services whose `setup_complete` a reset waits for."""
 
     @property
     def nodes(self) -> Mapping[str, Member]:
@@ -91,13 +106,30 @@ class Containers:
     @property
     def start_steps(self) -> list[str]:
         """The commands that start all containers. Every node runs each; some have nothing to do."""
-        jobs = [name for name, each in self.members.items() if each.is_job]
+        return [self._only_on(nodes, STEPS[verb]) for verb, nodes in self._start_order()]
+
+    @property
+    def sharing_steps(self) -> list[str]:
+        """The commands that give new containers empty shared volumes; none if they share nothing."""
+        in_order = (node for verb, nodes in self._start_order() if verb == "start" for node in nodes)
+        sharing = [node for node in in_order if self.members[node].shares]
+        if not sharing:
+            return []
+        one_of_each_service = {self.members[node].key: node for node in sharing}.values()
         return [
-            STEPS[verb]
-            if len(nodes) == len(self.members)
-            else shlex.join(["sh", "-c", f'! grep -qxE "{"|".join(nodes)}" {NODE} || {STEPS[verb]}'])
-            for verb, nodes in start_order({name: each.needs for name, each in self.members.items()}, jobs)
+            self._only_on(sharing[:1], f"{COMMAND} empty-shared"),
+            *(self._only_on([node], f"{COMMAND} fill-shared") for node in one_of_each_service),
+            self._only_on(sharing, f"{COMMAND} mount-shared"),
         ]
+
+    def _start_order(self) -> Iterator[Step]:
+        jobs = [name for name, each in self.members.items() if each.is_job]
+        return start_order({name: each.needs for name, each in self.members.items()}, jobs)
+
+    def _only_on(self, nodes: Sequence[str], command: str) -> str:
+        if len(nodes) == len(self.members):
+            return command
+        return shlex.join(["sh", "-c", f'! grep -qxE "{"|".join(nodes)}" {NODE} || {command}'])
 
     @cached_property
     def checksum(self) -> str:
@@ -114,15 +146,30 @@ class Containers:
         return sha256(ascii(parts).encode()).hexdigest()
 
     def unbuilt(self) -> Iterator[str]:
-        """Yield a problem for each service with `build` whose image does not exist."""
+        """Yield a problem for each service with `build` whose image neither exists nor can be pulled."""
+        for member, missing in self._missing_builds():
+            if not origin.may_be_pulled(member.container):
+                yield f"{missing}; {self._build_advice}"
+
+    def pulled_instead(self) -> Iterator[str]:
+        """Yield a warning for each service with `build` that gets its image from a registry."""
+        for member, missing in self._missing_builds():
+            if origin.may_be_pulled(member.container):
+                yield self.source.located(
+                    f"{missing}, so it is pulled; to test your code, {self._build_advice}"
+                )
+
+    def _missing_builds(self) -> Iterator[tuple[Member, str]]:
         built = {each.key: each for each in self.members.values() if getattr(each.container, "build", None)}
         for member in built.values():
             try:
-                origin.find(member.container, self.folder)
+                origin.find(member.container.model_copy(update={"pull_policy": "never"}), self.folder)
             except OSError:
-                missing = f"the image {quoted(member.container.image)} is not built"
-                advice = f"add --build to `testbed new` or `testbed up`, or first run: {self.build_command}"
-                yield f"{member.key}.build: {missing}; {advice}"
+                yield member, f"{member.key}.build: the image {quoted(member.container.image)} is not built"
+
+    @property
+    def _build_advice(self) -> str:
+        return f"add --build to `testbed new` or `testbed up`, or first run: {self.build_command}"
 
     def prepare(self, node: str, store: Store, unpack: bool) -> tuple[Image, Spec]:
         """Fetch a node's image, and merge it with its container; raises InputError."""
@@ -135,10 +182,18 @@ class Containers:
                 store.unpack(image)
         except (OSError, ValueError) as error:
             problem = f"{member.key}.image: given {quoted(container.image)}, which cannot be used: {error}"
+            if getattr(container, "build", None):
+                problem += f"; to build it, {self._build_advice}"
             raise self.source.refused(list(self.unbuilt()) or [problem]) from None
         if is_awaited and not (member.is_job or spec["health"]):
             raise self.source.refused(
                 [f"{member.key}.healthcheck: is required but missing; others wait for it"]
             )
+        places = {share.target: share.place for share in member.shares}
+        for volume in spec["volumes"]:
+            if volume["target"] in places:
+                volume["shared"] = places[volume["target"]]
+        if member.service in self.setup_senders:
+            spec["sends_setup_complete"] = True
         own_part = {"node": node, "hostname": member.hostname or node, "serves": member.serves}
         return image, {**spec, **own_part, "is_awaited": is_awaited}

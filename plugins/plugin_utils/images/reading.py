@@ -8,6 +8,7 @@ import os
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
 
@@ -27,6 +28,7 @@ from .members import members_of
 from .mounted_files import attach_files
 from .resolving import is_resolved, resolve
 from .service import Container, Reference
+from .shared_volumes import share_problems
 
 JOB = "service_completed_successfully"
 
@@ -37,6 +39,7 @@ class Compose(HandWritten):
     files: Annotated[list[str], Field(min_length=1)]
     clients_use: list[str] = Field(default=[])
     jobs: list[str] = Field(default=[])
+    setup_complete: list[str] = Field(default=[])
     profiles: list[str] = Field(default=[])
     copy_from: list[str] = Field(default=[])
     images: dict[str, Reference] = Field(default={})
@@ -94,6 +97,12 @@ class ComposeFile:
             words=frozenset(re.findall(r"\w+", " ".join(texts))),
             allowed=allowed,
             ignored=[*whole.ignored, *self._resolved.left_out],
+            setup_senders=settings.setup_complete,
+            only_built=[
+                Member(f"services.{name}", service, service=name)
+                for name, service in whole.services.items()
+                if not service.replicas and service.image not in settings.images
+            ],
         )
         _check_volumes(containers, boundary, whole.volume_names)
         return containers
@@ -102,6 +111,7 @@ class ComposeFile:
         services = self.project.services
         allowed = {
             "clients_use": {name for name, each in services.items() if each.replicas} - jobs,
+            "setup_complete": {name for name, each in services.items() if each.replicas},
             "jobs": set(services),
             "images": {each.image for each in services.values()},
             "profiles": {name for each in services.values() for name in each.profiles},
@@ -120,7 +130,7 @@ class ComposeFile:
 
 
 def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Mapping[str, str]) -> None:
-    """Locate the bind mounts, protect the shared ones and add warnings; raises InputError."""
+    """Locate the bind mounts, decide about the shared ones and add warnings; raises InputError."""
     members, sources = containers.members, dict[Path, str]()
     for member in reversed(list(members.values())):
         copies.locate(member.container, containers.folder)
@@ -130,14 +140,19 @@ def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Map
         for path, key in sources.items()
         if (why := copies.source_problem(path, containers.allowed))
     ]
-    shared = sharing.Sharing() if problems else sharing.decide(members, containers.folder, volume_names)
-    if problems := sorted([*problems, *shared.problems.items()]):
-        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in problems)
+    if problems:
+        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
+    shared = sharing.decide(members, containers.folder, volume_names)
+    for node, shares in shared.shares.items():
+        members[node] = replace(members[node], shares=tuple(shares))
+        sharing.split_off(members[node].container, shares)
+    if misplaced := list(share_problems(containers)):
+        raise containers.source.refused(dict.fromkeys(misplaced))
     for node, paths in shared.read_only.items():
-        sharing.protect(members[node].container, paths)
+        sharing.protect(members[node].container, paths, members[node].shares)
     warnings = list(mount_warnings(sources, boundary))
     if shared.folders:
-        warnings.append(f"nodes cannot share {listed(sorted(shared.folders))}, and get read-only copies")
+        warnings.append(f"nodes do not share {listed(sorted(shared.folders))}, and get read-only copies")
     if files := sharing.shared_files(members):
         warnings.append(f"each service gets its own copy of {listed(files)}")
     if missing := sorted(os.path.relpath(path) for path in sources if not path.exists()):

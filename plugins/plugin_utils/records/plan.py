@@ -327,6 +327,7 @@ class PlannedCheck(Strict):
     log: str = ""
     database: str = ""
     user: str = ""
+    port: int = 0
     violated_status: int = 0
     lists_ids: bool = False
     """Whether it lists the stored ids of the load's commands, and not violations."""
