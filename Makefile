@@ -52,8 +52,8 @@ search: setup-run ## Create a lab with a small Raft store, and find its planted 
 
 shop: INVENTORY = inventories/shop
 shop: SCENARIO = shop
-shop: BUDGET = 30m
-shop: setup-shop ## Find the two bugs of the example shop, a Compose application (BUDGET=30m)
+shop: BUDGET = 10m
+shop: setup-shop ## Find the two bugs of the example shop, a Compose application (BUDGET=10m)
 	@test -e examples/shop/image.tar || PYTHONPATH=.collections python tests/support/shop_image.py
 	@(cd examples/shop && trap '$(TESTBED) down' EXIT && $(TESTBED) up && $(TESTBED) search $(SCENARIO) --budget $(BUDGET) $(ARGS)) || $(EXPLAIN_STATUS)
 
