@@ -42,6 +42,9 @@ def tables(grid: GridResults) -> list[GridTable]:
     for name, head in HEADS.items():
         cells = [cell for cell in grid.possible if cell.table == name]
         columns = list(dict.fromkeys(cell.column for cell in sorted(cells, key=lambda cell: cell.place)))
+        if name == "calls":  # its long rows would be repeated for columns that say nothing
+            tried = {cell.column for cell in cells if cell.text}
+            columns = [column for column in columns if column in tried] or columns[:1]
         by_place = {(cell.row, cell.column): cell for cell in cells}
         rows = {cell.row: [by_place.get((cell.row, column)) for column in columns] for cell in cells}
         if cells:
