@@ -51,9 +51,12 @@ class Calls:
         return next((slot.fill(trial) for trial in self._wanted(slot, only_urgent=False)), None)
 
     def next_urgent_episode(self, slot: Slot) -> Episode | None:
-        """Return an episode of the first round, which may take the share of the whole budget in advance."""
+        """Return an episode of the first round, which may take the share of the whole budget in advance.
+
+        If the scenario asks for calls, all of them may.
+        """
         has_time = self._spent_s < self._share * self._budget.total_s(slot.left_s)
-        trials = self._wanted(slot, only_urgent=True)
+        trials = self._wanted(slot, only_urgent=not self._space.subject.search.calls)
         return next((slot.fill(trial) for trial in trials if has_time or trial.purpose == "recheck"), None)
 
     def record(self, episode: Episode) -> None:
