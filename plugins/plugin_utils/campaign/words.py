@@ -14,6 +14,7 @@ from ..judge.rules.named_checks import ONLY_CRASHES
 from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
+from ..strategy.outcome import as_failure
 from ..strategy.stages.grid import COMPOSE_SHARE
 from ..strategy.statistics import Tally, rate_ruled_out
 from . import grid_words
@@ -83,7 +84,8 @@ def sentence(summary: Summary) -> str:
     if summary.findings:
         titles = [finding.title for finding in summary.findings]
         if any(finding.is_of_check for finding in summary.findings):
-            return f"{counted(len(titles), 'finding')} ({'; '.join(titles)})."
+            kinds = dict.fromkeys(as_failure(finding.kind, finding.name) for finding in summary.findings)
+            return f"{counted(len(titles), 'finding')} ({'; '.join(kinds)})."
         return f"{counted(len(titles), 'finding')}: {', '.join(titles)}."
     if summary.verdict == "pass":
         accepted = f"; {totals.accepted:,} more had accepted failures" if totals.accepted else ""
