@@ -16,7 +16,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
 
-ARCHIVES = sorted((Path(__file__).parents[1] / "unit/releases/campaigns").glob("*.tar.xz"))
+ARCHIVES = sorted(
+    (Path(__file__).parents[1] / "unit/releases/campaigns").glob("*.tar.xz"),
+    key=lambda path: (len(path.name), path),
+)
 """Each is a project with `scenarios/`, `findings/`, `runs/` and `shards/`, without the HTML reports."""
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from .names import by_position
 from .protocols import Namer, has_no_reply, is_interim
 from .segments import ACK, End, Segment, is_after
 
@@ -72,5 +73,5 @@ class Connection:
             self._position = 0
         if not self.call:
             self._position = self._position % MAX_POSITION + 1
-            self.call = f"port {self.callee.port} call {self._position}"
+            self.call = by_position(self.callee.port, self._position)
         return REQUEST

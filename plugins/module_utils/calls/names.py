@@ -11,6 +11,7 @@ from ..values import described, quoted
 
 MAX_LENGTH = 100
 LOGIN = "login"
+POSITION_PREFIX = "port "
 _NAME = re.compile(rf"[A-Za-z][A-Za-z0-9 _./*-]{{0,{MAX_LENGTH - 1}}}")
 _ONLY_READS = re.compile(
     rf"(?:{LOGIN}|GET|HEAD|OPTIONS|SELECT|SHOW|BEGIN|START|ROLLBACK|SAVEPOINT|RELEASE|PREPARE|DEALLOCATE|DISCARD"
@@ -22,6 +23,11 @@ _ONLY_READS = re.compile(
 def may_write(name: str) -> bool:
     """Return whether a call may change data. That decides only the order in which calls are tried."""
     return not _ONLY_READS.match(name)
+
+
+def by_position(port: int, position: int) -> str:
+    """Return the name of a call that is not understood."""
+    return f"{POSITION_PREFIX}{port} call {position}"
 
 
 def principal(names: Sequence[str]) -> str:

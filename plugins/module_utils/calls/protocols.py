@@ -30,6 +30,7 @@ _REDIS = re.compile(rb"\*(\d{1,6})\r\n\$\d\d?\r\n([A-Za-z][A-Za-z._]{1,29})\r\n"
 _REDIS_ARGUMENT = re.compile(rb"\$(\d{1,9})\r\n")
 _PG_START = re.compile(rb"\0\0..(?:\0\x03\0.|\x04\xd2\x16[\x2f\x30])", re.S)
 _PG_MESSAGE = re.compile(rb"([QPBEDCSHXp])(\0...)", re.S)
+_PG_NOTICE = re.compile(rb"[NA](\0...)", re.S)
 _MYSQL_QUERY = 0x03
 _MYSQL_PING = 0x0E
 _MYSQL_PREPARE = 0x16
@@ -39,14 +40,25 @@ _MYSQL_UNANSWERED = (0x01, 0x18, 0x19)
 
 
 def is_interim(reply: bytes) -> bool:
-    """Return whether some bytes only announce a reply, as `100 Continue` does."""
-    return bool(_INTERIM.fullmatch(reply))
+    """Return whether some bytes only precede a reply, as `100 Continue` and PostgreSQL's notices do."""
+    at = 0
+    while notice := _PG_NOTICE.match(reply, at):
+        at += 1 + int.from_bytes(notice[1], "big")
+    return at == len(reply) or bool(_INTERIM.fullmatch(reply))
 
 
 def has_no_reply(request: bytes) -> bool:
-    """Return whether some bytes are a message that its server never answers."""
-    is_whole_packet = int.from_bytes(request[:4], "little") == len(request) - 4 > 0
-    return request == b"X\0\0\0\x04" or (is_whole_packet and request[4] in _MYSQL_UNANSWERED)
+    """Return whether some bytes are only messages that their server never answers."""
+    return request == b"X\0\0\0\x04" or not _without_unanswered(request)
+
+
+def _without_unanswered(request: bytes) -> bytes:
+    """Return a request without the packets at its start that MySQL does not answer."""
+    while 0 < (length := int.from_bytes(request[:4], "little")) <= len(request) - 4:
+        if request[4] not in _MYSQL_UNANSWERED:
+            break
+        request = request[4 + length :]
+    return request
 
 
 class Namer:
@@ -73,6 +85,7 @@ class Namer:
             del self._prepared[next(iter(self._prepared))]
 
     def _mysql(self, request: bytes) -> str:
+        request = _without_unanswered(request)
         length = int.from_bytes(request[:3], "little")
         body = request[4:]
         goes_on = len(request) >= FULL_SEGMENT and len(body) < length < 2**16

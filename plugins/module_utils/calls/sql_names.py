@@ -9,9 +9,12 @@ import re
 # A text may be cut off anywhere, so nothing needs its closing mark.
 _COMMENTS = r"--[^\n]*|/\*.*?(?:\*/|\Z)"
 _WITH_ESCAPES = r"'(?:[^'\\]|\\.)*'?"
-POSTGRESQL = re.compile(rf"{_COMMENTS}|\b[Ee]{_WITH_ESCAPES}|'[^']*'?|(\$(?!\d)\w*\$).*?(?:\1|\Z)", re.S)
-MYSQL = re.compile(rf'{_COMMENTS}|#[^\n]*|{_WITH_ESCAPES}|"(?:[^"\\]|\\.)*"?', re.S)
-"""The comments and strings of each dialect."""
+_DOLLAR_QUOTED = r"(?P<tag>\$(?!\d)\w*\$).*?(?:(?P=tag)|\Z)"
+POSTGRESQL = re.compile(
+    rf"{_COMMENTS}|\b[Ee]{_WITH_ESCAPES}|'[^']*'?|{_DOLLAR_QUOTED}|\"(?P<name>[^\"]*)\"?", re.S
+)
+MYSQL = re.compile(rf'{_COMMENTS}|#[^\n]*|{_WITH_ESCAPES}|"(?:[^"\\]|\\.)*"?|`(?P<name>[^`]*)`?', re.S)
+"""The comments, strings and quoted names of each dialect."""
 
 _TABLE = r"(?:ONLY\s+)?([A-Za-z_][\w.]*)"
 _WRITE = re.compile(
@@ -25,7 +28,7 @@ _VERB = re.compile(r"[\s(]*([A-Za-z]{2,12})\b")
 
 def statement_names(text: str, dialect: re.Pattern[str]) -> list[str]:
     """Return a name such as `INSERT INTO orders` for each statement of a text."""
-    bare = dialect.sub(" ", text).replace('"', "").replace("`", "")
+    bare = dialect.sub(lambda token: token["name"] or " ", text)
     return list(filter(None, (_name(" ".join(statement.split())) for statement in bare.split(";"))))
 
 

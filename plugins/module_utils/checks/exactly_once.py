@@ -26,7 +26,9 @@ def compare_ids(listing: str, own: Acknowledged, earlier: Acknowledged) -> Resul
     by_prefix = {**own, **earlier}
     expected = dict.fromkeys(f"{prefix}-{number}" for prefix in by_prefix for number in by_prefix[prefix])
     counts = _count_ids(listing, by_prefix)
-    truncated = _cut_in_number(counts, expected) if counts else _cut_in_prefix(listing, by_prefix)
+    truncated = (
+        _cut_in_number(counts, expected) if counts else _cut_in_prefix(listing, by_prefix, len(expected))
+    )
     if truncated:
         return Result(UNDECIDED, f"it lists truncated ids, such as {truncated}. Store all of TESTBED_ID.")
     missing = [one for one in expected if one not in counts]
@@ -63,10 +65,12 @@ def _cut_in_number(counts: Counter[str], expected: Collection[str]) -> str:
     return ""
 
 
-def _cut_in_prefix(listing: str, prefixes: Collection[str]) -> str:
+def _cut_in_prefix(listing: str, prefixes: Collection[str], expected: int) -> str:
     """Return a listed word that is the start of a prefix, or all of it; empty if there is none."""
+    min_count = min(expected, 3)  # the number of some row may equal a start by chance
     starts = {prefix[: length + 1] for prefix in prefixes for length in range(len(prefix))}
-    return next((word[0] for word in _PART_OF_PREFIX.finditer(listing) if word[0] in starts), "")
+    words = Counter(_PART_OF_PREFIX.findall(listing))
+    return next((word for word, count in words.items() if word in starts and count >= min_count), "")
 
 
 def _totals(missing: int, repeated: int, expected: int, listed: int) -> Iterator[str]:

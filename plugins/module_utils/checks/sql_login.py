@@ -34,12 +34,12 @@ def postgres_login(check: Mapping[str, Any], given: Mapping[str, str]) -> Login:
     passwords = ["POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD", "PGPASSWORD"]
     if user != (owner or "postgres"):
         passwords.insert(0, "POSTGRESQL_POSTGRES_PASSWORD" if user == "postgres" else "PGPASSWORD")
-    named = _first(given, "POSTGRES_DB", "POSTGRESQL_DATABASE", "PGDATABASE", "POSTGRES_USER")
+    named = _first(given, "POSTGRES_DB", "POSTGRESQL_DATABASE", "POSTGRES_USER", "PGDATABASE")
     is_set_up_by_image = any(name.startswith("POSTGRES") for name in given)
     return Login(
         user,
         _first(given, *passwords),
-        check.get("database") or named or ("postgres" if is_set_up_by_image else user),
+        check.get("database") or named or check.get("user") or ("postgres" if is_set_up_by_image else user),
         str(check.get("port") or _first(given, "PGPORT", "POSTGRESQL_PORT_NUMBER")),
     )
 

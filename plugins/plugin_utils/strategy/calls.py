@@ -24,11 +24,10 @@ class CountedCall(NamedTuple):
 
 
 def calls_in(results: Results) -> list[CountedCall]:
-    """Return the calls in the evidence of all proved faults."""
+    """Return the calls in the evidence of traces, and of faults that missed their call."""
     return [
         call
         for fault in results.faults
-        if fault.proved
         for name, node in fault.evidence.nodes.items()
         for call in valid_calls(name, node.figures.get("calls"))
     ]

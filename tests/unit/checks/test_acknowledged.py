@@ -66,6 +66,10 @@ def test_a_loss_of_all_longer_ids_is_no_truncation(stored):
     assert compare(ids(stored), range(30)).result == "found"
 
 
+def test_one_word_that_equals_the_start_of_an_id_is_no_truncation():
+    assert compare([OWN[:4]], range(30)).result == "found"
+
+
 def test_a_violation_names_its_ids_and_those_of_earlier_episodes():
     assert compare(ids([0, 2, 2]), [0, 1], {OTHER: ["5"]}).output.splitlines() == [
         "2 of 3 acknowledged ids missing; 1 id there more than once",

@@ -10,7 +10,11 @@ from ansible_collections.foundation.testbed.plugins.module_utils.calls.names imp
     may_write,
     parse_name,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.calls.protocols import Namer, has_no_reply
+from ansible_collections.foundation.testbed.plugins.module_utils.calls.protocols import (
+    Namer,
+    has_no_reply,
+    is_interim,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -47,6 +51,9 @@ def redis(*words):
         (pg("Q", "SELECT $a$ FROM secret $a$, $1 FROM t"), "SELECT FROM t"),
         (pg("Q", "ALTER USER a PASSWORD 'secret'"), "ALTER"),
         (pg("P", "", "DELETE FROM t") + pg("B", "", "") + pg("E", "") + pg("S"), "DELETE FROM t"),
+        (pg("Q", """SELECT 1 AS "it's", 'mail from alice' FROM t"""), "SELECT FROM t"),
+        (mysql(b"\x03SELECT 1 AS `it's`, 'mail from alice' FROM t"), "SELECT FROM t"),
+        (mysql(b"\x19\x07\0\0\0") * 2 + mysql(b"\x03COMMIT"), "COMMIT"),
         (pg("p", "secret"), "login"),
         (bytes.fromhex("0000000804d2162f"), "login"),
         (mysql(b"\x03UPDATE `invoice` SET done = 1"), "UPDATE invoice"),
@@ -73,6 +80,10 @@ def test_a_prepared_statement_has_a_name_only_if_it_was_seen_being_prepared(prep
     assert namer.name(prepare) == "PREPARE UPDATE t"
     namer.see_reply(mysql(b"\0\x07\0\0\0" + bytes(7), number=1))
     assert namer.name(execute) == "UPDATE t"
+
+
+def test_a_notice_alone_is_no_reply():
+    assert is_interim(pg("N", "Mworking") * 2) and not is_interim(pg("N", "Mworking") + pg("C", "INSERT 0 1"))
 
 
 def test_a_goodbye_is_no_call():

@@ -5,8 +5,8 @@
 `campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0;
 `format-3.tar.xz` by 27741fa5, release 0.9.0; `format-4.tar.xz` by 5bec9cf5, release 0.10.0;
 `format-5.tar.xz` by be270c31, release 0.12.0; `format-6.tar.xz` by cfad11f8, release 0.15.0;
-`format-9.tar.xz` by 894cbc28, release 0.19.0. The shards of the first have certified findings; the first,
-and those from format 6 on, have a finding's file.
+`format-9.tar.xz` by 894cbc28, release 0.19.0; `format-10.tar.xz` by 98422063, release 0.20.0.
+The shards of the first have certified findings; the first, and those from format 6 on, have a finding's file.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ FAILING, PASSING = "minikv_early_commit", "minikv"
 HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant in ("cut", "isolate") for fault in plan.faults))
 with_certificate = pytest.mark.parametrize("_stored", ARCHIVES[:1], indirect=True, ids=["format-2.tar.xz"])
 with_finding = pytest.mark.parametrize(
-    "_stored", [ARCHIVES[0], *ARCHIVES[4:8]], indirect=True, ids=list("26789")
+    "_stored", [ARCHIVES[0], *ARCHIVES[4:]], indirect=True, ids=lambda path: path.name
 )
 
 

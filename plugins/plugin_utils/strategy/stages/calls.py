@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from ....module_utils.calls.names import may_write
+from ....module_utils.calls.names import POSITION_PREFIX, may_write
 from ....module_utils.words import listed
 from ...records.judgement import Doubt
 from ...scenario.search import SWEEPING
@@ -73,6 +73,8 @@ class Calls:
                 self._listed.update(plan.faults[0].nodes)
                 self._plans.add(outcome.calls)
             return
+        # A statement that was being prepared during the listing is known only by its position afterwards.
+        self._plans.add(call for call in outcome.calls if call.name.startswith(POSITION_PREFIX))
         for fault in plan.faults:
             cell = self._plans.cell_of(fault)
             if fault.id in outcome.refused:  # the call did not come, so no failure is its own
