@@ -1357,3 +1357,67 @@ releases:
       - summary.yml
       - trading.yml
     release_date: '2026-12-31'
+  0.21.0:
+    changes:
+      bugfixes:
+        - A log line that named the failure's key could move ahead of other lines
+          with the same time.
+        - Ad hoc faults ignored ``ansible_ssh_host``.
+        - An SQL check took the login from another database's variables, and ignored
+          Bitnami's, ``PGUSER``, ``PGDATABASE`` and a random root password.
+        - An entry of ``accepted_failures`` no longer hides another failure of a server
+          in the same episode.
+        - An unquoted comma in a query or a command between braces gave an error that
+          did not say to quote it.
+        - On Ubuntu, the testbed asked for a package of Compose that does not work,
+          hid its error, and needed ``gpg``.
+        - Reports showed a job that had finished as ``up``.
+        - The GitHub Action lost the job's variables with sudo-rs.
+        - The rule for Docker's firewall did not cover the further labs of a search.
+        - Without a terminal, ``testbed up`` was silent during a long task, and for
+          the rest of a step that had printed anything.
+      minor_changes:
+        - 'A search calls the finding of a named check ``violated: NAME``. The names
+          of files and test cases stay.'
+        - A search goes on beside a failure whose runs take minutes, and bisects crash
+          points with shorter episodes.
+        - A search of an application lists its calls, and shows them in the grid.
+          ``search.calls`` sets their share of the time.
+        - Campaigns and findings have format 11.
+        - Compose - ``service:NAME`` is a build context, and a service with ``build``
+          and ``image`` is pulled if it is not built.
+        - Compose - empty values, a private ``ipc`` and secrets from empty variables
+          are accepted.
+        - Compose - services on container nodes can share a volume or an empty folder.
+          For other providers, the error prints an override.
+        - Pages fold a traceback of Python, Java, Node, Go or Ruby into one row, with
+          the exception and the application's own frame.
+        - The fault ``call`` loses, delays or resets one call between two unmodified
+          services, or kills its caller.
+        - The history has the ``TESTBED_ID``, the exit status and the start of the
+          output of each load command.
+        - The page of a search folds the pairs of faults away.
+        - The rows of a violated query are a table in the terminal, in ``summary.md``
+          and on the pages.
+        - The story of a failure shows the log lines that first appear after a fault,
+          at any level and from every node.
+        - The story of a violated check shows the request behind it, and what its
+          sender was told.
+        - '``--build`` shows the output of each build.'
+        - '``/etc/apt/foundation-testbed.list`` names the mirror of Debian for the
+          nodes'' images.'
+        - '``acknowledged`` in ``system.yml`` checks that the id of each successful
+          load command is stored exactly once.'
+        - '``pip install ./python`` installs only the pytest fixture, without dependencies.'
+        - system.yml - ``compose.setup_complete`` names the services whose ``setup_complete``
+          a reset waits for.
+        - system.yml - an SQL check takes a ``port``.
+      release_summary: A search breaks each call between the services of an application.
+        Compose services can share volumes, and one line checks that everything acknowledged
+        is there exactly once.
+    fragments:
+      - acknowledged.yml
+      - calls.yml
+      - files.yml
+      - readable-pages.yml
+    release_date: '2026-12-31'
