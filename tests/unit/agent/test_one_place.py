@@ -21,6 +21,7 @@ PROTOCOLS = dict.fromkeys(
 # Names that are also common words.
 OTHER_MEANINGS = {
     "action",
+    "call",
     "events",
     "set",
     "queue",

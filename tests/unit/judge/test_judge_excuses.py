@@ -50,6 +50,8 @@ UNITS = {"units": [UNIT]}
 FAULTS = [
     ("action", UNITS, ENDS),
     ("action", {"units": []}, NOTHING),
+    ("call", {"action": "kill_caller", **UNITS}, ENDS),
+    ("call", {"action": "lose_reply", "units": []}, NOTHING),
     ("clock", {"action": "step"}, NOTHING),
     ("crash_point", {"action": "kill_before", **UNITS}, ENDS),
     ("crash_point", {"action": "fail", **UNITS}, GIVES_UP),
