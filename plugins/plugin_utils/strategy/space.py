@@ -46,7 +46,7 @@ SWEEP = "crash points"
 """The name of all variants of the sweep together."""
 ANY_POINT = (("point", "write file"), ("occurrence", 1))
 """Parameters that let a sample of a sweep's variant compile."""
-CALLS = "calls"
+CALLS = "call"
 """The name of all variants for calls together."""
 ANY_CALL = (("call", "COMMIT"),)
 MAX_STRETCH = 20.0

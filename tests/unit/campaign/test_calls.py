@@ -102,10 +102,10 @@ def test_shards_divide_the_calls():
 
 
 def test_equal_servers_have_their_calls_broken_only_on_request():
-    assert "calls (among equal servers only with search.calls)" in not_drawn(space_of())
+    assert "call (among equal servers only with search.calls)" in not_drawn(space_of())
     space = space_of(search={"calls": True})
-    assert "calls" not in not_drawn(space)
-    with pytest.raises(InputError, match=r"search\.calls: given calls, which cannot be drawn \(no queue\)"):
+    assert "call" not in not_drawn(space)
+    with pytest.raises(InputError, match=r"search\.calls: given call, which cannot be drawn \(no queue\)"):
         space.leave_out({"list-calls": "no queue"})
 
 
