@@ -1,5 +1,5 @@
 ---
-# Merge requests get smoke.yml, a schedule the whole pipeline. docs/pipeline.md states what has been tried.
+# Merge requests get smoke.yml, a schedule the whole pipeline. docs/reference/pipeline.md states what has been tried.
 image: debian:12
 
 variables:

@@ -1,5 +1,5 @@
 ---
-# See docs/pipeline.md. Inputs reach the steps only as environment variables, so no shell interprets them.
+# See docs/reference/pipeline.md. Inputs reach the steps only as environment variables, so no shell interprets them.
 name: Foundation Testbed
 description: Create the project's lab, break it under load, and keep the reports.
 inputs:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=schemas/pipeline.schema.json
 ---
-# The CI pipeline of this project; docs/pipeline.md explains each key.
+# The CI pipeline of this project; docs/reference/pipeline.md explains each key.
 name: Foundation Testbed
 stages:
   - name: Unit Tests

@@ -1,5 +1,5 @@
 ---
-# Pull requests get smoke.yml, each night the whole pipeline. docs/pipeline.md states what has been tried.
+# Pull requests get smoke.yml, each night the whole pipeline. docs/reference/pipeline.md states what has been tried.
 name: Pipeline
 on:
   pull_request:

@@ -1,5 +1,5 @@
 ---
-# Each week, four runners share one search of etcd with a new seed. docs/support.md states what has been tried.
+# Each week, four runners share one search of etcd with a new seed. docs/reference/support.md states what has been tried.
 name: Search
 on:
   workflow_dispatch:

@@ -1,4 +1,4 @@
-// A client program (docs/clients.md) for the store of `testbed new`; it needs Node.js 18.
+// A client program (docs/reference/clients.md) for the store of `testbed new`; it needs Node.js 18.
 const server = `http://${process.env.TESTBED_HOST}:${process.env.TESTBED_PORT}`;
 
 async function perform({ f, key, value, timeout_ms }) {

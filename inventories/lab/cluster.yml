@@ -1,5 +1,5 @@
 # An example for bare metal: three hosts and an observer. The addresses are from a documentation network
-# (RFC 5737); replace them with your own. docs/baremetal.md explains each step.
+# (RFC 5737); replace them with your own. docs/guides/baremetal.md explains each step.
 plugin: foundation.testbed.cluster
 provider: baremetal
 testbed_id: lab

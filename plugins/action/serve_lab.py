@@ -28,7 +28,7 @@ class ActionModule(ActionBase):
             return {
                 **result,
                 "failed": True,
-                "msg": "testbed_id: is required but missing (docs/faults.md)",
+                "msg": "testbed_id: is required but missing (docs/reference/faults.md)",
             }
         with (
             socket.socket(fileno=arguments["descriptor"]) as connection,

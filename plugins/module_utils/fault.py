@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The base class of every fault type in `module_utils/faults` (docs/adding-a-fault.md)."""
+"""The base class of every fault type in `module_utils/faults` (docs/dev/adding-a-fault.md)."""
 
 from __future__ import annotations
 

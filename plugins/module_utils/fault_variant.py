@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How a search draws a fault type, and how it makes a drawn fault weaker (docs/adding-a-fault.md)."""
+"""How a search draws a fault type, and how it makes a drawn fault weaker (docs/dev/adding-a-fault.md)."""
 
 from __future__ import annotations
 

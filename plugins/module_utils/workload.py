@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The base class of all workloads, in `module_utils/workloads` and `roles/<system>/workloads`.
 
-See docs/workloads.md. Workloads also run on the observers, so import what only the controller has inside
+See docs/reference/workloads.md.
+Workloads also run on the observers, so import what only the controller has inside
 `checkers`.
 """
 

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: power
 short_description: Cut the power of a node, or reboot it
 description:
-  - Applied by the node's provider; docs/providers.md lists what each can do. The node is on again
+  - Applied by the node's provider; docs/reference/providers.md lists what each can do. The node is on again
     at the end, even if the controller dies.
   - C(crash) cuts the power and switches it on again at once. C(off) cuts it at the start and switches
     it on at the end. C(reboot) shuts the node down and boots it, like C(systemctl reboot).

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Apply faults to a running lab from Python (docs/pytest.md).
+"""Apply faults to a running lab from Python (docs/guides/pytest.md).
 
 pytest imports this package for every suite, so it imports neither Ansible nor the collection.
 """

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The driver `molecule-testbed` (docs/molecule.md).
+"""The driver `molecule-testbed` (docs/guides/molecule.md).
 
 Molecule starts `ansible-playbook` and `pytest` on the controller, from where the site's addresses lead to the
 original hosts. It has no hook around these commands, so the driver replaces the object that starts them, and

@@ -10,7 +10,7 @@ from pathlib import Path
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class
 
-DOCS = Path(__file__).parents[2] / "docs/faults"
+DOCS = Path(__file__).parents[2] / "docs/reference/faults"
 
 
 def documented(kind):

@@ -1,5 +1,5 @@
 ---
-# The nodes for kv. All keys: docs/cluster.md.
+# The nodes for kv. All keys: docs/reference/cluster.md.
 plugin: foundation.testbed.cluster
 testbed_id: kv
 subnet: 10.81.0.0/24 # each cluster on this machine needs its own

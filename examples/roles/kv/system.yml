@@ -1,5 +1,5 @@
 ---
-# What the testbed needs to know about kv. All keys: docs/adding-a-system.md and docs/clients.md.
+# What the testbed needs to know about kv. All keys: docs/guides/adding-a-system.md and docs/reference/clients.md.
 title: kv
 packages: [] # FILL IN: Debian packages of your system; the nodes have no network to fetch them later
 units: [kv.service] # FILL IN: the systemd units that faults kill or pause, and whose logs are collected
@@ -13,7 +13,7 @@ reset: # FILL IN: how to start again without any data
   - systemctl start kv.service
 chain_episodes: true # a search resets less often; remove this if your client relies on an empty start
 log_errors: [panic, fatal, corrupt] # FILL IN: regular expressions for log lines that fail a run
-workloads: [register] # FILL IN: what your system promises; docs/workloads.md lists the operations of each
+workloads: [register] # FILL IN: what your system promises; docs/reference/workloads.md lists the operations of each
 client:
   type: http # or sql, redis, amqp
   failures: [] # FILL IN: statuses after which a request certainly had no effect

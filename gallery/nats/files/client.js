@@ -1,4 +1,4 @@
-// A client program (docs/clients.md) for JetStream. Each key is a subject of one stream with three replicas.
+// A client program (docs/reference/clients.md) for JetStream. Each key is a subject of one stream with three replicas.
 const { existsSync } = require("node:fs");
 const net = require("node:net");
 const readline = require("node:readline");

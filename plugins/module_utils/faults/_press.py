@@ -23,7 +23,7 @@ CPU_TOLERANCE = 10.0
 PIDS_TOLERANCE = 8
 NO_LIMIT = (
     "resource: this container has no {0} limit of its own, and the fault would harm the host; allowed: a "
-    "node with a limit (docs/cluster.md, resource_limits), a machine"
+    "node with a limit (docs/reference/cluster.md, resource_limits), a machine"
 )
 
 

@@ -41,7 +41,7 @@ TOLERANCE = 1.0
 MEMORY = ("tmpfs", "ramfs", "devtmpfs", "hugetlbfs")
 HOSTS = (
     "which is the host's own file system: this container has no disk of its own, and filling it would harm "
-    "the host; set the resource limit disk (docs/cluster.md)"
+    "the host; set the resource limit disk (docs/reference/cluster.md)"
 )
 
 

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Link: delay, drop, duplicate, corrupt, reorder or slow down packets from this node to some peers.
 
-There are two backends (docs/faults/link.md). tc netem is used if the kernel has it and the device has no
+There are two backends (docs/reference/faults/link.md).
+tc netem is used if the kernel has it and the device has no
 other root qdisc. Otherwise packets go through a netfilter queue that a program of the testbed reads. With the
 queue, the kernel itself starts and ends the fault at whole seconds.
 """

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How a scenario's client options change the settings of a ready-made client (docs/clients.md)."""
+"""How a scenario's client options change the settings of a ready-made client (docs/reference/clients.md)."""
 
 from __future__ import annotations
 

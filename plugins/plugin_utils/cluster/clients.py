@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ready-made clients, whose operations are data in `system.yml` (docs/clients.md)."""
+"""Ready-made clients, whose operations are data in `system.yml` (docs/reference/clients.md)."""
 
 from __future__ import annotations
 

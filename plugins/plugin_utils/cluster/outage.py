@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What counts as an outage, in a scenario and in `system.yml` (docs/outages.md)."""
+"""What counts as an outage, in a scenario and in `system.yml` (docs/reference/outages.md)."""
 
 from __future__ import annotations
 

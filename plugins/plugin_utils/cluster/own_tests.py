@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The keys of `system.yml` with which users bring their own load and checks (docs/applications.md)."""
+"""The keys of `system.yml` with which users bring their own load and checks (docs/guides/applications.md)."""
 
 from __future__ import annotations
 

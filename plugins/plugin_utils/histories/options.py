@@ -24,7 +24,7 @@ MODELS_OF = {
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """The options for one history; docs/histories.md describes them."""
+    """The options for one history; docs/reference/histories.md describes them."""
 
     initial: Any = None
     total: int | None = None

@@ -55,5 +55,5 @@ def unsupported(services: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
     """Yield a problem for each key that the testbed can neither apply nor ignore."""
     for name, service in services.items():
         for key in (key for key in service if key not in Service.model_fields):
-            allowed = "the keys in docs/images.md" + (f"; {REASONS[key]}" if key in REASONS else "")
+            allowed = "the keys in docs/reference/images.md" + (f"; {REASONS[key]}" if key in REASONS else "")
             yield f"services.{word(name)}.{word(key)}: is not supported; allowed: {allowed}"

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outages of a run, and what each fault has cost (docs/outages.md). Pure."""
+"""The outages of a run, and what each fault has cost (docs/reference/outages.md). Pure."""
 
 from __future__ import annotations
 

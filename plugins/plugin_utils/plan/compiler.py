@@ -38,7 +38,7 @@ from .value_size import value_size_problems
 
 
 def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> dict[str, Any]:
-    """Return the plan (docs/records.md); raises InputError with a line for each problem."""
+    """Return the plan (docs/reference/records.md); raises InputError with a line for each problem."""
     if not scenario.locustfile:
         tests_of(scenario.system, cluster).require_load()
     if misnamed := list(naming_problems(scenario.system, cluster)):

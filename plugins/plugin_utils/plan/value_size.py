@@ -23,5 +23,5 @@ def value_size_problems(
         allowed = f"with {', '.join(sorted(sized))}" if sized else "with none of its workloads"
         yield (
             f"value_size: given with {workload}, for which {system}'s client stores no filler; "
-            f"allowed: {allowed} (docs/clients.md#large-values)"
+            f"allowed: {allowed} (docs/reference/clients.md#large-values)"
         )

@@ -23,7 +23,7 @@ from ..images.shared_volumes import sharing_notes
 from ..inputs.validation import InputError, Source
 
 SYSTEM = """---
-# All keys: docs/images.md, docs/adding-a-system.md and docs/clients.md.
+# All keys: docs/reference/images.md, docs/guides/adding-a-system.md and docs/reference/clients.md.
 title: {name}
 compose:
   files: {files}
@@ -35,7 +35,7 @@ chain_episodes: true # a search resets less often; remove this if your client re
 log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
 """
 APPLICATION = """---
-# All keys: docs/applications.md and docs/images.md.
+# All keys: docs/guides/applications.md and docs/reference/images.md.
 title: {name}
 compose:
   files: {files}
@@ -54,7 +54,7 @@ log_errors: ["panic: runtime error", "fatal error: ", "PANIC: ", "Segmentation f
 # acknowledged: {{in: db, sql: SELECT reference FROM orders}}
 """
 CLUSTER = """---
-# Each service of the Compose file is a node. All keys: docs/cluster.md.
+# Each service of the Compose file is a node. All keys: docs/reference/cluster.md.
 plugin: foundation.testbed.cluster
 testbed_id: {name}
 subnet: none # each cluster on this machine needs its own

@@ -28,7 +28,7 @@ from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files
 
 CLUSTER = """---
-# Your running hosts. The testbed never deploys, resets or erases there. All keys: docs/attach.md.
+# Your running hosts. The testbed never deploys, resets or erases there. All keys: docs/guides/attach.md.
 plugin: foundation.testbed.cluster
 testbed_id: {testbed_id}
 applications: [{name}]
@@ -42,7 +42,8 @@ nodes: # each with the address at which the others reach it
 {nodes}
 """
 SYSTEM = """---
-# What your site runs, and what must be true of it. All keys: docs/outages.md and docs/applications.md.
+# What your site runs, and what must be true of it.
+# All keys: docs/reference/outages.md and docs/guides/applications.md.
 title: {name}
 units: # FILL IN: what runs now, by tier; remove what no fault may hit
 {tiers}

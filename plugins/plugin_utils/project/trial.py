@@ -204,7 +204,7 @@ class Trial:
                 check = checker(operations, 0, False)
             except (TypeError, ValueError, LookupError, AttributeError) as problem:
                 return printable(
-                    f"a result has the wrong form for the check ({problem}); see docs/workloads.md"
+                    f"a result has the wrong form for the check ({problem}); see docs/reference/workloads.md"
                 )
             if check.verdict != "pass":
                 reason = check.anomalies[0].message if check.anomalies else check.reason

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kinds of anomalies by their standard names, the gravest first (docs/anomalies.md)."""
+"""The kinds of anomalies by their standard names, the gravest first (docs/reference/anomalies.md)."""
 
 from __future__ import annotations
 

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the history of a run: every client operation and its outcome.
 
-The format is JSON lines; see ``history.jsonl.gz`` in ``docs/records.md``. Each generator's part starts with a
+The format is JSON lines; see ``history.jsonl.gz`` in ``docs/reference/records.md``.
+Each generator's part starts with a
 header. A generator that was killed leaves an unfinished last line and invocations without a completion.
 """
 

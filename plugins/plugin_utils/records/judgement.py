@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a rule of the judge concludes, and what may excuse it (docs/rules.md)."""
+"""What a rule of the judge concludes, and what may excuse it (docs/reference/rules.md)."""
 
 from __future__ import annotations
 

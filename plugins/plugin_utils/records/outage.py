@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outages and the floating addresses of a run, as in `results.json` (docs/outages.md)."""
+"""The outages and the floating addresses of a run, as in `results.json` (docs/reference/outages.md)."""
 
 from __future__ import annotations
 

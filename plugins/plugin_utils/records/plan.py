@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The plan of a run: what every node and generator does, as in `plan.json` (docs/records.md)."""
+"""The plan of a run: what every node and generator does, as in `plan.json` (docs/reference/records.md)."""
 
 from __future__ import annotations
 

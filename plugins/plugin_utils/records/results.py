@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of a run, as in `results.json` (docs/records.md): the judge builds them, reports show them."""
+"""The results of a run, as the judge writes them to `results.json` (docs/reference/records.md)."""
 
 from __future__ import annotations
 

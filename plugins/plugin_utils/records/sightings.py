@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the named checks of a run have seen: `checks.jsonl`, the ledger and the logs (docs/records.md)."""
+"""What the named checks have seen: `checks.jsonl`, the ledger and the logs (docs/reference/records.md)."""
 
 from __future__ import annotations
 

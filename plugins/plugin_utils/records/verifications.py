@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`verify.jsonl`: each attempt of the user's tests, before the faults and after them (docs/records.md).
+"""`verify.jsonl`: each attempt of the user's tests, around the faults (docs/reference/records.md).
 
 It has no output and no message of a test, as these may hold a vault's values.
 """

@@ -115,7 +115,7 @@ def _testbed_id(kind: str, args: Mapping[str, Any], task_vars: Mapping[str, Any]
     source, given = f"foundation.testbed.{kind}", args.get("testbed_id", task_vars.get("testbed_id"))
     if given is None:
         problem = "is required but missing; allowed: here, or as a variable of the inventory"
-        raise InputError([f"{source}: testbed_id: {problem} (docs/faults.md)"])
+        raise InputError([f"{source}: testbed_id: {problem} (docs/reference/faults.md)"])
     return str(_parsed(source, "testbed_id", parse_testbed_id, given))
 
 

@@ -95,7 +95,9 @@ class Holder:
             Part if fault_class(planned.kind).on_node else ProviderPart,
         )
         if strangers := set(planned.programs) - set(self._hosts):
-            raise LabError(f"{min(strangers)}: testbed_id: is required but missing (docs/faults.md)")
+            raise LabError(
+                f"{min(strangers)}: testbed_id: is required but missing (docs/reference/faults.md)"
+            )
         parts = {node: make(name, planned, self._hosts[node], self._variables) for node in planned.programs}
         if not self._active:
             on_each(self._hosts, self._require_no_fault, f"{kind} is refused")

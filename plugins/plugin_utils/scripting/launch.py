@@ -25,7 +25,8 @@ def launch(descriptor: int, inventory: Path) -> None:
     if is_twin(inventory):
         raise click.ClickException(
             f"inventory: given {inventory}, a twin, whose addresses lead from your tests to the original "
-            "hosts; allowed: any other cluster. Tests in a system's role run in the seal (docs/twin.md)"
+            "hosts; allowed: any other cluster. Tests in a system's role run in the seal "
+            "(docs/guides/twin.md)"
         )
     require_root(inventory)
     task = ["-m", "foundation.testbed.serve_lab", "-a", f"descriptor={descriptor}", "--task-timeout=0"]

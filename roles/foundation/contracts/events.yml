@@ -1,5 +1,5 @@
 ---
-# The contract of Events: publish/2, subscribe/2. See docs/contracts.md.
+# The contract of Events: publish/2, subscribe/2. See docs/reference/contracts.md.
 title: Events
 system: foundation
 operations:

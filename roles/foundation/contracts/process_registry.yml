@@ -1,5 +1,5 @@
 ---
-# The contract of ProcessRegistry: register/3, lookup/1, unregister/1. See docs/contracts.md.
+# The contract of ProcessRegistry: register/3, lookup/1, unregister/1. See docs/reference/contracts.md.
 title: ProcessRegistry
 system: foundation
 operations:

@@ -1,5 +1,5 @@
 ---
-# The contract of Coordination: groups of agents, consensus. See docs/contracts.md.
+# The contract of Coordination: groups of agents, consensus. See docs/reference/contracts.md.
 title: Coordination
 system: mabeam
 operations:

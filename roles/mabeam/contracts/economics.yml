@@ -1,5 +1,5 @@
 ---
-# The contract of Economics: auctions, bids, payments, market data. See docs/contracts.md.
+# The contract of Economics: auctions, bids, payments, market data. See docs/reference/contracts.md.
 title: Economics
 system: mabeam
 operations:

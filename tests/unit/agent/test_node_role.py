@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The role `node` on an existing host, as docs/faults.md applies it."""
+"""The role `node` on an existing host, as docs/reference/faults.md applies it."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import re
 
 from ansible_collections.foundation.testbed.tests.support.fake_modules import ROOT, run_ansible
 
-PAGE = (ROOT / "docs/faults.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/reference/faults.md").read_text(encoding="utf-8")
 MODULES = ("baremetal_host", "enrolment", "install_agent", "services")
 
 

@@ -96,7 +96,7 @@ def test_examples_name_inventories_that_exist():
 
 @pytest.mark.parametrize("kind", fault_kinds())
 def test_every_kind_has_a_page_that_explains_all_it_may_be_told(kind):
-    page = (ROOT / "docs" / "faults" / f"{kind}.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/faults" / f"{kind}.md").read_text(encoding="utf-8")
     assert [key for key in fault_class(kind).parameters if f"`{key}`" not in page] == []
 
 

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The example fault in docs/adding-a-fault.md is complete: it holds, is detected, and leaves nothing."""
+"""The example fault in docs/dev/adding-a-fault.md is complete: it holds, is detected, and leaves nothing."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).parents[3]
-PAGE = ROOT / "docs" / "adding-a-fault.md"
+PAGE = ROOT / "docs/dev/adding-a-fault.md"
 BEFORE = """
 import json, sys
 from types import ModuleType

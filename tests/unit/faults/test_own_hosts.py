@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Single faults on hosts of a plain inventory, without a testbed (docs/faults.md)."""
+"""Single faults on hosts of a plain inventory, without a testbed (docs/reference/faults.md)."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def test_a_missing_testbed_id_says_where_it_belongs(act):
     msg = act("partition", CUT)["msg"]
     assert msg == (
         "foundation.testbed.partition: testbed_id: is required but missing; allowed: here, or as a variable "
-        "of the inventory (docs/faults.md)"
+        "of the inventory (docs/reference/faults.md)"
     )
 
 

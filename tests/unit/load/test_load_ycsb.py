@@ -20,7 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks im
 from ansible_collections.foundation.testbed.tests.support.fake_etcd import FakeEtcd
 from ansible_collections.foundation.testbed.tests.support.simulated_load import history_of
 
-PAGE = Path(__file__).parents[3] / "docs" / "workloads.md"
+PAGE = Path(__file__).parents[3] / "docs/reference/workloads.md"
 MIXES = {
     name: yaml.safe_load(mix)
     for name, mix in re.findall(r"^\| ([A-F]), .*`(\{.*\})`", PAGE.read_text(encoding="utf-8"), re.M)

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The example workload in docs/workloads.md is complete: it generates a load and judges the history."""
+"""The example workload of the manual is complete: it generates a load and judges the history."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history
 from load_fake_client import Completion
 from load_support import make_program
 
-PAGE = Path(__file__).parents[3] / "docs" / "workloads.md"
+PAGE = Path(__file__).parents[3] / "docs/reference/workloads.md"
 
 
 class HighScores:

@@ -74,7 +74,7 @@ def test_the_example_is_right_as_it_is(project, trial):
 
 
 def test_the_skeleton_of_a_python_client_in_the_docs_is_right(project, trial):
-    role, page = project / "roles" / NAME, (EXAMPLES_DIR.parent / "docs/clients.md").read_text()
+    role, page = project / "roles" / NAME, (EXAMPLES_DIR.parent / "docs/reference/clients.md").read_text()
     (role / "files/client.py").write_text(re.search("(?s)```python\n(.*?)```", page)[1])
     (role / "system.yml").write_text((role / "system.yml").read_text().partition("\nclient:")[0])
     assert not any(dict(trial().findings()).values())

@@ -134,7 +134,7 @@ def test_a_fault_is_named_only_if_the_anomaly_began_during_or_after_it(
 
 
 def test_every_kind_is_documented_in_order() -> None:
-    page = (Path(__file__).parents[3] / "docs/anomalies.md").read_text()
+    page = (Path(__file__).parents[3] / "docs/reference/anomalies.md").read_text()
     rows = page.partition("## Kinds")[2].partition("\n## ")[0].splitlines()
     cells = (row.split("|")[1] for row in rows if row.startswith("| `"))
     assert [kind for cell in cells for kind in cell.split("`")[1::2]] == list(KINDS)

@@ -102,5 +102,7 @@ def _log_of(key: str, history: Iterable[Operation]) -> Log:
             log.add(operation)
         except (LookupError, TypeError, ValueError):
             given = f"{operation.value!r:.100}"
-            raise ValueError(f"{operation.f}: given {given}; allowed: see docs/streams.md") from None
+            raise ValueError(
+                f"{operation.f}: given {given}; allowed: see docs/reference/streams.md"
+            ) from None
     return log

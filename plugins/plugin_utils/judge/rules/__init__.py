@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules of the judge (docs/rules.md).
+"""The rules of the judge (docs/reference/rules.md).
 
 A rule is a module with one function, `judge(evidence)`, that yields judgements. It reports what it sees, and
 leaves excuses to `judge/excuses`. It may read the judgements of the rules before it. Reasons are shown in

@@ -15,7 +15,8 @@ from .hosts import Host
 from .proposal import Proposal
 
 CLUSTER = """---
-# A twin of your site, as `testbed new` has read it from the repository. Correct what is wrong: docs/twin.md.
+# A twin of your site, as `testbed new` has read it from the repository.
+# Correct what is wrong: docs/guides/twin.md.
 plugin: foundation.testbed.cluster
 testbed_id: {testbed_id}
 {provider}subnet: {subnet} # the testbed's own way to the nodes; each cluster on this machine needs its own
@@ -34,7 +35,8 @@ DOWNLOADS = (
     "# downloads:",
 )
 SYSTEM = """---
-# What your site runs, and what must be true of it. All keys: docs/twin.md and docs/applications.md.
+# What your site runs, and what must be true of it.
+# All keys: docs/guides/twin.md and docs/guides/applications.md.
 title: {name}
 units: {{}} # the first `testbed up` fills in what the playbooks have started
 {load}
@@ -44,13 +46,13 @@ longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
 #   no job is left over: {{http: "http://{address}/jobs/open"}}
 """
 SCENARIO = """---
-# All keys: docs/scenarios.md.
+# All keys: docs/reference/scenarios.md.
 name: {name}, killed once
 system: {system}
 duration: 20s
-conditions: # FILL IN: your faults; docs/faults.md lists them
+conditions: # FILL IN: your faults; docs/reference/faults.md lists them
   - {{type: process, action: kill, nodes: [{victim}], at: 4s, for: 5s}}
-# FILL IN: your promises; docs/criteria.md lists them
+# FILL IN: your promises; docs/reference/criteria.md lists them
 success_criteria:
   recovery_time: 10s
 """
