@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from functools import cache
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
@@ -20,7 +21,12 @@ class HandWritten(Strict):
     @field_validator("*", mode="before")
     @classmethod
     def _as_typed(cls, value: Any, info: ValidationInfo) -> Any:
-        return as_declared(value, cls.model_fields[str(info.field_name)].rebuild_annotation())
+        return as_declared(value, _annotation(cls, str(info.field_name)))
+
+
+@cache
+def _annotation(model: type[HandWritten], field: str) -> Any:
+    return model.model_fields[field].rebuild_annotation()
 
 
 def as_declared(value: Any, annotation: Any) -> Any:

@@ -7,6 +7,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from copy import deepcopy
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -28,13 +30,14 @@ def read_source(path: Path, name: str | None = None) -> tuple[Any, Source]:
     """Return the data of a YAML or JSON file and the line of each key; raises InputError."""
     called = name or str(path)
     text = read_text(path, called)
-    data, source = _parsed(text, called)
+    data, source = deepcopy(_parsed(text, called))
     try:
         return json.loads(text), source  # YAML 1.1 reads 1e3 and surrogate pairs differently
     except ValueError:
         return data, source
 
 
+@lru_cache(maxsize=64)  # a process reads the same system.yml many times
 def _parsed(text: str, called: str) -> tuple[Any, Source]:
     loader = None
     try:
