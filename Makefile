@@ -23,10 +23,10 @@ unexport PYTHONDONTWRITEBYTECODE
 export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH="$(CURDIR)/.collections" python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
-LABS := --timeout=900 --numprocesses 2 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
+LABS := --timeout=900 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
 MACHINES = $(PYTEST) --timeout=1800
-# ansible-lint starts Ansible for each playbook and role, and needs no hosts.
-NO_INVENTORY := ANSIBLE_INVENTORY=/dev/null ANSIBLE_INVENTORY_ENABLED=ini
+# One worker more than CPUs, as many tests wait.
+UNIT = $(PYTEST) --timeout=900 --numprocesses $$(($$(nproc) + 1)) --dist worksteal tests/unit
 # Ctrl-C ends molecule before it cleans up.
 MOLECULE = molecule test -s $(1) || { molecule destroy -s $(1); exit 1; }
 # make calls every status but 0 an error, even that of a search that has done its job.
@@ -35,7 +35,7 @@ EXPLAIN_STATUS = { status=$$?; case $$status in \
   11) echo 'The search ended with the verdict unknown. make reports that as "Error 11".';; \
   esac; exit $$status; }
 
-.PHONY: help demo search shop gallery scenarios run contracts heal destroy purge test test-all pipeline unit browser nodes slow labs machines hosts molecule molecule-all lint versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
+.PHONY: help demo search shop gallery scenarios run contracts heal destroy purge test test-all test-labs pipeline unit unit-all browser nodes slow labs machines hosts molecule molecule-all lint lint-quick versions docs bench bench-faults bench-scale bench-search bench-bugs link-backends setup-run setup-shop setup-vm setup-dev integration vm vm-short apart
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -79,27 +79,35 @@ destroy: setup-run ## Remove the lab completely, except for cached images
 purge: setup-run ## Remove the lab and the cached images
 	@$(TESTBED) down $(ARGS) -e lab_container_purge_images=true -e lab_vm_purge_images=true
 
-test: setup-dev ## Run the tests for a change (10 to 23 minutes on two cores)
-	python tests/suite.py nodes lint unit molecule browser
+test: setup-dev ## Run the tests for a change (about 12 minutes on two cores)
+	python tests/suite.py nodes lint-quick unit browser
 
 test-all: export HYPOTHESIS_PROFILE = thorough
 test-all: setup-dev ## Run all tests; resumes after an interruption (takes hours)
-	python tests/suite.py --resume nodes lint unit browser --then molecule-all slow labs machines hosts bench-faults
+	python tests/suite.py --resume nodes lint unit-all browser --then molecule-all slow labs machines hosts bench-faults
+
+test-labs: export PASSED_LAB_TESTS = $(CURDIR)/.cache/tests/passed-lab-tests.txt
+test-labs: setup-dev ## Run the slow lab tests that need no virtual machine; resumes until all have passed (takes hours)
+	python tests/suite.py slow --then labs
+	rm $(PASSED_LAB_TESTS)
 
 pipeline: setup-dev ## Run the CI pipeline for CONTEXT=feature, main or release
 	ansible-playbook playbooks/pipeline.yml -e context=$(CONTEXT) -e pipeline=$(PIPELINE)
 
-unit: setup-dev ## Unit tests: no root, no nodes
-	$(PYTEST) --timeout=900 --numprocesses auto --dist worksteal tests/unit
+unit: setup-dev ## Unit tests, except the slow ones: no root, no nodes
+	$(UNIT) -m "not slow"
+
+unit-all: setup-dev ## All unit tests
+	$(UNIT)
 
 browser: setup-dev ## Test the reports in headless Chromium
 	$(PYTEST) --timeout=900 tests/browser
 
 nodes: setup-dev ## Tests on real nodes, in several labs at once; needs root
-	$(PYTEST) -m "not slow" $(LABS)
+	$(PYTEST) -m "not slow" --numprocesses 3 $(LABS)
 
 slow: setup-dev ## The slow tests on real nodes
-	$(PYTEST) -m slow --ignore tests/integration/labs $(LABS)
+	$(PYTEST) -m slow --numprocesses 2 --ignore tests/integration/labs $(LABS)
 
 labs: setup-dev ## The slow tests that need a large lab of their own, one lab at a time
 	$(PYTEST) -m slow --timeout=900 tests/integration/labs
@@ -116,19 +124,21 @@ molecule: setup-dev ## molecule test
 molecule-all: setup-dev setup-vm ## molecule test of every scenario, in sequence
 	for scenario in $(notdir $(patsubst %/molecule.yml,%,$(wildcard molecule/*/molecule.yml))); do $(call MOLECULE,$$scenario); done
 
-lint: setup-dev ## ruff, mypy, ansible-lint (production), ansible-test sanity
+lint: lint-quick ## All linters: those of lint-quick, and ansible-test sanity
+	bin/sanity
+
+lint-quick: setup-dev ## ruff, mypy, ansible-lint (production)
 	ruff check .
 	ruff format --check .
 	MYPYPATH=.collections mypy
-	$(NO_INVENTORY) ansible-lint --offline
-	bin/sanity
+	bin/lint-ansible --offline
 
 versions: ## Syntax and unit tests with PYTHON=python3.14 CORE=2.22; then try make demo VENV=.cache/venv
 	$(PYTHON) -m venv --clear .cache/venv
 	cat requirements/{run,clients,dev}.txt | grep -Ev '^(-r|ansible-core)' > .cache/venv/requirements.txt
 	.cache/venv/bin/pip install -qq --no-compile 'ansible-core==$(CORE).*' -r .cache/venv/requirements.txt
 	.cache/venv/bin/ansible-playbook -i $(INVENTORY) --syntax-check playbooks/*.yml
-	$(MAKE) unit VENV=.cache/venv
+	$(MAKE) unit-all VENV=.cache/venv
 
 docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue

@@ -17,8 +17,7 @@ stages:
 
   - name: Multi-Node Integration Tests
     time_limit: 1200s
-    # the services have a stage of their own
-    commands: ["make nodes PYTEST_ARGS=--ignore=tests/integration/services"]
+    commands: [make nodes]
 
   - name: Performance Tests
     time_limit: 900s

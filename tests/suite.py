@@ -4,6 +4,7 @@
 
 A part is a target of the Makefile. Its output goes to .cache/tests/PART.log, its test results to PART.jsonl.
 Only lab tests are retried, on a new lab. Tests that guard safety are never retried.
+A skipped test fails unless tests/skips.yml lists its reason.
 """
 
 from __future__ import annotations
@@ -22,14 +23,20 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "tests" / "integration"))
+import yaml
 
+ROOT = Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(ROOT / "tests" / "integration"), str(ROOT / ".collections")]
+
+from ansible_collections.foundation.testbed.tests.support import cpu_time, progress  # noqa: E402
 from support import left_on_machine, traces_on_machine  # noqa: E402
 
 LOGS = ROOT / ".cache" / "tests"
 # Molecule and bench-faults use labs too, but check verdicts and cleanup.
 RETRIED = ("nodes", "slow", "labs", "machines")
+ALLOWED_SKIPS = yaml.safe_load((ROOT / "tests" / "skips.yml").read_bytes())
+COUNT_TESTS = ("-v", "-o", "console_output_style=count")
+PROGRESS_EVERY_S = 20
 JOBS = 2
 SLOWEST = 10
 LINES_OF_FAILED = 150
@@ -45,11 +52,21 @@ class Test:
     skipped: bool = False
     failed_phases: list[str] = field(default_factory=list)
     guards_safety: bool = False
+    unlisted_skip: str = ""
+
+    def skip(self, reason: str) -> None:
+        """Count the test as skipped if its file is listed with this reason, and as failed otherwise."""
+        allowed = ALLOWED_SKIPS.get(self.name.partition("::")[0])
+        if allowed and reason.startswith(allowed):
+            self.skipped = True
+        else:
+            self.unlisted_skip = reason
+            self.failed_phases.append("skip")
 
     @property
     def may_be_retried(self) -> bool:
         """Whether the failure may be chance. Something left behind after a test never is."""
-        return not self.guards_safety and "teardown" not in self.failed_phases
+        return not self.guards_safety and {"teardown", "skip"}.isdisjoint(self.failed_phases)
 
 
 @dataclass
@@ -61,6 +78,7 @@ class Result:
     seconds: float
     tests: list[Test]
     retried: list[str] = field(default_factory=list)
+    cpu_s: float = 0.0
 
     @property
     def failed(self) -> list[Test]:
@@ -75,11 +93,13 @@ def read_tests(lines: list[str]) -> list[Test]:
         entry = json.loads(line)
         if entry["$report_type"] == "CollectReport" and entry["outcome"] == "failed":
             tests[entry["nodeid"]] = Test(entry["nodeid"], failed_phases=["collection"])
+        if entry.get("outcome") == "skipped":
+            reason = "expected to fail" if "wasxfail" in entry else entry["longrepr"][-1]
+            tests.setdefault(entry["nodeid"], Test(entry["nodeid"])).skip(reason.removeprefix("Skipped: "))
         if entry["$report_type"] != "TestReport":
             continue
         test = tests.setdefault(entry["nodeid"], Test(entry["nodeid"]))
         test.seconds += entry["duration"]
-        test.skipped |= entry["outcome"] == "skipped"
         test.guards_safety |= "safety" in entry["keywords"]
         if entry["outcome"] == "failed":
             test.failed_phases.append(entry["when"])
@@ -98,7 +118,8 @@ class Suite:
 
     def __init__(self, state: str, resume: bool) -> None:
         self.state, self.resume = state, resume
-        self.running: set[subprocess.Popen[bytes]] = set()
+        self.running: dict[str, subprocess.Popen[bytes]] = {}
+        self.began = time.monotonic()
         self.interrupted = False
 
     def run_all(self, parts: list[str], jobs: int) -> list[Result]:
@@ -106,7 +127,8 @@ class Suite:
         with ThreadPoolExecutor(jobs) as pool:
             waiting = [pool.submit(self._run_or_recall, part) for part in parts]
             try:
-                wait(waiting)
+                while wait(waiting, PROGRESS_EVERY_S).not_done:
+                    self._show_progress()
             except KeyboardInterrupt:
                 self.interrupt()
         return [each.result() for each in waiting]
@@ -125,16 +147,26 @@ class Suite:
             keep_files_of_first_try(part)
             again = self._run_once(part, "--last-failed")
             tests = {test.name: test for test in [*result.tests, *again.tests]}
-            result = Result(part, again.passed, result.seconds + again.seconds, list(tests.values()), names)
-        print(f"{part}: {'passed' if result.passed else 'FAILED'} in {clock(result.seconds)}", flush=True)
+            seconds = result.seconds + again.seconds
+            cpu_s = result.cpu_s + again.cpu_s
+            result = Result(part, again.passed, seconds, list(tests.values()), names, cpu_s)
+        verdict = "passed" if result.passed else "FAILED"
+        self._show(f"{part}: {verdict} in {clock(result.seconds)}, {result.cpu_s:.0f} CPU seconds")
         return result
 
     def interrupt(self) -> None:
         """Stop every part as Ctrl-C does, so that each removes its labs."""
         self.interrupted = True
-        for process in self.running:
+        for process in list(self.running.values()):
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGINT)
+
+    def _show(self, line: str) -> None:
+        print(f"{clock(time.monotonic() - self.began):>6}  {line}", flush=True)
+
+    def _show_progress(self) -> None:
+        parts = list(self.running)
+        self._show("; ".join(f"{part}: {progress.progress_of(read_log(part))}" for part in parts))
 
     def _run_or_recall(self, part: str) -> Result:
         record = LOGS / f"{part}.passed.json"
@@ -153,16 +185,20 @@ class Suite:
         report.unlink(missing_ok=True)
         if self.interrupted:
             return Result(part, False, 0.0, [])
+        self._show(f"{part}: started")
         with (LOGS / f"{part}.log").open("wb") as log:
             process = subprocess.Popen(
-                ["make", "--no-print-directory", part, f"PYTEST_ARGS={' '.join(arguments)}"],
+                ["make", "--no-print-directory", part, f"PYTEST_ARGS={' '.join(COUNT_TESTS + arguments)}"],
                 cwd=ROOT, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
             )  # fmt: skip
-            self.running.add(process)
-            status = process.wait()
-            self.running.discard(process)
+            self.running[part] = process
+            cpu_time.set_priority(process.pid, part)
+            _pid, status, usage = os.wait4(process.pid, 0)
+            process.returncode = os.waitstatus_to_exitcode(status)
+            del self.running[part]
         tests = read_tests(report.read_text(encoding="utf-8").splitlines()) if report.exists() else []
-        return Result(part, status == 0, time.monotonic() - began, tests)
+        passed = process.returncode == 0 and not any(test.failed_phases for test in tests)
+        return Result(part, passed, time.monotonic() - began, tests, cpu_s=usage.ru_utime + usage.ru_stime)
 
 
 def keep_files_of_first_try(part: str) -> None:
@@ -174,20 +210,28 @@ def keep_files_of_first_try(part: str) -> None:
         records.rename(records.with_suffix(".first"))
 
 
+def read_log(part: str) -> str:
+    """Return a part's output so far."""
+    try:
+        return (LOGS / f"{part}.log").read_text(encoding="utf-8", errors="replace")
+    except FileNotFoundError:
+        return ""
+
+
 def end_of_log(part: str, lines: int) -> list[str]:
     """Return the last lines of a part's output."""
-    log = LOGS / f"{part}.log"
-    return log.read_text(encoding="utf-8", errors="replace").splitlines()[-lines:] if log.exists() else []
+    return read_log(part).splitlines()[-lines:]
 
 
 def clock(seconds: float) -> str:
     """Format seconds as minutes and seconds."""
-    return f"{seconds // 60:.0f}:{seconds % 60:02.0f}"
+    minutes, rest = divmod(round(seconds), 60)
+    return f"{minutes}:{rest:02}"
 
 
-def summary(results: list[Result], seconds: float) -> str:
+def summary(results: list[Result], seconds: float, machine_cpu_s: float = 0.0) -> str:
     """Format the table of all parts, the slowest tests, the retried tests, and the closing line."""
-    lines = [f"{'part':<14}{'time':>7}{'passed':>8}{'failed':>8}{'skipped':>9}  result"]
+    lines = [f"{'part':<14}{'time':>7}{'CPU s':>7}{'passed':>8}{'failed':>8}{'skipped':>9}  result"]
     passed = failed = 0
     for result in results:
         skipped = sum(test.skipped for test in result.tests)
@@ -195,7 +239,12 @@ def summary(results: list[Result], seconds: float) -> str:
         good = len(result.tests) - len(result.failed) - skipped if result.tests else int(result.passed)
         passed, failed = passed + good, failed + bad
         verdict = "passed" if result.passed else "FAILED"
-        lines.append(f"{result.part:<14}{clock(result.seconds):>7}{good:>8}{bad:>8}{skipped:>9}  {verdict}")
+        times = f"{clock(result.seconds):>7}{result.cpu_s:>7.0f}"
+        lines.append(f"{result.part:<14}{times}{good:>8}{bad:>8}{skipped:>9}  {verdict}")
+    lines += [
+        "A part's CPU seconds leave out its nodes and other detached processes.",
+        f"With those, and with unrelated programs, this machine used {machine_cpu_s:.0f} CPU seconds.",
+    ]
     tests = sorted((test for result in results for test in result.tests), key=lambda test: -test.seconds)
     lines += ["", "slowest tests"]
     lines += [f"{test.seconds:7.1f} s  {test.name}" for test in tests[:SLOWEST]]
@@ -203,6 +252,8 @@ def summary(results: list[Result], seconds: float) -> str:
     lines += (
         ["", "needed a retry (fix or remove these):", *(f"  {name}" for name in retried)] if retried else []
     )
+    if skips := [f"  {test.name}: {test.unlisted_skip}" for test in tests if test.unlisted_skip]:
+        lines += ["", "skipped for a reason that tests/skips.yml does not list:", *skips]
     return "\n".join([*lines, "", f"total {clock(seconds)}", f"{passed} passed, {failed} failed"])
 
 
@@ -223,7 +274,9 @@ def main() -> int:
     parser.add_argument("--resume", action="store_true", help="leave out what has passed on this very state")
     asked = parser.parse_args()
     LOGS.mkdir(parents=True, exist_ok=True)
-    suite, began, before = Suite(fingerprint(), asked.resume), time.monotonic(), traces_on_machine()
+    suite = Suite(fingerprint(), asked.resume)
+    before = traces_on_machine()
+    cpu_before_s = cpu_time.machine_cpu_s()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     results = suite.run_all(asked.parts, JOBS) + suite.run_all(asked.then, 1)
     for result in results:
@@ -234,7 +287,7 @@ def main() -> int:
     if left:
         results.append(Result("cleanup", False, 0.0, []))
         print("\nleft on this machine:", *left, sep="\n  ")
-    print("\n" + summary(results, time.monotonic() - began))
+    print("\n" + summary(results, time.monotonic() - suite.began, cpu_time.machine_cpu_s() - cpu_before_s))
     return 0 if all(result.passed for result in results) else 1
 
 

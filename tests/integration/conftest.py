@@ -6,6 +6,7 @@ import os
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.tests.support.resuming import Resuming
 from support import HERE, NODES, Lab, deployed, own_inventory, running_labs
 from xdist.scheduler import LoadScopeScheduling
 
@@ -23,12 +24,23 @@ class LabScheduling(LoadScopeScheduling):
         return "services" if "/services/" in nodeid else nodeid.split("::")[0]
 
 
+class QuickScheduling(LoadScopeScheduling):
+    """Gives `faults`, `runs` and the tests with labs of their own one worker each, so only two make `lab`."""
+
+    def _split_scope(self, nodeid):
+        folder = nodeid.split("/")[2]
+        return folder if folder in ("faults", "runs") else "own labs"
+
+
 def pytest_xdist_make_scheduler(config, log):
-    return LabScheduling(config, log)
+    scheduling = QuickScheduling if config.getoption("markexpr") == "not slow" else LabScheduling
+    return scheduling(config, log)
 
 
 def pytest_configure(config):
     config.labs_before = running_labs()
+    if record := os.environ.get("PASSED_LAB_TESTS"):
+        config.pluginmanager.register(Resuming(Path(record), is_worker=hasattr(config, "workerinput")))
 
 
 @pytest.hookimpl(trylast=True)

@@ -130,6 +130,7 @@ def test_delay_and_loss_are_as_asked(lab, where, node_as_before, backend):
     assert statistics.pstdev(delays_ms) > 4  # the standard deviation of a uniform jitter is 10 / sqrt(3)
 
 
+@pytest.mark.slow
 def test_a_slow_link_keeps_the_order_and_address_translation(lab, where, node_as_before, backend):
     """The sender's own rules change both ports of a TCP connection; datagrams show the order."""
     lab.on(
@@ -289,6 +290,7 @@ def test_a_dead_program_lets_packets_pass_and_shows(lab, where, node_as_before):
     assert (record["present"], record["effective"]) == (False, False)
 
 
+@pytest.mark.slow
 def test_other_links_go_past_it(lab, where, node_as_before, backend):
     """TCP traffic to an unaffected peer never reaches the backend (`make bench` measures its speed)."""
     staged = stage(lab, "n1", [link(where, 1, 8, delay=0.05, loss=1, backend=backend)], AHEAD_S)

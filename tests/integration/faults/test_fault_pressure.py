@@ -97,6 +97,7 @@ def test_several_resources_at_once_end_each_by_itself(node):
     assert node.on(NODE, MARKED, check=False) == ""
 
 
+@pytest.mark.slow
 def test_a_unit_without_descriptors(node):
     """Two faults on one unit: the lower limit holds, and each reverts only its own."""
     pid = main_pid(node, SERVER)

@@ -112,6 +112,7 @@ def test_a_member_meets_a_cut_log_and_is_well_again(lab, node):
     lab.on(node, "rm -f /var/lib/etcd/testbed/member/wal/*.broken")
 
 
+@pytest.mark.slow
 def test_a_read_only_disk_keeps_a_member_down(lab, node):
     before = state_of(lab, node)
     staged = stage(lab, node, [fault(1, 8, action="read_only", path="/var/lib/etcd", unit="etcd.service")])

@@ -23,6 +23,7 @@ def unmade(request, tmp_path):
     assert left_on_machine(before, lab.testbed_id) == []
 
 
+@pytest.mark.slow
 def test_a_node_that_dies_is_named_with_its_console(unmade):
     outcome = unmade.playbook("provision")
     assert outcome.status == 2
@@ -33,6 +34,7 @@ def test_a_node_that_dies_is_named_with_its_console(unmade):
 
 
 @pytest.mark.parametrize("unmade", ["inventory_kill"], indirect=True)
+@pytest.mark.slow
 def test_nodes_that_are_late_are_told_apart(unmade):
     outcome = unmade.playbook("provision", "-e", "lab_container_timeout_s=0.05")
     words = " ".join(outcome.output.split())

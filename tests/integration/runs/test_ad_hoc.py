@@ -43,6 +43,7 @@ def test_a_fault_is_started_once_listed_and_reverted(whole):
     assert reverted["changed"] and nothing["faults"] == [] and not once_more["changed"]
 
 
+@pytest.mark.slow
 def test_status_shows_the_health_of_each_node_and_an_active_fault(whole, tmp_path):
     ad_hoc(whole, "n1", "process", "action=pause for=10m")
     try:
@@ -73,6 +74,7 @@ def test_a_reset_wipes_the_data_and_leaves_a_healthy_cluster(whole):
 
 
 @pytest.mark.safety
+@pytest.mark.slow
 def test_what_is_wrong_is_one_line_each_and_nothing_is_touched(whole, tmp_path):
     gateway = whole.variables("n1")["testbed_gateway"]
     mistakes = [

@@ -24,6 +24,7 @@ def begin_together(lab):
     return set(lab.runs_dir.glob("2*")) - before
 
 
+@pytest.mark.slow
 def test_two_runs_that_begin_together_never_share_the_nodes(whole):
     """On a full machine, one of them may be refused for another reason before they meet."""
     reasons = []

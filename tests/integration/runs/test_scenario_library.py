@@ -29,6 +29,7 @@ def test_a_suite_goes_on_after_an_unknown_verdict_and_ends_with_the_worst(whole)
     assert [entry["scenario"] for entry in suite["left_out"]] == ["c_for_four_nodes"]
 
 
+@pytest.mark.slow
 def test_a_mistake_in_the_last_file_stops_a_suite_before_the_first(lab, tmp_path):
     before = sorted(lab.runs_dir.iterdir())
     (tmp_path / "a.yml").write_text((SUITE / "b_killed.yml").read_text())

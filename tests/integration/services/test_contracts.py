@@ -8,7 +8,7 @@ import pytest
 from services_lab import NODES
 from support import record
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 
 def test_the_services_of_every_node_keep_their_contracts(services):
@@ -26,7 +26,6 @@ def test_a_contract_that_there_is_not_is_refused(services):
     assert outcome.status == 12, outcome.output[-4000:]
 
 
-@pytest.mark.slow
 def test_a_cluster_that_is_not_healthy_is_refused(services):
     services.on("n4", "systemctl stop mabeam.service")
     try:

@@ -12,7 +12,7 @@ import pytest
 from services_lab import NODES, fresh
 from support import ROOT, wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 AGENT = "/usr/local/lib/foundation-testbed/agent"
 NAMES = "/v1/registry/names/"
@@ -28,7 +28,6 @@ def fresh_path():
     return NAMES + fresh("test")
 
 
-@pytest.mark.slow
 def test_a_second_deploy_changes_nothing(services):
     outcome = services.playbook("deploy")
     assert (outcome.status, outcome.changed()) == (0, 0), outcome.output[-3000:]
@@ -127,7 +126,6 @@ def test_a_subscriber_goes_on_from_another_node_and_in_a_workflow_nothing_is_mis
     assert [one["step"] for one in first("GET", steps).body["events"]] == [*NODES]
 
 
-@pytest.mark.slow
 def test_a_run_passes_although_a_client_could_not_subscribe_during_the_load(services):
     outcome = services.run("late_subscriber")
     assert outcome.status == 0, outcome.output[-3000:]

@@ -11,7 +11,7 @@ import pytest
 from services_lab import NODES, fresh
 from support import record, wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 BASE = "/v1/coordination"
 
@@ -116,7 +116,6 @@ def test_crashed_agents_are_noticed_and_replaced(nodes):
     wait_until(lambda: group(nodes[0], name)["state"] == "completed", "the group to complete", left_s)
 
 
-@pytest.mark.slow
 def test_in_two_halves_every_node_says_so_and_returns(services, nodes):
     """In a 2 | 2 partition, every node notices within 15 s; afterwards the group continues its work."""
     agents = [fresh("a") for _ in range(4)]

@@ -8,7 +8,7 @@ import pytest
 from services_lab import fresh
 from support import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 BASE = "/v1/economics"
 

@@ -8,7 +8,7 @@ import pytest
 from services_lab import Services
 from support import record
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.slow]
 
 PROMISES = {
     "registry_partition": ("registry_local_reads", "linearizable-registry"),
@@ -18,7 +18,6 @@ PROMISES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("scenario", PROMISES)
 def test_the_promise_is_kept(services, scenario):
     outcome = services.run(scenario)
@@ -27,7 +26,6 @@ def test_the_promise_is_kept(services, scenario):
     assert PROMISES[scenario][1] in {check["name"] for check in results["checks"]}
 
 
-@pytest.mark.slow
 @pytest.mark.safety
 @pytest.mark.parametrize(
     "scenario",

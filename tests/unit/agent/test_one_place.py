@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ast
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -46,6 +47,7 @@ EXCEPT = (
 )
 
 
+@cache
 def named_in(path: Path) -> set[str]:
     """Return every string in a module."""
     tree = ast.parse(path.read_text(encoding="utf-8"))

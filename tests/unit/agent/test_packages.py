@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ast
+from functools import cache
 from graphlib import TopologicalSorter
 from pathlib import Path
 
@@ -21,6 +22,7 @@ def package_of(root: Path, path: Path) -> str:
     return path.relative_to(root).parts[0].removesuffix(".py")
 
 
+@cache
 def imported(path: Path) -> set[Path]:
     """Return what a module imports from the collection, even for types, as paths without suffixes."""
     tree, result = ast.parse(path.read_text(encoding="utf-8")), set()

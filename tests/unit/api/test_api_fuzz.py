@@ -62,6 +62,7 @@ def stored(name, etcd):
 
 
 @pytest.mark.parametrize("mode", MODES, ids=lambda mode: mode.value)
+@pytest.mark.slow
 def test_whatever_is_asked_is_answered_as_described(service, mode):
     name, address, schema, etcd = service
     asked, refused = 0, 0

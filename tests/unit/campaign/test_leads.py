@@ -57,6 +57,7 @@ def certified(folder, rate):
 @pytest.mark.parametrize(
     ("rate", "is_same_plan", "lines"), [(0.7, True, {"lost"}), (1, False, {"kill", "lost"})]
 )
+@pytest.mark.slow
 def test_runs_without_a_fault_are_compared_only_if_the_whole_plan_never_passed(
     tmp_path, monkeypatch, rate, is_same_plan, lines
 ):
@@ -69,12 +70,14 @@ def test_runs_without_a_fault_are_compared_only_if_the_whole_plan_never_passed(
     assert len(list(tmp_path.glob("compared/*/failing/*/logs"))) == compared_runs.WHOLE_RUNS
 
 
+@pytest.mark.slow
 def test_of_a_large_run_only_the_templates_are_kept(tmp_path, monkeypatch):
     monkeypatch.setattr(compared_runs, "MOST_BYTES", 10)
     assert compared_runs.leads_for(tmp_path, certified(tmp_path, 1)).is_clear
     assert not list(tmp_path.glob("compared/**/logs"))
 
 
+@pytest.mark.slow
 def test_the_headline_of_a_finding_names_only_faults_that_were_shown_to_be_needed(tmp_path):
     finding = certified(tmp_path, 1)
     (kill,) = finding.faults

@@ -48,6 +48,7 @@ def test_the_services_keep_it_and_every_outcome_was_shown(kept):
     assert [clause(one) for one in recording.results(contract, UNIQUE)] == [clause(one) for one in results]
 
 
+@pytest.mark.slow
 def test_every_mutant_is_caught_by_its_clause_and_every_clause_has_one(kept):
     contract, recording, results = kept
     killed, escaped = set(), []

@@ -13,6 +13,7 @@ from ansible_collections.foundation.testbed.roles.mabeam.workloads.agents import
 from load_on_mabeam import history_of, mabeam
 
 
+@pytest.mark.slow
 def test_agents_do_their_work_and_share_their_pools():
     history = history_of(Agents, count=300)
     result = check_agents(history)
@@ -23,6 +24,7 @@ def test_agents_do_their_work_and_share_their_pools():
     assert {"completed", "released"} <= set(last.values())
 
 
+@pytest.mark.slow
 def test_requests_with_an_unknown_outcome_are_no_violation():
     history = history_of(Agents, share=0.3, count=300)
     assert {("coordinate", "info"), ("step", "info")} <= {(one.f, one.outcome) for one in history}

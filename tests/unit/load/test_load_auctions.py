@@ -20,6 +20,7 @@ def verdicts(history):
 
 
 @pytest.mark.parametrize("share", [0.0, 0.3])
+@pytest.mark.slow
 def test_a_load_on_the_service_goes_through_everything_and_passes(share):
     history = history_of(Auctions, share)
     result = verdicts(history)
@@ -37,6 +38,7 @@ def test_a_load_on_the_service_goes_through_everything_and_passes(share):
     assert bool(unanswered) == bool(share)
 
 
+@pytest.mark.slow
 def test_a_payment_that_is_retried_without_its_key_is_found_by_the_checker_of_money(monkeypatch):
     monkeypatch.setattr(payments, "PAUSE_S", 0.01)
     result = verdicts(history_of(Auctions, 0.3, ["payment_retried_without_key"]))

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import shutil
 import socket
 import subprocess
 import time
@@ -22,7 +21,7 @@ from hypothesis import strategies as st
 READ = {"path": "/", "value": ".value"}
 WRITE, CAS = ("write", "k", 1), ("cas", "k", [1, 2])
 SCAFFOLD = yaml.safe_load((Path(__file__).parents[3] / "examples/roles/kv/system.yml").read_text())["client"]
-NGINX = shutil.which("nginx") or shutil.which("/usr/sbin/nginx")
+NGINX = Path(__file__).parents[3] / ".venv/bin/nginx"  # from bin/setup
 CONFIGURATION = """
 daemon off; master_process off; pid nginx.pid; events {}
 http {
@@ -125,8 +124,6 @@ def is_listening(port):
 @pytest.fixture
 def behind_nginx(http, other_http, tmp_path):
     """A register on two servers, with the `ports` of nginx in front of them."""
-    if not NGINX:
-        pytest.skip("needs nginx")
     register = Register()
     http.respond = other_http.respond = register.respond
     with socket.create_server(("127.0.0.1", 0)) as free:

@@ -9,6 +9,7 @@ import json
 import pytest
 from ansible_collections.foundation.testbed.tests import suite
 from ansible_collections.foundation.testbed.tests.suite import Result, read_tests, summary, worth_a_retry
+from ansible_collections.foundation.testbed.tests.support.progress import progress_of
 
 
 def phase(name, when, outcome="passed", **keywords):
@@ -73,3 +74,42 @@ def test_resuming_repeats_only_what_has_not_passed_on_the_same_files(tmp_path, m
     )
     assert resumed == first
     assert started == ["good", "bad", "bad", "good", "bad"]
+
+
+@pytest.mark.parametrize("kind", ["TestReport", "CollectReport"])
+@pytest.mark.parametrize(
+    ("file", "reason", "is_listed"),
+    [
+        ("tests/integration/faults/test_fault_link.py", "this kernel has no netem", True),
+        ("tests/integration/faults/test_fault_link.py", "this kernel has no nfqueue", False),
+        ("tests/unit/test_other.py", "this kernel has no netem", False),
+    ],
+)
+def test_a_skip_fails_unless_its_file_is_listed_with_its_reason(kind, file, reason, is_listed):
+    entry = json.loads(phase(f"{file}::test", "setup", "skipped"))
+    ended = result(json.dumps(entry | {"$report_type": kind, "longrepr": [file, 1, f"Skipped: {reason}"]}))
+    assert (ended.tests[0].skipped, bool(ended.failed)) == (is_listed, not is_listed)
+    assert (reason in summary([ended], 1)) != is_listed
+    assert not worth_a_retry(ended)
+
+
+@pytest.mark.parametrize(
+    ("log", "progress"),
+    [
+        ("ruff check .", "running"),
+        ("[gw0] [ 1/12] PASSED a\n[gw1] [ 2/12] PASSED b\nc", "2 of 12"),
+        ("[gw0] [ 1/12] FAILED a\nFAILED a - assert", "1 of 12 (1 failed)"),
+        ("a ERROR   [1/2]\nb PASSED [2/2]", "2 of 2 (1 failed)"),
+    ],
+)
+def test_progress_counts_finished_and_failed_tests(log, progress):
+    assert progress_of(log) == progress
+
+
+def test_the_cpu_time_of_a_part_includes_its_children(tmp_path, monkeypatch):
+    (tmp_path / "spin.py").write_text("import time\nwhile time.process_time() < 0.2: pass")
+    (tmp_path / "Makefile").write_text("spin:\n\tpython3 spin.py\n\tfalse")
+    monkeypatch.setattr(suite, "ROOT", tmp_path)
+    monkeypatch.setattr(suite, "LOGS", tmp_path)
+    ended = suite.Suite("", resume=False).run("spin")
+    assert ended.cpu_s >= 0.2 and not ended.passed

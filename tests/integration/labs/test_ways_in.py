@@ -1,0 +1,120 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each way in leads from `testbed new` to a verdict: a role, a Compose file and a playbook."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+from ansible_collections.foundation.testbed.tests.support.oci_images import debian_layers, write_image
+from own_project import call, cluster
+from support import HERE, ROOT, record
+
+pytestmark = pytest.mark.lab
+USERS_TEST = """
+import socket, pytest
+
+def test_a_killed_server_refuses_connections(lab):
+    server = (lab.nodes["n1"], 7000)
+    socket.create_connection(server).close()
+    with lab.fault("kill", "n1"), pytest.raises(ConnectionRefusedError):
+        socket.create_connection(server)
+"""
+PLAYBOOK = """
+- hosts: web
+  gather_facts: false
+  tasks:
+    - copy:
+        dest: /etc/systemd/system/pages.service
+        content: |
+          [Service]
+          ExecStart=python3 -m http.server --directory /srv 80
+    - systemd_service: {name: pages, state: started}
+"""
+
+
+def edit(path, **keys):
+    path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text()) | keys))
+
+
+def new_project(folder, name, subnet, *options):
+    call(folder, "new", name, *options)
+    edit(folder / f"inventories/{name}/cluster.yml", testbed_id=name, subnet=subnet)
+
+
+def run(folder, *conditions, status=0):
+    """Run the scenario that `new` has written, shortened and with these faults; return its results."""
+    (scenario,) = folder.glob("scenarios/*.yml")
+    edit(scenario, duration="8s", conditions=list(conditions))
+    call(folder, "run", scenario.stem, status=status)
+    results = record(folder / "runs/latest", "results.json")
+    assert [fault["proved"] for fault in results["faults"]] == [True] * len(conditions)
+    return results
+
+
+def run_pytest(folder, text):
+    (folder / "test_user.py").write_text(text)
+    options = [
+        "-c/dev/null",
+        "--rootdir=.",
+        "--disable-plugin-autoload",
+        "-pfoundation_testbed.pytest_plugin",
+    ]
+    environment = {**os.environ, "PYTHONPATH": f"{ROOT}/.collections:{ROOT}/python"}
+    command = [sys.executable, "-m", "pytest", *options, "test_user.py"]
+    return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+
+
+def test_a_role_passes_a_restart_and_a_test_with_the_pytest_fixture(tmp_path):
+    new_project(tmp_path, "wrole", "10.77.201.0/24")
+    edit(tmp_path / "inventories/wrole/cluster.yml", node_count=1)
+    actions = {"restart": {"command": "systemctl restart wrole.service"}}
+    edit(tmp_path / "roles/wrole/system.yml", actions=actions)
+    restart = {"type": "action", "name": "restart", "nodes": ["n1"], "at": "1s", "for": "4s"}
+    with cluster(tmp_path, "wrole"):
+        assert run(tmp_path, restart)["verdict"] == "pass"
+        tested = run_pytest(tmp_path, USERS_TEST)
+        assert tested.returncode == 0, tested.stdout + tested.stderr
+
+
+def test_a_compose_application_that_loses_an_order_fails_only_that_check(tmp_path):
+    write_image(tmp_path / "python.tar", debian_layers())
+    shutil.copytree(HERE / "images/acknowledging", tmp_path / "app")
+    server = {
+        "image": "docker-archive:python.tar",
+        "command": "python3 /app/server.py",
+        "volumes": ["./app:/app:ro"],
+        "expose": [80],
+    }
+    (tmp_path / "compose.yaml").write_text(yaml.safe_dump({"services": {"server": server}}))
+    load = "curl -fsS -m 5 -X POST server/loses/$TESTBED_ID"
+    new_project(tmp_path, "wcompose", "10.77.202.0/24", "--compose", "compose.yaml", "--load", load)
+    edit(
+        tmp_path / "roles/wcompose/system.yml",
+        acknowledged={"none is lost": {"http": "http://server/", "within": "2s"}},
+        eventually={"the file is there": {"in": "server", "command": "test -e /orders"}},
+    )
+    edit(tmp_path / "scenarios/wcompose_killed.yml", excuse_starvation=False)
+    pause = {"type": "process", "action": "pause", "nodes": ["server"], "at": "4s", "for": "2s"}
+    with cluster(tmp_path, "wcompose"):
+        checks = run(tmp_path, pause, status=10)["named_checks"]
+    verdicts = {check["name"]: check["verdict"] for check in checks}
+    assert verdicts == {"none is lost": "fail", "the file is there": "pass"}
+
+
+def test_the_twin_of_a_playbook_recovers_from_an_interface_that_was_down(tmp_path):
+    (tmp_path / "hosts").write_text("[web]\nweb1 ansible_host=10.77.204.11\n")
+    (tmp_path / "site.yml").write_text(PLAYBOOK)
+    site = ["--inventory", "hosts", "--playbook", "site.yml"]
+    new_project(tmp_path, "wtwin", "10.77.203.0/24", *site, "--load", "curl -fsS -m 1 http://10.77.204.11/")
+    edit(tmp_path / "roles/wtwin/system.yml", units={"web": ["pages.service"]}, longest_outage="10s")
+    down = {"type": "interface", "nodes": ["web1"], "at": "2s", "for": "2s"}
+    with cluster(tmp_path, "wtwin"):
+        results = run(tmp_path, down)
+    assert results["verdict"] == "pass"
+    assert 0 < results["load"]["answered"] < results["load"]["operations"]

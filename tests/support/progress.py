@@ -1,0 +1,20 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How far a part of the test suite has come, according to its log."""
+
+from __future__ import annotations
+
+import re
+
+_COUNT = re.compile(r"\[ *(\d+)/(\d+)\]")
+_FAILURE = re.compile(r"\d\] (?:FAILED|ERROR) | (?:FAILED|ERROR) +\[ *\d")
+
+
+def progress_of(log: str) -> str:
+    """Return the finished and failed tests in pytest's verbose output, or "running" if it counts none."""
+    counts = _COUNT.findall(log)
+    if not counts:
+        return "running"
+    done, total = counts[-1]
+    failed = len(_FAILURE.findall(log))
+    return f"{done} of {total}" + (f" ({failed} failed)" if failed else "")
