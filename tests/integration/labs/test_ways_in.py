@@ -72,7 +72,6 @@ def run_pytest(folder, text):
 
 def test_a_role_passes_a_restart_and_a_test_with_the_pytest_fixture(tmp_path):
     new_project(tmp_path, "wrole", "10.77.201.0/24")
-    edit(tmp_path / "inventories/wrole/cluster.yml", node_count=1)
     actions = {"restart": {"command": "systemctl restart wrole.service"}}
     edit(tmp_path / "roles/wrole/system.yml", actions=actions)
     restart = {"type": "action", "name": "restart", "nodes": ["n1"], "at": "1s", "for": "4s"}
