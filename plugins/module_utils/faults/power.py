@@ -32,13 +32,12 @@ def action(value: object) -> str:
 
 
 class Power(Fault):
-    """A node whose power is cut by its provider; `program` holds `action`, `lose_unsynced` and `switch`."""
+    """A node whose power is cut by its provider; `program` holds the parameters and the `switch`."""
 
     title: ClassVar[str] = "Cut the power of a node, or reboot it"
     about: ClassVar[Sequence[str]] = (
         "Applied by the node's provider; docs/reference/providers.md lists what each can do. "
-        "The node is on again at "
-        "the end, even if the controller dies.",
+        "The node is on again at the end, even if the controller dies.",
         "C(crash) cuts the power and switches it on again at once. C(off) cuts it at the start and switches "
         "it on at the end. C(reboot) shuts the node down and boots it, like C(systemctl reboot).",
         "C(panic) is refused on containers, which share the host's kernel.",
@@ -48,6 +47,9 @@ class Power(Fault):
         "action": Parameter(action, "what happens to the node", required=True, phrase="{}"),
         "lose_unsynced": Parameter(
             flag, "crash, off: whether the node's own disk loses writes that were not fsynced", False
+        ),
+        "sync_first": Parameter(
+            flag, "whether an episode first saves what the servers left unsynced at their start", False
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT, POWER)

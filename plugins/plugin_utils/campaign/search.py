@@ -14,6 +14,7 @@ from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
+from ..strategy.first_start import synced_first
 from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome, as_failure, finding_name
 from ..strategy.real_times import with_real_times
@@ -154,6 +155,8 @@ class Search:
         episode = job.about.model_copy(update=own)
         if episode.trial.purpose == "search":  # the other stages know their plans by the planned times
             real = with_real_times(episode.plan, outcome.real_times, self._campaign.space)
+            if follows:
+                real = synced_first(real, self._campaign.space)
             episode.trial = episode.trial._replace(plan=real)
         self._campaign.record(episode)
         self._doing.pop(job.name, None)

@@ -12,6 +12,7 @@ from pydantic import BaseModel, TypeAdapter
 from ...module_utils.fault_variant import Cell
 from ...module_utils.record_format import CAMPAIGN_FORMAT
 from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
+from ..strategy.first_start import SYNC_FIRST
 from ..strategy.grid import CELL_PARAMETERS
 from ..strategy.limits import Count
 from ..strategy.outcome import Outcome
@@ -52,6 +53,8 @@ class StoredFault(BaseModel):
             extra = tuple((key, self.parameters[key]) for key in CELL_PARAMETERS if key in self.parameters)
         if space.is_swept(sample):
             extra = point_parameters(self.parameters)
+        if SYNC_FIRST in self.parameters.items():
+            extra = (SYNC_FIRST,)
         for level in range(len(space.choices[self.variant].variant.levels)):
             fault = DrawnFault(
                 self.at_ms, self.for_ms, self.variant, level, nodes, self.number, self.burst, extra

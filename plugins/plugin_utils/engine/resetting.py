@@ -4,7 +4,8 @@
 
 A power cut must not lose what the deployment and the reset have written. But a sync after the start would
 also save what a server forgot to sync, and hide that bug. So a node is synced while its servers are stopped.
-If they never are, or a later step writes files itself, the node is synced when the run is staged.
+If they never are, or a later step writes files itself, the node is synced when the run is staged. So are all
+nodes if a fault has `sync_first`.
 """
 
 from __future__ import annotations
@@ -57,8 +58,9 @@ def reset(run: Run, hosts: Hosts, steps: Sequence[ResetStep], previous: str | No
 
 
 def _sync_stopped_nodes(run: Run, hosts: Hosts, names: Sequence[str]) -> set[str]:
-    """Return the nodes that were synced; none unless the plan has a power or disk fault."""
-    if not provider_faults(run.plan):
+    """Return the nodes that were synced; none unless a power or disk fault is to test the first start."""
+    faults = provider_faults(run.plan)
+    if not faults or any(fault.get("sync_first") for fault in faults):
         return set()
     answers = hosts.each(_sync_if_stopped, run, [name for name in names if name in run.plan.logs.nodes])
     return {name for name, answer in answers.items() if answer.get("synced")}

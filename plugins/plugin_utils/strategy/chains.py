@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import random
 
-from ...module_utils.fault import POWER
 from .fault_plan import FaultPlan, joined
+from .first_start import risks_first_start
 from .loads import within_bytes
 from .space import Space
 from .trial import Episode
@@ -24,20 +24,10 @@ OPEN_CHAINS = 256
 def draw_length(space: Space, episode: Episode) -> int:
     """Return the most episodes of a chain that starts with this one; 1 if it needs resets around it."""
     may_chain = episode.trial.searches and space.subject.parsed.system in space.cluster.chaining
-    if not may_chain or _tests_first_start(space, episode):
+    tests_first_start = episode.trial.purpose == "single" and risks_first_start(episode.plan, space)
+    if not may_chain or tests_first_start:
         return 1
     return random.Random(episode.seed).randint(2, MAX_EPISODES)
-
-
-def _tests_first_start(space: Space, episode: Episode) -> bool:
-    """Return whether a single fault cuts the power of all members.
-
-    Only right after a reset can that lose what the servers have left unsynced at their first start.
-    """
-    return episode.trial.purpose == "single" and any(
-        POWER in space.choices[fault.variant].kind.disables and len(fault.nodes) == len(space.members)
-        for fault in episode.plan.faults
-    )
 
 
 class Chains:

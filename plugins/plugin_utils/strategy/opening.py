@@ -8,13 +8,14 @@ A scenario that sets `search.episode` has none of them, because they take their 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import cycle, zip_longest
+from itertools import chain, cycle, zip_longest
 from typing import NamedTuple
 
 from ...module_utils.fault_variant import OFTEN, RESTART, Variant
 from .choices import weaker_names
 from .draw import CONTENDED_MS
 from .fault_plan import LEADER, USUAL, FaultPlan, Load
+from .first_start import risks_first_start, synced_first
 from .loads import loads_of
 from .space import Space
 from .steps import LEAD_MS
@@ -26,16 +27,19 @@ class OpeningKey(NamedTuple):
     variant: str
     load: Load
     service: str
+    risks_first_start: bool
 
 
 def opening_key(plan: FaultPlan, space: Space) -> OpeningKey:
     """Return the identity of an opening plan."""
     fault = plan.faults[0]
-    return OpeningKey(fault.variant, plan.load, space.services.name(fault.nodes))
+    return OpeningKey(
+        fault.variant, plan.load, space.services.name(fault.nodes), risks_first_start(plan, space)
+    )
 
 
 def opening_plans(space: Space) -> Iterator[FaultPlan]:
-    """Yield the common faults on each service, and then, in turns, common faults and contention for keys."""
+    """Yield the common faults on each service, and then, in turns, common faults and special cases."""
     if space.pace.episode_ms:
         return
     # The variants that cause a failover or a restart come first.
@@ -44,8 +48,11 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
         load for name in space.subject.workloads for load in loads_of(name, space.subject, space.cluster)
     ]
     yield from common_service_plans(space)
-    faults = _common_faults_and_outages(space, _harshest_first(space, variants), loads)
-    for turn in zip_longest(faults, _contention_plans(space, variants[0], loads)):
+    faults = list(_common_faults_and_outages(space, _harshest_first(space, variants), loads))
+    power_cuts = [plan for plan in faults if risks_first_start(plan, space)]
+    widest_cut = sorted(power_cuts, key=lambda plan: len(plan.faults[0].nodes))[-1:]
+    special_cases = chain(_contention_plans(space, variants[0], loads), widest_cut)
+    for turn in zip_longest((synced_first(plan, space) for plan in faults), special_cases):
         yield from filter(None, turn)
 
 
@@ -147,7 +154,7 @@ def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:
         aimed = plan.with_fault(plan.faults[0]._replace(nodes=nodes))
         can_be_hit = variant.is_pair or nodes[0] in space.nodes_for(variant.name)
         if can_be_hit and space.fits(aimed):
-            yield space.ended(aimed)
+            yield synced_first(space.ended(aimed), space)
 
 
 def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:

@@ -66,7 +66,8 @@ class ShortWaits:
             return False
         if "final_read_timeout" in all_workloads()[trial.plan.load.type or scenario.workload.type].ignores:
             return False
-        written = space.scenario(trial.plan, 1)
+        # Without its faults, a plan has no outage, for which the search itself would raise the waits.
+        written = space.scenario(trial.plan.having(()), 1)
         return "recovery_wait" not in written and "final_read_timeout" not in written["workload"]
 
 

@@ -10,6 +10,7 @@ from itertools import combinations
 from .bisection import narrower
 from .choices import weaker_names
 from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
+from .first_start import is_power_cut
 from .space import SHORT_MS, Space
 
 Steps = Iterator[tuple[Hashable, FaultPlan]]
@@ -105,8 +106,8 @@ def milder(plan: FaultPlan, space: Space) -> Steps:
     for fault in plan.faults:
         if weaker := _weaken(fault, space):
             yield ("weaker", fault.number), plan.with_fault(weaker)
-        if fault.extra_parameters:  # a crash point is over at once, however long it is waited for
-            continue
+        if fault.extra_parameters and not is_power_cut(fault, space):
+            continue  # a crash point is over at once, however long it is waited for
         shortest_ms = space.shortest_ms(fault.variant, plan.load)
         for change, for_ms in (("shortest", shortest_ms), ("half", round(fault.for_ms // 2, -1))):
             if shortest_ms <= for_ms < LATE_SHORTENING * fault.for_ms:
@@ -171,4 +172,5 @@ def _weaken(fault: DrawnFault, space: Space) -> DrawnFault | None:
         return None
     count = space.choices[name].variant.count(len(space.members))
     weaker = fault._replace(variant=name, level=space.strongest(name), nodes=fault.nodes[:count])
-    return weaker if space.is_swept(weaker) else weaker._replace(extra_parameters=())
+    keeps_parameters = space.is_swept(weaker) or is_power_cut(weaker, space)
+    return weaker if keeps_parameters else weaker._replace(extra_parameters=())

@@ -12,6 +12,7 @@ from ...module_utils.fault_variant import BEFORE_POWER_CUT, BEFORE_RESTART, REST
 from ...module_utils.faults.crash_point import is_repeatable
 from ...module_utils.tracing.hits import START, Hit
 from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan
+from .first_start import SYNC_FIRST
 from .loads import BURST_MS, writing_load
 from .series import point_parameters
 from .space import Space
@@ -233,6 +234,7 @@ class TracedStates:
                 variant=self._power_cut,
                 at_ms=tracing.end_ms + SYNCED_MS,
                 for_ms=self._space.shortest_ms(self._power_cut),
+                extra_parameters=(SYNC_FIRST,),
             )
             faults.append(power_cut)
             tracing = tracing._replace(for_ms=power_cut.end_ms - tracing.at_ms)

@@ -133,7 +133,7 @@ def test_a_fault_follows_an_outage_unless_an_operator_must_help_first(with_step,
     assert any(space.is_outage(plan.having(plan.faults[:-1])) for plan in plans) is is_followed
 
 
-def test_the_first_power_cut_of_all_nodes_follows_a_reset():
+def test_one_power_cut_of_all_nodes_follows_a_reset():
     space = space_of(cluster={"allow_outages": True, "chaining": ["etcd"]})
     episodes = simulate(Campaign(space), system_with(), 20, labs=1)
     (unchained,) = (episode.plan for episode in episodes if draw_length(space, episode) == 1)

@@ -84,14 +84,24 @@ class Node:
 def test_the_sync_before_the_start_is_the_last_unless_a_step_writes_after_it(
     monkeypatch, steps, done, synced
 ):
-    monkeypatch.setattr(engine, "provider_faults", lambda _plan: ["a power cut"])
+    assert reset_before({"type": "power"}, steps, monkeypatch) == (done.split(), synced)
+
+
+def test_a_power_cut_with_sync_first_leaves_the_sync_to_the_start_of_the_run(monkeypatch):
+    cut = {"type": "power", "sync_first": True}
+    assert reset_before(cut, "stop, start", monkeypatch) == (["stop", "start"], [])
+
+
+def reset_before(fault, steps, monkeypatch):
+    """Return what a node did in a reset, and the nodes that are not synced again."""
+    monkeypatch.setattr(engine, "provider_faults", lambda _plan: [fault])
     node = Node()
     state = SimpleNamespace()
     plan = SimpleNamespace(hosts=["n1"], logs=SimpleNamespace(nodes=["n1"], units_on=lambda _node: ["kv"]))
     run = SimpleNamespace(name="r", plan=plan, editing=lambda: contextlib.nullcontext(state))
     commands = [ResetStep({"n1": step.split()}) for step in steps.split(",")]
     assert reset(run, Hosts({"n1": node}, None, bytes), commands, None) == []
-    assert (node.done, state.synced_at_reset) == (done.split(), synced)
+    return node.done, state.synced_at_reset
 
 
 def test_a_reset_is_finished_when_the_controller_is_gone(tmp_path):

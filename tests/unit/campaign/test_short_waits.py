@@ -59,6 +59,14 @@ def test_a_system_that_is_merely_slow_gets_no_finding_from_a_short_wait(tmp_path
     assert [wait for _purpose, wait in waits if wait] == ["5s"]
 
 
+def test_the_longer_wait_after_an_outage_is_shortened_too(tmp_path):
+    system = system_with(
+        **{"server down": lambda plan: any(fault.variant == "crash-all" for fault in plan.faults)}
+    )
+    _summary, waits = searched(tmp_path, system, cluster={"allow_outages": True})
+    assert [wait for purpose, wait in waits if purpose == "confirm"] == ["5s", "5s", "90s"]
+
+
 def test_the_wait_of_a_scenario_is_never_shortened(tmp_path):
     _summary, waits = searched(tmp_path, STAYS_DOWN, recovery_wait="20s")
     assert {wait for _purpose, wait in waits} == {"20s"}

@@ -56,7 +56,7 @@ def plan(action, conditional=False, more=None, **switches):
 
 @pytest.mark.parametrize("action", ["crash", "reboot", "off"])
 def test_containers_are_cut_by_their_provider(action):
-    part = {"action": action, "lose_unsynced": False, "switch": "container"}
+    part = {"action": action, "lose_unsynced": False, "sync_first": False, "switch": "container"}
     assert plan(action, n1="container", n2="container") == {"n1": part, "n2": part}
     assert not FAULT.on_node and FAULT.takes_down({"action": action})
 

@@ -1,0 +1,33 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether a power cut may lose what the servers left unsynced at their first start. Pure.
+
+That is possible only right after a reset. Such a loss tends to break the whole system, and then hides what
+the cut has lost of the load. So the two are tried apart, and a plan says which one it means.
+"""
+
+from __future__ import annotations
+
+from .fault_plan import DrawnFault, FaultPlan
+from .space import Space
+
+SYNC_FIRST = ("sync_first", True)
+
+
+def is_power_cut(fault: DrawnFault, space: Space) -> bool:
+    """Return whether a fault loses unsynced writes."""
+    return bool(space.parameters(fault).get("lose_unsynced"))
+
+
+def risks_first_start(plan: FaultPlan, space: Space) -> bool:
+    """Return whether a plan, run after a reset, can lose what the first start has written."""
+    cuts = [fault for fault in plan.faults if is_power_cut(fault, space)]
+    return bool(cuts) and not any(SYNC_FIRST in cut.extra_parameters for cut in cuts)
+
+
+def synced_first(plan: FaultPlan, space: Space) -> FaultPlan:
+    """Return a plan whose power cuts lose only the writes of its own run, as they do within a chain."""
+    return plan.having(
+        fault._replace(extra_parameters=(SYNC_FIRST,)) if is_power_cut(fault, space) else fault
+        for fault in plan.faults
+    )
