@@ -37,8 +37,12 @@ class Action(WithHelper):
         "it has stopped are started.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "name": Parameter(name, "one of the actions in system.yml", required=True, phrase="{}"),
-        "twice": Parameter(flag, "run a playbook a second time if it has changed something"),
+        "name": Parameter(
+            name, "One of the [`actions`](../system.md#actions) in `system.yml`.", required=True, phrase="{}"
+        ),
+        "twice": Parameter(
+            flag, "Only for a playbook: runs it a second time if it has changed something. Default: `false`"
+        ),
     }
     cells: ClassVar[Sequence[Cell]] = (
         Cell(

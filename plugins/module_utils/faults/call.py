@@ -63,14 +63,28 @@ class Call(WithHelper):
         "instead of the reply. What ran before runs again at the end.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "action": Parameter(choice(*HAPPENED, "trace"), "what to do at the call", required=True, phrase="{}"),
-        "call": Parameter(parse_name, "the call, such as 'INSERT INTO orders'", phrase='"{}"'),
-        "occurrence": Parameter(whole(1, 10**9), "which of these calls since the start; 1 by default"),
-        "delay": Parameter(parse_fault_duration, "delay_reply: how long the reply is held"),
-        "peers": Parameter(names, "only calls to these names or addresses (all other nodes by default)"),
-        "ports": Parameter(many(whole(1, 65535)), "only calls to these ports"),
+        "action": Parameter(
+            choice(*HAPPENED, "trace"), "What to do at the call.", required=True, phrase="{}"
+        ),
+        "call": Parameter(
+            parse_name,
+            "The name of the call, such as `INSERT INTO orders`, in upper or lower case. Required except "
+            "for `trace`",
+            phrase='"{}"',
+        ),
+        "occurrence": Parameter(
+            whole(1, 10**9),
+            "Which of these calls to act at, counted from the start of the fault. Default: `1`",
+        ),
+        "delay": Parameter(parse_fault_duration, "How long the reply is held. Required for `delay_reply`"),
+        "peers": Parameter(
+            names,
+            "The callees: nodes, groups, services or addresses. Default: all other nodes, and floating "
+            "addresses",
+        ),
+        "ports": Parameter(many(whole(1, 65535)), "The ports of the callees. Default: all"),
         "unit": Parameter(
-            many(unit), "kill_caller: systemd services; by default those of the node's systems"
+            many(unit), "Only for `kill_caller`: the services to kill. Default: those of the node's systems"
         ),
     }
     cells: ClassVar[Sequence[Cell]] = (

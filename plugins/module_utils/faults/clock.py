@@ -120,13 +120,19 @@ class Clock(Fault):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("step", "skew", "strobe"),
-            "step once, run fast or slow (skew), or jump back and forth (strobe)",
+            "`step` jumps once, `skew` runs fast or slow, and `strobe` jumps back and forth.",
             required=True,
             phrase="{}",
         ),
-        "offset": Parameter(parse_offset, "step, strobe: offset, such as -30s or +250ms"),
-        "rate": Parameter(parse_speed, "skew: speed of the clock, such as 1.05 or -200ppm"),
-        "interval": Parameter(parse_duration, "strobe: time between two jumps; 1s by default"),
+        "offset": Parameter(
+            parse_offset, "The size of the jump, such as `-30s` or `+250ms`. Required for `step` and `strobe`"
+        ),
+        "rate": Parameter(
+            parse_speed, "The speed of the clock, such as `1.05` or `-200ppm`. Required for `skew`"
+        ),
+        "interval": Parameter(
+            parse_duration, "Only for `strobe`: the time between two jumps, at least 200 ms. Default: `1s`"
+        ),
     }
     variants: ClassVar[Sequence[Variant]] = (
         Variant(

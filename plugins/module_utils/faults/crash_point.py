@@ -76,22 +76,56 @@ class CrashPoint(WithHelper):
         "With O(point=any), it acts at the first untried point, restarts the services, and goes on.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "action": Parameter(choice(*HAPPENED), "what to do at the point", required=True, phrase="{}"),
+        "action": Parameter(choice(*HAPPENED), "What to do at the point.", required=True, phrase="{}"),
         "point": Parameter(
-            parse_point_or_any, "the call, such as 'write wal/*.wal after sync', or any", phrase='"{}"'
+            parse_point_or_any,
+            "The name of the point, such as `write wal/*.wal after sync`, or `any` for a series. Required "
+            "except for `trace`",
+            phrase='"{}"',
         ),
-        "occurrence": Parameter(whole(1, 10**9), "which of these calls since the start; 1 by default"),
-        "delay": Parameter(parse_fault_duration, "stall, kill_before: how long the call is held first"),
-        "error": Parameter(choice("EIO", "ENOSPC"), "fail: the call's error; EIO by default"),
-        "hold": Parameter(flag, "keep the killed services down until the end", False),
-        "unit": Parameter(many(unit), "systemd services; by default those of the node's systems"),
-        "path": Parameter(many(absolute), "folders of the data; by default the systems' data_paths"),
+        "occurrence": Parameter(
+            whole(1, 10**9),
+            "Which of these calls to act at, counted from the start of the fault. Default: `1`",
+        ),
+        "delay": Parameter(
+            parse_fault_duration,
+            "Only for `stall` and `kill_before`: how long the call waits while other threads go on, at most "
+            "until the end of the fault. Before a kill they may answer, but not change the data.",
+        ),
+        "error": Parameter(
+            choice("EIO", "ENOSPC"), "Only for `fail`: the error that the call returns. Default: `EIO`"
+        ),
+        "hold": Parameter(
+            flag, "Keeps the killed services down until the end. Otherwise systemd may restart them.", False
+        ),
+        "unit": Parameter(
+            many(unit),
+            "The services to trace: some of the node's systems, or any on a host without a system. Default: "
+            "those of the node's systems",
+        ),
+        "path": Parameter(
+            many(absolute),
+            "The folders of the data. Default: the systems' `data_paths`, or a container's whole disk",
+        ),
         "during": Parameter(
-            many(parse_name), "any point: actions of system.yml to run, and to repeat after a hit"
+            many(parse_name),
+            "Only for a series: the actions that it runs, and repeats after each hit. They must have no "
+            "`undo`, `stops_node` or `playbook`. One starts only while its `takes` fits before the end. "
+            "Attached hosts must allow `action`.",
         ),
-        "calls": Parameter(many(choice(*sorted(CALLS))), "any point: only those of these calls"),
-        "skip": Parameter(parse_hits, "any point: the hits that count as tried, such as 'start: sync log'"),
-        "only": Parameter(parse_hits, "any point: just these hits, all of which must come"),
+        "calls": Parameter(
+            many(choice(*sorted(CALLS))), "Only for a series: the calls at whose points it acts. Default: all"
+        ),
+        "skip": Parameter(
+            parse_hits,
+            "Only for a series: the hits that count as tried, together with their earlier occurrences. "
+            "Write each in quotes, such as `'start: sync log'`.",
+        ),
+        "only": Parameter(
+            parse_hits,
+            "Only for a series, instead of `calls` and `skip`: just these hits, each once, in the order in "
+            "which they come. Without `as leader`, any role matches.",
+        ),
     }
     variants: ClassVar[Sequence[Variant]] = (
         _swept(

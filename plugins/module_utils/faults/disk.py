@@ -34,10 +34,12 @@ class Disk(Fault):
     on_node: ClassVar[bool] = False
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
-            choice("slow", "fail"), "whether the disk is slow or returns errors", required=True, phrase="{}"
+            choice("slow", "fail"), "Whether the disk is slow or returns errors.", required=True, phrase="{}"
         ),
         "iops": Parameter(
-            whole(*IOPS), "slow: operations per second that the disk performs", phrase="{} operations/s"
+            whole(*IOPS),
+            "The reads per second, and the writes per second, that the disk does. Required for `slow`",
+            phrase="{} operations/s",
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT)

@@ -135,11 +135,14 @@ class DiskFill(Fault):
         "limit.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "target": Parameter(percentage, "percentage of the file system to use", required=True),
-        "resource": Parameter(choice("space", "inodes"), "what to use up", "space", phrase="{}"),
+        "target": Parameter(
+            percentage, "How much of the file system is in use, as `df` counts it.", required=True
+        ),
+        "resource": Parameter(choice("space", "inodes"), "What to use up.", "space", phrase="{}"),
         "path": Parameter(
             text(r"/[^\0\n]*", "an absolute path on the node"),
-            "a path on that file system; by default the data folder of the node's system",
+            "Any path on the file system to fill. Default: the data folder of the node's system, or else "
+            "`/var/lib`",
         ),
     }
     survives_reboot: ClassVar[bool] = True

@@ -52,7 +52,8 @@ class Interface(Fault):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "name": Parameter(
             many(_interface_name),
-            "the interfaces; by default all of the site in a twin, and elsewhere that of the node's address",
+            "The interfaces to take down. Each chosen node must have them all. Default: in a twin, all of "
+            "the host's `interfaces`; elsewhere, the one with the node's address",
             phrase="{}",
         ),
     }

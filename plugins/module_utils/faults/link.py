@@ -83,28 +83,52 @@ class Link(Fault):
         "Only packets to the chosen peers are impaired, never those to the management address.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "delay": Parameter(parse_duration, "delay of every packet"),
+        "delay": Parameter(
+            parse_duration, "The delay of every packet. With its jitter, it is at most one minute."
+        ),
         "jitter": Parameter(
-            parse_duration, "variation of the delay: half the width, or one standard deviation"
+            parse_duration,
+            "The variation of the delay, at most `delay`: half the width of a uniform distribution, or one "
+            "standard deviation of a normal one.",
         ),
         "distribution": Parameter(
-            choice("uniform", "normal", "pareto"), "distribution of the jitter (uniform by default)"
+            choice("uniform", "normal", "pareto"),
+            "The distribution of the jitter. `pareto` has a long tail, of at most four jitters. Default: "
+            "`uniform`",
         ),
         "in_order": Parameter(
-            flag, "the jitter changes the delay slowly over time, so that no packet overtakes another"
+            flag,
+            "Makes the jitter change the delay over time, so that no packet overtakes another. Not with "
+            "`reorder` or another `distribution`. Default: `false`",
         ),
-        "loss": Parameter(percentage, "percentage of packets that are lost"),
+        "loss": Parameter(percentage, "The share of the packets that are lost."),
         "loss_burst": Parameter(
-            number(1, 10_000), "mean number of packets lost in a row; by default losses are independent"
+            number(1, 10_000),
+            "The mean number of packets lost in a row; the total stays at `loss`. Bursts are rare, so a "
+            "fault of a few seconds may have none, and is then not proved. Default: independent losses",
         ),
-        "duplicate": Parameter(percentage, "percentage of packets that arrive twice"),
-        "corrupt": Parameter(percentage, "percentage of packets in which one bit is flipped"),
-        "reorder": Parameter(percentage, "percentage of packets that overtake the delayed ones"),
-        "rate": Parameter(parse_rate, "bandwidth in bits per second"),
-        "peers": Parameter(names, "only packets to these names or addresses (all other nodes by default)"),
-        "protocol": Parameter(choice("tcp", "udp", "icmp"), "only packets of this protocol"),
-        "ports": Parameter(many(whole(1, 65535)), "only packets from and to these ports (tcp by default)"),
-        "backend": Parameter(choice(NETEM, NFQUEUE), "mechanism to use (by default what the node supports)"),
+        "duplicate": Parameter(percentage, "The share of the packets that arrive twice."),
+        "corrupt": Parameter(percentage, "The share of the packets in which one bit is flipped."),
+        "reorder": Parameter(
+            percentage, "The share of the packets that skip the delay, and overtake others."
+        ),
+        "rate": Parameter(parse_rate, "The bandwidth, such as `10mbit`. It includes Ethernet headers."),
+        "peers": Parameter(
+            names,
+            "Impairs only the packets to these nodes, groups, tiers, services, observers or IPv4 addresses. "
+            "Default: all other nodes",
+        ),
+        "protocol": Parameter(
+            choice("tcp", "udp", "icmp"),
+            "Impairs only the packets of this protocol. Default: all; `tcp` with `ports`",
+        ),
+        "ports": Parameter(
+            many(whole(1, 65535)), "Impairs only the packets from or to these ports. Default: all"
+        ),
+        "backend": Parameter(
+            choice(NETEM, NFQUEUE),
+            "The mechanism to use. A node without it refuses the fault. Default: what the node supports",
+        ),
     }
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)

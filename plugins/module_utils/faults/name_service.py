@@ -78,13 +78,19 @@ class NameService(Fault):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("nothing", "wrong"),
-            "whether names resolve to nothing or to the wrong node",
+            "With `nothing`, the names are not found. With `wrong`, they resolve to another node.",
             required=True,
             phrase="{}",
         ),
-        "names": Parameter(many(name), "affected names; by default those of all other nodes"),
-        "to": Parameter(name, "node or address that the names resolve to; by default drawn from the seed"),
-        "dns": Parameter(flag, "whether to cut off DNS as well, for all names", False),
+        "names": Parameter(
+            many(name), "The names of nodes or observers, or any name with a domain. Default: all other nodes"
+        ),
+        "to": Parameter(
+            name,
+            "Only for `wrong`: the node or IPv4 address that the names resolve to. Default: drawn from the "
+            "seed",
+        ),
+        "dns": Parameter(flag, "Also cuts off DNS, for all names.", False),
     }
     disables: ClassVar[Collection[str]] = (UNIT,)
     variants: ClassVar[Sequence[Variant]] = (

@@ -57,15 +57,31 @@ class Partition(Fault):
         "O(groups) to the second.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "groups": Parameter(parse_groups, "named groups of nodes that cannot reach each other"),
-        "shape": Parameter(
-            choice(*SHAPES), "shape of the partition, instead of groups; drawn from the seed", phrase="{}"
+        "groups": Parameter(
+            parse_groups,
+            "Two or more named lists of nodes, groups, tiers or services. Nodes of different lists cannot "
+            "reach each other. It replaces `nodes` and `affected_percentage`.",
         ),
-        "peers": Parameter(names, "peers (names or addresses) that each chosen node is cut off from"),
-        "clients": Parameter(choice("stay", "cut"), "whether clients still reach all sides", "stay"),
-        "protocol": Parameter(choice("tcp", "udp", "icmp"), "drop only packets of this protocol"),
+        "shape": Parameter(
+            choice(*SHAPES), "How to split the chosen nodes. Random choices follow the seed.", phrase="{}"
+        ),
+        "peers": Parameter(
+            names,
+            "The nodes, groups, tiers, services or IPv4 addresses that each chosen node is cut off from.",
+        ),
+        "clients": Parameter(
+            choice("stay", "cut"),
+            "With `stay`, clients on observers reach all sides. With `cut`, they reach only the first "
+            "group, the larger side, or the nodes that are not `alone`. Only for `groups`, `alone`, "
+            "`majority`, `halves` and `random`.",
+            "stay",
+        ),
+        "protocol": Parameter(
+            choice("tcp", "udp", "icmp"),
+            "Drops only the packets of this protocol. Default: all; `tcp` with `ports`",
+        ),
         "ports": Parameter(
-            many(whole(1, 65535)), "drop only packets from and to these ports (tcp by default)"
+            many(whole(1, 65535)), "Drops only the packets from or to these ports. Default: all"
         ),
     }
     whole_jitter: ClassVar[bool] = True  # so that a seed keeps giving the same plan

@@ -45,9 +45,9 @@ class Power(Fault):
     )
     on_node: ClassVar[bool] = False
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "action": Parameter(action, "what happens to the node", required=True, phrase="{}"),
+        "action": Parameter(action, "What happens to the node.", required=True, phrase="{}"),
         "lose_unsynced": Parameter(
-            flag, "crash, off: whether the node's own disk loses writes that were not fsynced", False
+            flag, "Only for `crash` and `off`: data that was not fsynced must be lost.", False
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT, POWER)

@@ -74,26 +74,38 @@ class Pressure(Fault):
         "C(oom) makes the kernel kill the main process of O(unit).",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "resource": Parameter(choice(*PRESSES), "resource to use up", required=True, phrase="{}"),
+        "resource": Parameter(choice(*PRESSES), "What to use up.", required=True, phrase="{}"),
         "target": Parameter(
             percentage,
-            "percentage of the node's own limit (memory: required, at most 98; cpu), of the time that the "
-            "disk is busy (io), or of the open-file limit (descriptors); 100 by default",
+            "How much to use: of the node's own limit for `memory` (at most 98) and `cpu`, of the disk's "
+            "time for `io`, or of the open-file limit for `descriptors`. Default: `100`; required for "
+            "`memory`",
         ),
         "workers": Parameter(
-            whole(1, 256), "number of load processes (cpu: one per processor of the limit; io: one)"
+            whole(1, 256),
+            "Only for `cpu` and `io`: the number of processes. Default: one per processor of the limit for "
+            "`cpu`, one for `io`",
         ),
         "rate": Parameter(
-            parse_bandwidth, "most bytes per second that io writes; 32M by default", phrase="rate {}/s"
+            parse_bandwidth,
+            "Only for `io`: the most that all workers together write. Default: `32M`",
+            phrase="rate {}/s",
         ),
         "path": Parameter(
             text(r"/[^\0\n]*", "an absolute path on the node"),
-            "folder on the disk that io loads; by default the data folder of the node's system",
+            "Only for `io`: a folder on the disk to load. Default: the data folder of the node's system, or "
+            "else `/var/lib`",
         ),
         "left": Parameter(
-            whole(4, 4194304), "tasks that can still start (pids); 16 by default", phrase="{} tasks left"
+            whole(4, 4194304),
+            "Only for `pids`: how many processes and threads can still start. Default: `16`",
+            phrase="{} tasks left",
         ),
-        "unit": Parameter(unit, "service (descriptors, oom); by default the first one of the node's system"),
+        "unit": Parameter(
+            unit,
+            "Only for `descriptors` and `oom`: the service to hit. Default: the first one of the node's "
+            "system",
+        ),
     }
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)

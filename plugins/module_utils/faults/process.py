@@ -70,13 +70,21 @@ class ProcessFault(Fault):
         "C(restart) is C(systemctl restart). C(crash_loop) sends SIGKILL at every O(interval) until the end.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "action": Parameter(choice(*HAPPENED), "what to do to the processes", required=True, phrase="{}"),
-        "unit": Parameter(many(unit), "systemd services; by default those of the node's systems"),
-        "pattern": Parameter(
-            pattern, "regular expression that matches command lines, instead of units", phrase="{}"
+        "action": Parameter(choice(*HAPPENED), "What to do to the processes.", required=True, phrase="{}"),
+        "unit": Parameter(
+            many(unit),
+            "The services to hit. With tiers, one that only other nodes have is an error. Default: those of "
+            "the node's systems",
         ),
-        "hold": Parameter(flag, "keep a killed or terminated service down until the end", False),
-        "interval": Parameter(interval, "time between two kills in a crash loop; 1s by default"),
+        "pattern": Parameter(
+            pattern,
+            "Instead of `unit`: hits the processes whose command lines match. Not with `restart` or `hold`.",
+            phrase="{}",
+        ),
+        "hold": Parameter(
+            flag, "Only for `kill` and `terminate`: keeps the service down until the end.", False
+        ),
+        "interval": Parameter(interval, "Only for `crash_loop`: the time between two kills. Default: `1s`"),
     }
     back_at_once: ClassVar[bool] = True
     lasts_until_reverted: ClassVar[bool] = True

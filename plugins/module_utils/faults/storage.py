@@ -92,24 +92,35 @@ class Storage(Fault):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("read_only", "truncate", "bit_flip", *NOT_HERE),
-            "what to do",
+            "What to do to the path or the file.",
             required=True,
             phrase="{}",
         ),
-        "path": Parameter(absolute, "read_only: folder or file to make read-only"),
+        "path": Parameter(absolute, "The folder or file to make read-only. Required for `read_only`"),
         "file": Parameter(
-            _file, "truncate, bit_flip: the file, or a pattern that matches exactly one; bit_flip: or random"
+            _file,
+            "The file, or a pattern that matches exactly one. For `bit_flip`, `random` draws a file in a "
+            "role's `data_paths` from the seed. The node's only unit is then restarted, and the node counts "
+            "as down for the rest of the run. Required for `truncate` and `bit_flip`",
         ),
-        "size": Parameter(parse_bytes, "truncate: size to keep, such as 4K"),
-        "bytes": Parameter(parse_bytes, "truncate: bytes to remove from its end"),
-        "bits": Parameter(whole(1, 4096), "bit_flip: number of bits, drawn from the seed; 1 by default"),
+        "size": Parameter(
+            parse_bytes,
+            "How much of the file to keep, such as `0` or `4K`. Required for `truncate` without `bytes`",
+        ),
+        "bytes": Parameter(parse_bytes, "Instead of `size`: how much to cut off the end of the file."),
+        "bits": Parameter(
+            whole(1, 4096),
+            "Only for `bit_flip`: the number of bits. Each node draws its own from the seed. Default: `1`",
+        ),
         "restore": Parameter(
             choice("always", "unwritten"),
-            "truncate: whether to restore the file even if it was written to meanwhile; always by default",
+            "Only for `truncate`: whether to restore the old content always, or only if the file was not "
+            "written to since. Default: `always`",
         ),
         "unit": Parameter(
             _process_words.unit,
-            "service to stop before the change and start after it, and again when the file is restored",
+            "A service to stop before the change and to start after it, and again for the revert. Not ssh, "
+            "dbus, `systemd-*` or the testbed's own.",
         ),
     }
     probe_needs: ClassVar[str] = UNIT

@@ -27,5 +27,12 @@ class AcceptedFailure(HandWritten):
     """A `failure`, named as a search prints it, and the type or variant of the `fault` that may cause it."""
 
     failure: Text
+    """The name that a search prints for the first finding of this kind, such as `data-loss`. For a check, it
+    is the name after `violated:`.
+    """
     fault: Annotated[str, AfterValidator(_fault_name)]
+    """The fault type or [variant](search-reference.md#what-is-drawn) that may cause it, such as `power` or
+    `crash-all`.
+    """
     reason: Text
+    """Why you accept it. Every search shows this."""

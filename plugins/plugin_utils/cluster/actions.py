@@ -31,12 +31,25 @@ class Action(Command):
 
     command: WordsLine | None = None
     operation: str | None = None
+    """Instead of a command: an operation of the [client](clients.md), which is sent to the node's own server.
+    """
     undo: WordsLine | None = None
+    """A command that runs at the end. It must also work if the action was refused or is half done."""
     in_container: bool = False
+    """Only for an image: whether both commands run inside the container.
+    Default: `true` if `in` is given
+    """
     takes: Duration = 4.0
+    """The least time that a search allows for it on each node."""
     stops_node: bool = False
+    """Whether the node counts against `max_down`. Its servers may then exit, and are started at the end."""
     changes_members: bool = False
+    """Whether it changes the system's members. That needs `undo`, and implies `stops_node` for the rest of
+    the run. A search needs three members for it, never draws it in an outage, and resets the system
+    afterwards.
+    """
     rolling: bool = False
+    """Whether the nodes take turns, each for an equal part of `for`. A search then names all servers."""
 
     @model_validator(mode="after")
     def _sound(self) -> Action:
@@ -59,8 +72,13 @@ class PlaybookAction(HandWritten):
     """Playbooks that the controller runs with one `ansible-playbook`."""
 
     playbook: Annotated[list[FilePath], Field(min_length=1)]
+    """One playbook or several, relative to the folder in which you run Ansible."""
     arguments: list[FilePath] = Field(default=[])
+    """Any of `-e`, `--tags`, `--skip-tags`, `--limit` with one pattern, `--forks`, `--become` and
+    `--force-handlers`, also as one line. `plan.json` stores them, so give secrets as `-e @FILE`.
+    """
     timeout: Duration = PLAYBOOK_TIMEOUT_S
+    """The time limit, unless a scenario gives one."""
 
     @model_validator(mode="before")
     @classmethod

@@ -42,10 +42,20 @@ class Attach(Repository):
     """The user's inventory, the host that sends the load, and the requests beyond the default faults."""
 
     load_from: str
+    """The node that sends the load. No fault hits it."""
     floating_addresses: list[Address] = Field(default=[])
+    """Addresses that move between hosts."""
     also_faults: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
+    """The faults that you allow besides crashes, stops, pauses and cuts: whole [fault types](faults.md), or
+    columns of the grid, such as `restarted`, `rebooted`, `oom-killed`, `interface-down`, `no-memory`,
+    `no-cpu` and `cold-start`.
+    """
     also_hit: list[str] = Field(default=[])
+    """The single points of failure that faults may hit: tiers of one host, and what `outage.exempt` lists.
+    For example `[db, lb/haproxy]`.
+    """
     allow_writes: bool = False
+    """Allows the testbed's own [workloads](workloads.md) and Locust. What they write stays."""
 
 
 def attach_problems(cluster: Any) -> Iterator[str]:

@@ -67,9 +67,21 @@ class Ssh(HandWritten):
     """The ssh settings of a host; missing ones come from the group or the inventory's own variables."""
 
     user: Annotated[str, Field(pattern=r"^[a-z_][a-z0-9_.-]{0,31}$")] | None = None
+    """The user who logs in.
+    Default: ssh's own; `root` on a hypervisor
+    """
     port: Port | None = None
+    """The port of the ssh server.
+    Default: ssh's own
+    """
     key: str | None = None
+    """The path of the private key.
+    Default: ssh's own
+    """
     become: bool | None = None
+    """Whether the user becomes root after the login.
+    Default: `true` for any `user` but root
+    """
 
     def variables(self) -> dict[str, Any]:
         """Return Ansible's variables; a user other than root becomes root unless `become` is false."""
@@ -87,17 +99,41 @@ class Power(HandWritten):
     """The power switch of a host: its management controller, its own kernel (sysrq), or a login (ssh)."""
 
     switch: Literal["redfish", "ipmi", "sysrq", "ssh"]
+    """What switches the host: its management controller (`redfish`, `ipmi`), its own kernel (`sysrq`) or a
+    login (`ssh`). The last two take no other key.
+    """
     address: Address | None = None
+    """The address of the management controller.
+    Required for `redfish` and `ipmi`
+    """
     port: Port | None = None
+    """The port of the management controller.
+    Default: `443` for `redfish`, `623` for `ipmi`
+    """
     user: str | None = None
+    """The account on the management controller.
+    Required for `redfish` and `ipmi`
+    """
     password: Secret | None = None
-    # Redfish: the system to control if the controller has several, and its certificate's CA or fingerprint.
+    """The password of that account, such as `"{{ vault_bmc_password }}"`.
+    Required for `redfish` and `ipmi`
+    """
     system: str | None = None
+    """Only for `redfish`: the name of the system, if the management controller has several."""
     ca: str | None = None
+    """Only for `redfish`: the file of the authority that signed the certificate.
+    Default: this machine's authorities
+    """
     fingerprint: Annotated[str, BeforeValidator(parse_fingerprint)] | None = None
-    # IPMI: the account's level, and a cipher suite for controllers that do not report theirs.
+    """Only for `redfish`: the SHA-256 fingerprint of the certificate, instead of `ca`."""
     privilege: Literal["administrator", "operator"] | None = None
+    """Only for `ipmi`: the level of the account.
+    Default: `administrator`
+    """
     cipher_suite: Annotated[int, Field(ge=1, le=17)] | None = None
+    """Only for `ipmi`: as for `ipmitool -C`. It saves ten seconds per command if the management controller
+    does not report its suites.
+    """
 
     @model_validator(mode="after")
     def _whole(self) -> Power:
@@ -127,9 +163,17 @@ class ExistingHost(HandWritten):
     """Settings of one bare-metal host."""
 
     address: Address | None = None
+    """The address at which all other hosts reach this one.
+    Required on bare metal
+    """
     host_key: Fingerprint | None = None
+    """The fingerprint of the host's ssh key. Any other key is refused."""
     ssh: Ssh | None = None
+    """How to log in to this host.
+    Default: `baremetal.ssh`
+    """
     power: Power | None = None
+    """How to switch this host off and on."""
 
     def own_variables(self) -> dict[str, Any]:
         """Return the variables that are specific to this host."""
@@ -144,15 +188,23 @@ class Observer(ExistingHost):
     """Settings of one bare-metal observer."""
 
     address: Address
+    """The address at which all other hosts reach this one."""
 
 
 class BareMetal(HandWritten):
     """Settings of provider baremetal: those that all hosts share, and the observers."""
 
     ssh: Ssh = Ssh()
+    """How to log in to all hosts."""
     known_hosts: Annotated[str, Field(min_length=1)] = "known_hosts"
+    """The file with the hosts' keys."""
     observers: list[Observer] = Field(default=[])
+    """One entry for each observer.
+    Required
+    """
     allow_erase: bool = False
+    """Lets `search`, `regress` and `reset` [erase data](../concepts/safety.md#erasing-data) without asking.
+    """
 
 
 def check(cluster: Any) -> None:

@@ -41,10 +41,19 @@ class Tls(HandWritten):
     """The certificates of a client: paths, or variables with the text of PEM files."""
 
     ca: Setting = ""
+    """Who must have signed the server's certificate.
+    Default: the host's own authorities
+    """
     certificate: Setting = ""
+    """The client's own certificate."""
     key: Setting = ""
+    """The key of that certificate, without a passphrase. It may also be in the certificate's file."""
     server_name: Setting = ""
+    """A name that the server's certificate must have. It is also sent as SNI and `Host`.
+    Default: not checked, as nodes are reached by address
+    """
     verify: bool = True
+    """With `false`, any certificate is accepted. Not with `ca`."""
 
     @property
     def files(self) -> dict[str, str]:
@@ -71,11 +80,17 @@ class Login(HandWritten):
     """The HTTP request that returns a token, the header that carries it, and the statuses that reject it."""
 
     method: Method = "POST"
+    """The method of the request."""
     path: Target
+    """The path of the request, which is sent as it is written."""
     body: JsonValue = None
+    """The body of the request, which is sent as JSON."""
     value: JsonPath
+    """The place of the token in the JSON answer, such as `.token`."""
     header: str = "Authorization: Bearer $token"
+    """The header that every other request gets. It must contain `$token`."""
     expired: list[Status] = Field(default=[401])
+    """The statuses that reject a token **before the request has any effect**."""
 
     @model_validator(mode="after")
     def _carries_the_token(self) -> Login:

@@ -39,7 +39,9 @@ class Operation(HandWritten):
     """What operations of all clients have in common."""
 
     default: JsonValue = None
+    """The result if the server returns nothing."""
     pattern: RegularExpression | None = Field(None, exclude_if=lambda given: given is None)
+    """Replaces the result with its first group. Without a group, the result is whether it matches."""
 
     @property
     def errors(self) -> set[str]:
@@ -71,12 +73,24 @@ class Request(Operation):
     """One HTTP request, and what its answers mean."""
 
     method: Method = "GET"
+    """The method of the request. [Behind a proxy](clients.md#behind-a-proxy), send writes with `POST`."""
     path: Target
+    """The path of the request. Placeholders in it are percent-encoded."""
     body: JsonValue = None
+    """The body of the request, which is sent as JSON."""
     value: JsonPath | None = None
+    """The place of the result in the JSON answer, such as `.items.0.id`,
+    [`.items.*.id`](clients.md#lists-and-errors-in-http), or `.` for all.
+    Required if the operation returns a value
+    """
     missing: list[Status] = Field(default=[])
+    """The statuses that mean null, such as 404."""
     refusals: dict[StatusKey, str] = Field(default={})
+    """The workload's error for each status that is a valid refusal, such as `{409: mismatch}`."""
     refusal_patterns: dict[RegularExpression, str] = Field(default={}, exclude_if=lambda given: not given)
+    """The workload's error for each regular expression that marks a refusal [in the
+    body](clients.md#errors-with-status-200).
+    """
 
     @property
     def errors(self) -> set[str]:
@@ -93,10 +107,19 @@ class Transaction(Operation):
     """Statements that are committed together, or one such operation for each step of the value."""
 
     sql: Statements | None = None
+    """One statement or several, which run as one transaction.
+    Required without `steps`
+    """
     steps: dict[str, Transaction] | None = None
+    """Instead of `sql`, for `txn` and `rw_txn`: an operation for each type of step."""
     each: bool = False
+    """Whether the statements run once for each entry of a value that is a mapping."""
     returns: Literal["value", "list", "mapping"] | None = None
+    """The form of the result, which comes from the last statement.
+    Required if `sql` returns a value
+    """
     no_rows: str | None = None
+    """If a statement matches no row, the transaction is rolled back with this error."""
 
     @property
     def missing_for_a_value(self) -> str:
@@ -113,14 +136,18 @@ class Command(Operation):
     """One Redis command."""
 
     command: Annotated[list[str | int], Field(min_length=1)]
+    """The command and its arguments, such as `[GET, $key]`."""
     refusals: dict[int | str | None, str] = Field(default={})
+    """The workload's error for each answer that is a valid refusal, such as `{0: mismatch}`."""
 
 
 class Message(Operation):
     """Publish a message to a queue, get one, or ask about the server."""
 
     action: Literal["publish", "get", "declare", "version"]
+    """What to do. `publish` is persistent and confirmed, and `get` is acknowledged on delivery."""
     queue: str = "$key"
+    """The name of the queue."""
 
     @property
     def stores_filler(self) -> bool:
@@ -132,6 +159,7 @@ class Client(HandWritten):
     """What all ready-made clients have in common."""
 
     type: str
+    """The type of the client."""
     packages: ClassVar[list[str]]
 
     @property
@@ -171,7 +199,11 @@ class Driver(Client):
     """A client that speaks the server's protocol itself."""
 
     operations: Mapping[str, Operation]
+    """Each operation of the [workloads](workloads.md) and each state, by name. It must include `read` or
+    `health`.
+    """
     tls: OptionalTls = None
+    """Connects with TLS. `true` takes all defaults."""
 
     @property
     def described(self) -> Mapping[str, Operation]:
@@ -196,11 +228,17 @@ class Http(Driver):
     """A client for JSON over HTTP."""
 
     headers: Annotated[dict[str, Setting], BeforeValidator(_headers)] = Field(default={})
+    """Headers for every request. They can replace `Host` and `Content-Type`."""
     login: Login | None = None
+    """The request that returns a token."""
     successes: list[Status] = Field(default=[])
+    """Further statuses that mean done, such as 202."""
     failures: list[Status] = Field(default=[])
+    """The statuses after which a request certainly had no effect."""
     errors_at: list[JsonPath] = Field(default=[".error", ".errors", ".results.0.error"])
+    """The places in a JSON answer at which the server [reports errors](clients.md#errors-with-status-200)."""
     proxy_repeats: Literal["auto", True, False] = "auto"
+    """Whether [a proxy](clients.md#behind-a-proxy) may send a request twice."""
     operations: dict[str, Request]
     packages: ClassVar = ["python3-httptools", "python3-uvloop"]
 
@@ -209,12 +247,17 @@ class Sql(Driver):
     """A client for PostgreSQL and MySQL."""
 
     server: Literal["postgresql", "mysql"]
+    """The protocol of the server. MariaDB speaks `mysql`."""
     user: Setting
+    """The user who logs in."""
     password: Password = ""
+    """The password of that user."""
     database: Setting
+    """The database to use."""
     isolation: Literal["serializable", "repeatable read", "read committed", "read uncommitted"] = (
         "serializable"
     )
+    """The isolation level of every transaction. A PostgreSQL standby refuses `serializable`."""
     operations: dict[str, Transaction]
     packages: ClassVar = ["python3-psycopg2", "python3-pymysql"]
 
@@ -228,6 +271,7 @@ class Redis(Driver):
     """A client for Redis and servers with its protocol."""
 
     password: Password = ""
+    """The password of the server."""
     operations: dict[str, Command]
     packages: ClassVar = ["python3-hiredis"]
 
@@ -236,9 +280,13 @@ class Amqp(Driver):
     """A client for AMQP 0-9-1."""
 
     user: Setting
+    """The user who logs in."""
     password: Password
+    """The password of that user."""
     virtual_host: Setting = "/"
+    """The virtual host to use."""
     queue_arguments: dict[str, JsonValue] = Field(default={})
+    """The arguments with which queues are declared, such as `{x-queue-type: quorum}`."""
     operations: dict[str, Message]
     packages: ClassVar = ["python3-pika"]
 
@@ -255,7 +303,9 @@ class Program(Client):
     """The user's own program, which gets each operation as a line of JSON."""
 
     command: Annotated[list[Annotated[str, BeforeValidator(_text)]], Field(min_length=1)]
+    """The program and its arguments, also as one line. It runs without a shell."""
     environment: dict[str, Annotated[Setting, BeforeValidator(_text)]] = Field(default={})
+    """Further variables for the program."""
     packages: ClassVar = []
 
     @model_validator(mode="before")

@@ -83,8 +83,11 @@ class Command(HandWritten):
     """The keys that may take the place of `command` or `shell`."""
 
     command: Line | None = None
+    """What to run."""
     shell: Script | None = None
+    """Instead of `command`: a script for `/bin/sh`."""
     in_: Where = Field(default=[])
+    """The nodes, groups, tiers or services [that run it](system.md#where-a-command-runs)."""
 
     @model_validator(mode="after")
     def _has_one_kind(self) -> Command:

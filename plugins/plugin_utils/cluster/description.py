@@ -87,9 +87,21 @@ class ResourceLimits(HandWritten):
     """Limits of one node; missing ones are inherited."""
 
     memory: Memory | None = None
+    """The memory of the host. A virtual machine needs at least `256M`.
+    Default: `512M`; observers: `1G`
+    """
     cpus: Annotated[float, Field(ge=0.01, le=1024)] | None = None
+    """How many processors the host may use. A virtual machine gets the next whole number.
+    Default: `1`
+    """
     pids: Annotated[int, Field(ge=64, le=4194304)] | None = None
+    """The limit of processes and threads. Only for containers.
+    Default: `512`
+    """
     disk: Disk | None = None
+    """The size of the host's own disk. A virtual machine needs at least `1G`.
+    Default: none; `4G` for container nodes with `allow_outages`; `2G` for virtual machines
+    """
 
     def over(self, base: ResourceLimits) -> ResourceLimits:
         """Return these limits, with missing ones taken from `base`."""
@@ -106,45 +118,111 @@ class NodeSpec(cluster_baremetal.ExistingHost):
     """One node as the user describes it."""
 
     name: HostName
+    """Such as `db1`, `Web-1.Example.com` or `10.0.0.12`. It must differ from observers, groups and
+    `localhost`, and from other nodes in more than case.
+    """
     applications: list[SystemName] | None = None
+    """The systems on this node; `[]` for none.
+    Default: the cluster's
+    """
     config_overrides: dict[str, Any] = Field(default={})
+    """Ansible variables of this node. Each name starts with one of its systems, such as `etcd_`."""
     image: Image = Image()
+    """The software of this node. Each key replaces that of the cluster.
+    Default: the cluster's
+    """
     resource_limits: ResourceLimits = ResourceLimits()
+    """The limits of this node. Each key replaces that of the cluster.
+    Default: the cluster's
+    """
     groups: list[GroupName] = Field(default=[])
-    # Only in a twin: the address of each interface, and further names of the host.
+    """The [groups](cluster.md#groups-and-variables) of this node, for tiers and scenarios. In a twin, the
+    name and the groups must be those of your inventory.
+    """
     interfaces: dict[InterfaceName, cluster_baremetal.Address] = Field(default={}, max_length=8)
+    """Only in a twin: the address of each interface, such as `{eth1: 192.168.56.11}`. The first one has the
+    default route, and the testbed knows the host by its address.
+    Default: `eth0`, with a free address of the first network
+    """
     aliases: list[DnsName] = Field(default=[])
+    """Only in a twin: further names of the host, such as an `ansible_host` that is a DNS name."""
 
 
 class Cluster(HandWritten):
     """The whole description (`inventories/<env>/cluster.yml`)."""
 
     plugin: Literal["foundation.testbed.cluster"] = "foundation.testbed.cluster"
+    """Lets Ansible find the inventory plugin. With `testbed` or `enable_plugins`, a file without it only gets
+    a warning.
+    Required for plain Ansible
+    """
     testbed_id: TestbedId
+    """The name of the cluster. Its bridge, its state folder and the marker on its hosts carry it."""
     provider: Literal["container", "vm", "baremetal"] = "container"
+    """[Where the nodes come from](providers.md). With `attach`, it is always `baremetal`."""
     vm: cluster_vm.Vm | None = None
+    """Settings for `provider: vm`."""
     baremetal: cluster_baremetal.BareMetal | None = None
+    """Settings for `provider: baremetal`."""
     twin: Twin | None = None
+    """Makes the cluster a sealed copy of your own site."""
     attach: Attach | None = None
+    """Makes a cluster of hosts that already run your site."""
     node_count: Annotated[int, Field(ge=2, le=250)]
+    """The number of nodes, without the observers.
+    Required without `twin`, `attach` or a Compose file
+    """
     topology: Kind = "mesh"
+    """[Which nodes share a link](topologies.md). A ring needs three nodes."""
     links: list[LinkOrPair] | None = None
+    """Only for `topology: custom`: the links, which must connect all nodes. `[n1, n2]` is short for
+    `{between: [n1, n2]}`.
+    """
     hub: HostName | None = None
+    """Only for `topology: star`: the node in the middle.
+    Default: the first node
+    """
     partition_tolerance: Tolerance = True
+    """How many nodes faults may take down at once. `true` is a minority (2 of 5, 1 of 4), and `false` is
+    none. Partitions count only with `attach`, where the default is 1.
+    """
     allow_outages: bool = False
+    """Lets a search take down more nodes than `partition_tolerance`, up to all. New containers then get a
+    [disk](cluster.md#limits) for power cuts.
+    """
     max_rate: Annotated[float, Field(gt=0, le=20000)] | None = None
+    """For slow clusters: the upper limit for a scenario's `rate`. It does not slow down `users` without a
+    rate.
+    """
     min_operation_timeout: Duration | None = None
+    """For slow clusters: the lower limit for a scenario's `operation_timeout`."""
     scrape_interval: Annotated[Duration, AfterValidator(_scrape_interval)] = 1.0
+    """How often nodes and systems are monitored."""
     metrics: bool = True
-    # required unless the provider is baremetal
+    """With `false`, no exporters and no Prometheus run, and criteria that need them are refused. Attached
+    hosts never have them.
+    """
     subnet: Subnet = None
+    """The network of the lab, which must be unused on this machine. On bare metal, every address must be in
+    it.
+    Required except on bare metal
+    """
     applications: list[SystemName] = Field(default=[])
+    """The [systems](system.md) to deploy on every node, by the names of their roles."""
     image: Image = Image()
+    """The software of the nodes.
+    Default: Debian 12
+    """
     resource_limits: ResourceLimits = ResourceLimits()
+    """The limits of every node."""
     network_latency: NetworkLatency | None = None
+    """The latency of the links."""
     nodes: list[NodeSpec] = Field(default=[])
+    """Settings of single nodes."""
     observer_count: Annotated[int, Field(ge=1, le=8)] = 1
+    """The number of observers: extra hosts that send the load."""
     observer_resource_limits: ResourceLimits = ResourceLimits()
+    """The limits of every observer."""
 
     @model_validator(mode="before")
     @classmethod

@@ -25,11 +25,17 @@ class Hypervisor(HandWritten):
     """A remote machine that runs the virtual machines, and how to reach them."""
 
     address: Address
+    """The address of the hypervisor. It must be outside `subnet`, unless `vm.bridge` is given."""
     host_key: Fingerprint | None = None
+    """The fingerprint of the hypervisor's ssh key. Any other key is refused."""
     ssh: Ssh = Ssh()
+    """How to log in to the hypervisor."""
     known_hosts: Annotated[str, Field(min_length=1)] = "known_hosts"
-    # how the controller reaches the machines: through the hypervisor, or directly
+    """The file with the hypervisor's key."""
     reach: Literal["jump", "direct"] = "jump"
+    """Whether the controller connects to the machines through the hypervisor, or directly. `direct` needs
+    `vm.bridge`.
+    """
 
     def variables(self, folder: Path) -> dict[str, Any]:
         """Return the hypervisor's variables; `folder` is the inventory's."""

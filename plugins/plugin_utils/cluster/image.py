@@ -22,10 +22,15 @@ class Image(HandWritten):
     """`image` of a cluster or of a node; keys of a node replace those of the cluster."""
 
     release: Literal["bookworm", "trixie"] = "bookworm"
+    """The Debian release: `bookworm` is 12, and `trixie` is 13."""
     sources: list[Source] = Field(default=[])
+    """Further sources for apt."""
     packages: list[Package] = Field(default=[])
+    """Packages to install besides those of the systems, or to pin their versions."""
     debs: list[str] = Field(default=[])
+    """Local `.deb` files to install."""
     files: dict[Target, str] = Field(default={})
+    """Local files to copy, such as keys or binaries: `{PATH_ON_THE_NODE: LOCAL_PATH}`."""
 
     def locate(self, folder: Path) -> Iterator[str]:
         """Resolve the paths of local files against the inventory's folder; yields the problems."""

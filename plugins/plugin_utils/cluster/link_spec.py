@@ -56,8 +56,15 @@ class LinkSpec(HandWritten):
     """One link of a custom topology; `back` is the latency from the second node to the first."""
 
     between: Annotated[Pair, BeforeValidator(_ends)]
+    """The ends of the link."""
     latency: HeldMs | None = None
+    """The one-way latency of the link. Not with a `matrix`.
+    Default: from `network_latency`
+    """
     back: HeldMs | None = None
+    """The latency from the second node to the first. It needs `latency`.
+    Default: `latency`
+    """
 
     @model_validator(mode="after")
     def _whole(self) -> LinkSpec:
@@ -70,11 +77,27 @@ class NetworkLatency(HandWritten):
     """Latency of every link: random between min and max, or a matrix from the row's node to the column's."""
 
     min: Annotated[float, Field(ge=0)] | None = None
+    """The lowest latency of a link.
+    Required without `matrix`
+    """
     max: Annotated[float, Field(ge=0)] | None = None
+    """The highest latency of a link, at most 10 s.
+    Required without `matrix`
+    """
     unit: Literal["microsecond", "millisecond", "second"]
+    """The unit of all numbers here.
+    Required unless `min` and `max` are durations
+    """
     symmetrical: bool = True
+    """With `false`, each direction has its own latency."""
     seed: Annotated[int, Field(ge=0, lt=2**63)] | None = None
+    """The seed from which the latencies are drawn.
+    Default: from `testbed_id`
+    """
     matrix: list[list[float | None]] | None = None
+    """Only for `topology: custom`: the latency from each row's node to each column's, or `null` for no link.
+    It replaces all keys but `unit`, and makes `links` optional.
+    """
 
     @model_validator(mode="before")
     @classmethod

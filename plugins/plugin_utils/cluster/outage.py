@@ -30,24 +30,25 @@ def _fault_name(given: str) -> str:
 class OutageDefinition(HandWritten):
     """An outage lasts while more than `failing` of the due requests fail, or take longer than `slow`."""
 
-    failing: Annotated[
-        float,
-        Field(ge=0, lt=1, description="The share of the requests that may fail or be slow."),
-        BeforeValidator(share),
-        WithJsonSchema(SHARE_SCHEMA),
-    ] = _USUAL.failing
-    slow: Annotated[Duration, Field(le=60, description="The longest time that a request may take.")] = (
-        _USUAL.slow_s
+    failing: Annotated[float, Field(ge=0, lt=1), BeforeValidator(share), WithJsonSchema(SHARE_SCHEMA)] = (
+        _USUAL.failing
     )
+    """The share of the requests that may fail or be slow before an outage begins."""
+    slow: Annotated[Duration, Field(le=60)] = _USUAL.slow_s
+    """A request that takes longer than this is slow."""
 
 
 class OutageTerms(OutageDefinition):
     """A system's definition, and the faults under which a search demands its `longest_outage`."""
 
     exempt: list[str] = Field(default=[])
-    """Known single points of failure: services, groups or nodes, each perhaps with `/UNIT`."""
+    """Known single points of failure: tiers, services, groups or nodes, or one unit of them, such as `[db,
+    lb/haproxy]`. Their outages are only shown, but they must recover.
+    """
     also: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
-    """Further fault types or variants."""
+    """Further fault types or variants under which `longest_outage` must hold, such as `[loss, no-cpu]`. A
+    pass needs each that the search can try.
+    """
 
 
 def planned_outage(of_scenario: OutageDefinition, of_system: OutageDefinition) -> PlannedOutage:

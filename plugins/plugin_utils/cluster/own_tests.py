@@ -81,16 +81,42 @@ class Check(Command):
     alternatives: ClassVar[tuple[str, ...]] = ("sql", "http", "log")
 
     command: ScriptLine | None = None
+    """A command. It finds something if it prints anything. A status other than 0, or anything on standard
+    error, is an error.
+    """
     sql: Annotated[str, Field(pattern=r"^[^\x00]*\w[^\x00]*$")] | None = None
+    """Queries for the service's own `psql`, `mariadb` or `mysql`. They find something if any returns a row.
+    It needs `in`.
+    """
     http: Annotated[str, AfterValidator(_url)] | None = None
+    """A URL such as `http://api:8000/unpaid`, which each node of that service requests from itself. It finds
+    something unless the body is empty, `[]`, `{}` or `null`. A status other than 2xx is an error.
+    """
     log: RegularExpression | None = None
+    """Only under `sometimes`: it finds something if a line of a service's output matches."""
     database: str = ""
+    """Only with `sql`: the database.
+    Default: from the service's variables
+    """
     user: str = ""
+    """Only with `sql`: the user.
+    Default: from the service's variables
+    """
     port: Annotated[int, Field(ge=1, lt=2**16)] | None = None
+    """Only with `sql`: the port.
+    Default: from the service's variables; MariaDB and MySQL use their socket
+    """
     violated_status: int = 0
+    """Only under `always` and `eventually`: the status that means a violation, whatever the output. From 1 to
+    123 for a command, and from 300 to 599 for `http`.
+    Default: none
+    """
     every: Time = 1.0
+    """The pause between two runs of the check. Not with `log`."""
     timeout: Time = 5.0
+    """The time limit for each run of the check. Not with `log`."""
     within: Time = 30.0
+    """Only under `eventually` and `acknowledged`: how long the check may take to hold."""
 
     @model_validator(mode="after")
     def _sound(self) -> Check:
@@ -126,15 +152,31 @@ class OwnLoad(Command):
     alternatives: ClassVar[tuple[str, ...]] = ("url",)
 
     command: ScriptLine | None = None
+    """A command that each user runs in a loop. It should exit with status 0 when it has worked."""
     users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
+    """Only for a command: how many run it at once on each host."""
     endless: bool = False
+    """Set it for a command that does not exit by itself. It gets SIGTERM soon after the load ends."""
     url: Url | None = None
+    """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, which is requested at a
+    fixed rate.
+    """
     rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
+    """Only for a URL: the requests per second, of all senders together."""
     timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S)] | None = None
+    """Only for a URL: the time limit for an answer.
+    Default: `2s`, or twice `outage.slow` if that is longer
+    """
     method: Method = "GET"
+    """Only for a URL: the method of the request."""
     headers: Headers = Field(default={})
+    """Only for a URL: the headers, which `plan.json` stores. `Host` also names the server for TLS."""
     body: Annotated[str, Field(max_length=2**16)] = ""
+    """Only for a URL: the body, which `plan.json` stores."""
     status: list[Annotated[int, Field(ge=200, le=599)]] = Field(default=[])
+    """Only for a URL: the statuses that are a success.
+    Default: any of 2xx
+    """
 
     @model_validator(mode="after")
     def _has_keys_of_its_kind(self) -> OwnLoad:
@@ -182,11 +224,21 @@ class Verify(HandWritten):
     """The user's testinfra tests and playbooks, which run before the faults and after the recovery."""
 
     paths: Annotated[list[Argument], Field(min_length=1, max_length=MOST_CHECKS)]
+    """Your tests, relative to where you run Ansible. A path that ends in `.yml` or `.yaml` is a playbook, and
+    pytest gets any other.
+    """
     arguments: list[Argument] = Field(default=[])
+    """Arguments for pytest, such as `[--sudo, -m, not slow]`. `plan.json` stores them."""
     python: Argument | None = None
+    """A Python with your own pytest (7 or newer), testinfra and libraries, such as `.venv/bin/python`.
+    Default: the testbed's, with testinfra as the only plugin
+    """
     allow_failing: bool = False
+    """Lets a run go on without the tests that fail before the faults."""
     within: Time = 30.0
+    """How long failing tests are repeated; twice as long on a busy controller."""
     timeout: Time = 120.0
+    """The time limit for one path in one attempt."""
 
     @model_validator(mode="after")
     def _has_tests_for_pytest(self) -> Verify:
@@ -217,18 +269,37 @@ class OwnTests(HandWritten):
     """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
 
     load: Annotated[OwnLoad, BeforeValidator(_load_in_long_form)] | None = None
+    """A URL or a command that uses the system. A scenario without a `workload` sends it."""
     always: Checks = Field(default={})
+    """Checks, by name, that must find nothing during the load and at the very end."""
     eventually: Checks = Field(default={})
+    """Checks, by name, that must find nothing once the system has recovered."""
     sometimes: Checks = Field(default={})
+    """Checks, by name, that must find something at least once in a search, which is otherwise `unknown`."""
     acknowledged: Annotated[Checks, BeforeValidator(_with_name)] = Field(default={})
+    """A check that lists the stored ids, or several by name. The load must be a command that sends
+    `$TESTBED_ID` and exits. If it succeeded, its id must be listed exactly once.
+    """
     verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
+    """Your testinfra tests and playbooks, which run before the faults and after the recovery."""
     antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
+    """Only for images: the services whose Antithesis test commands are the load. `true` keeps your own load,
+    and only judges the assertions.
+    """
     no_faults_on: list[str] = Field(default=[])
+    """The services, tiers, groups or nodes that a search keeps faults off."""
     accepted_failures: Annotated[list[AcceptedFailure], Field(max_length=MOST_CHECKS)] = Field(default=[])
+    """Known failures that do not fail a search."""
     longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None
+    """[The longest outage](outages.md#the-promise) that a search accepts for one crash, stop, pause, restart,
+    cut or reboot.
+    """
     outage: OutageTerms = OutageTerms()
+    """What counts as an outage, and where `longest_outage` applies."""
     restarts: Annotated[list[str] | None, BeforeValidator(_restarted)] = None
-    """What must come back by itself after a crash; empty for everything, and None for nothing."""
+    """What must come back by itself after a crash: `true` for all units, or a list such as `[web,
+    lb/haproxy]`.
+    """
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
     _is_untested: bool = PrivateAttr(default=False)

@@ -32,6 +32,7 @@ class ResetStep(Command):
     alternatives: ClassVar[tuple[str, ...]] = ("in_order",)
 
     in_order: Line | None = None
+    """Instead of `command`: a command that runs on one node after the other."""
 
     @model_validator(mode="after")
     def _can_be_split(self) -> ResetStep:

@@ -46,64 +46,149 @@ class Series(HandWritten):
     """One chart of a system: a PromQL expression, its title and its unit."""
 
     title: str
+    """The title of the chart."""
     unit: str = ""
+    """The unit of the values, such as `ratio` or `bytes`."""
     query: str
+    """A [PromQL expression](monitoring.md#recorded-series), which should return one value for each node."""
 
 
 class Metrics(HandWritten):
     """Where each member of the system serves its metrics, and which series to record."""
 
     port: Annotated[int, Field(ge=1, le=65535)]
+    """The port at which each node serves its metrics."""
     path: Annotated[str, Field(pattern=r"^/"), AfterValidator(checked_path)] = "/metrics"
+    """The path as in a URL. It may have a query, such as `/v1/metrics?format=prometheus`, but no `%2F` before
+    the `?`.
+    """
     series: dict[Name, Series] = Field(default={})
+    """The charts for the report, by name."""
 
 
 class ClientOption(HandWritten):
     """One option of a system's client and its allowed values."""
 
     about: str
+    """What the option does."""
     values: Annotated[list[bool | int | str], Field(min_length=1)]
+    """All values that a scenario may give."""
 
 
 class System(OwnTests):
     """What the testbed needs to know to deploy and judge a system (`roles/<system>/system.yml`)."""
 
     title: str
+    """The name of the system in reports."""
     container: Container | None = None
+    """One image that every node runs."""
     compose: Compose | None = None
+    """A Compose file, whose services are the nodes."""
     packages: list[str] = Field(default=[])
+    """Debian packages for the nodes."""
     client: AnyClient = None
+    """A [ready-made client](clients.md#keys).
+    Default: the role's `files/client.py`
+    """
     client_packages: list[str] = Field(default=[])
+    """Debian packages for every host that sends load."""
     client_files: list[str] = Field(default=[])
+    """Further [files](clients.md#files-and-libraries) in the role's `files/` that the client or the load
+    needs.
+    """
     client_variables: list[str] = Field(default=[])
+    """Further [Ansible variables](clients.md#secrets) that the client needs."""
     send_to: Literal["all", "leader"] = "all"
+    """Where the load goes if a scenario names no `clients`. `leader` needs `states: [leader]`."""
     units: list[str]
-    """Those of all tiers together, if the file has a mapping; `tiers` then keeps that."""
+    """The systemd services of every node, or of each [tier](system.md#tiers). Process faults hit them by
+    default, and their journals are collected.
+    Required without `container` or `compose`
+    """
     clients_use: list[str] = Field(default=[])
+    """The [tiers](system.md#tiers) that the client talks to.
+    Default: all nodes with units
+    """
     log_paths: list[str] = Field(default=[])
+    """Log files and folders to collect besides the journals. For an image, they are inside the container."""
     log_errors: list[RegularExpression] = Field(default=[])
+    """A run fails if a line in the journals of the units matches one of these."""
     never_exits: bool = False
+    """With `true`, every exit that no fault caused is a crash."""
     allowed_crashes: list[AllowedCrash] = Field(default=[])
+    """Crashes that are only counted, and do not fail a run."""
     data_paths: list[str] = Field(default=[])
+    """The absolute paths of the data folders. [Crash points](faults/crash_point.md) are in them, and they are
+    the default target of `disk_fill` and of disk pressure.
+    """
     config_paths: list[str] = Field(default=[])
+    """The absolute paths of the files and folders that the role creates. `testbed down` restores them on bare
+    metal.
+    """
     durable: bool = True
+    """With `false`, the system keeps no data while most or all of its nodes are down, so a search does not
+    try that.
+    """
     failover: bool = True
+    """With `false`, the system needs each of its nodes, so damage to one [excuses the
+    others](rules.md#too-few-intact-nodes).
+    """
     recovery_step_after: list[Annotated[str, AfterValidator(_fault_type)]] = Field(default=[])
+    """The fault types, such as `partition`, after which the system may need its `recovery_step`. After [an
+    outage](criteria.md#outages) it always may; after anything else, that is a failure.
+    """
     self_contained: bool = False
+    """Set it if the role reads only its own folder, roles beside it that it includes, and the inventory.
+    `testbed up` then skips it if nothing has changed.
+    Default: `false`; `true` with `compose` and no `tasks/`
+    """
     reset: list[AnyResetStep] = Field(default=[])
+    """The steps that delete all data and restart the system, for `testbed reset` and searches. A twin [needs
+    none](search-reference.md#the-deployed-state-of-a-twin).
+    """
     chain_episodes: bool = False
+    """Lets a search [skip the reset between episodes](search-reference.md#chains). Set it unless your load
+    relies on an empty start. Not with `antithesis`.
+    Default: `false`; `true` in a twin without `reset`
+    """
     recovery_step: AnyRecoveryStep = None
+    """What an operator would do about a node that [stays
+    unhealthy](criteria.md#a-server-that-does-not-come-back). It has two minutes, and may run on several nodes
+    at once.
+    """
     actions: Annotated[dict[Name, AnyAction], Field(max_length=20)] = Field(default={})
+    """What operators do, by name: commands or [playbooks](system.md#playbooks). Scenarios and searches use
+    them [like faults](faults/action.md).
+    """
     redeploy: bool = True
     """Whether the grid of a twin runs its playbooks again."""
     ports: dict[str, Annotated[int, Field(ge=1, le=65535)]] = Field(default={})
+    """The TCP ports by purpose, the same on every node. A ready-made client and [contracts](contracts.md)
+    need `client`.
+    """
     workloads: list[WorkloadName]
+    """The [workloads](workloads.md) that the client supports.
+    Required with a client, unless there is a `load`
+    """
     promises: dict[WorkloadName, str | None] = Field(default={})
+    """The [promise](workloads.md#promises) of each workload, for `testbed try` and `testbed search SYSTEM`.
+    With `null`, such a search leaves the workload out.
+    Default: the strictest
+    """
     sized_workloads: list[WorkloadName] = Field(default=[])
+    """The workloads for which a program or a `client.py` stores [large values](clients.md#large-values)."""
     states: list[str] = Field(default=[])
+    """The values that the client reports of each server, which can start or end a fault. `leader` allows
+    `nodes: leader` and `to: leader`.
+    """
     metrics: Metrics | None = None
+    """The Prometheus metrics that each node serves."""
     options: dict[Name, Option] = Field(default={})
+    """The role's variables that a scenario can set, by name."""
     client_options: dict[Name, ClientOption] = Field(default={})
+    """The client's options that a scenario can set, by name. Without any, a `client.py` gets every option
+    unchecked, with a warning. A ready-made client [needs none](clients.md#settings-in-a-scenario).
+    """
 
     _warnings: list[str] = PrivateAttr(default=[])
     _shell_warnings: list[str] = PrivateAttr(default=[])

@@ -22,7 +22,9 @@ class AtLeast(HandWritten):
     """A lower bound for an option: `times` the value of another option."""
 
     times: Annotated[float, Field(gt=0)]
+    """The factor for the value of the other option."""
     option: str
+    """The name of the other option."""
 
 
 class Option(HandWritten):
@@ -34,13 +36,29 @@ class Option(HandWritten):
     """
 
     about: str
+    """What the option does."""
     variable: Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]*$")]
+    """The role's variable that it sets. With `compose`, `shop_mode` also sets `${SHOP_MODE}`."""
     type: Literal["duration", "number", "word", "words"]
+    """`duration` sets milliseconds, `number` a whole number, `word` a text, and `words` a list."""
     default: int = 0
+    """The value in the role's `defaults/main.yml`.
+    Required for `duration` and `number`
+    """
     minimum: int = 0
+    """The lowest allowed value.
+    Required for `duration` and `number`
+    """
     maximum: int = 0
+    """The highest allowed value.
+    Required for `duration` and `number`
+    """
     words: list[str] = Field(default=[])
+    """The allowed values. For `words`, a scenario gives one or more, separated by commas.
+    Required for `word` and `words`
+    """
     at_least: AtLeast | None = None
+    """Only for `duration` and `number`: a lower limit that depends on another option."""
 
     @field_validator("default", "minimum", "maximum", mode="before")
     @classmethod

@@ -63,7 +63,11 @@ class Network(HandWritten):
     """One network of the site. By default, its router has the first address that no host has."""
 
     subnet: Subnet
+    """The addresses of the network."""
     gateway: Address | None = None
+    """The address of its router.
+    Default: the first free address
+    """
 
 
 class Repository(HandWritten):
@@ -73,9 +77,17 @@ class Repository(HandWritten):
     """
 
     folder: FilePath = "../.."
+    """Where you run Ansible, relative to the folder of `cluster.yml`. The other paths start there."""
     inventories: Annotated[list[FilePath], Field(min_length=1)]
+    """Your inventories, in the order in which `ansible-playbook` gets them."""
     arguments: list[str] = Field(default=[])
+    """Further arguments of `ansible-playbook`, such as `-e`, `--tags`, `--become` or `--vault-id`. They may
+    also be one line.
+    """
     ansible_playbook: FilePath | None = None
+    """The path of the `ansible-playbook` to use.
+    Default: yours, or else the testbed's
+    """
 
     @model_validator(mode="before")
     @classmethod
@@ -99,11 +111,21 @@ class Twin(Repository):
     """How the user deploys the site, and its networks."""
 
     playbooks: Annotated[list[FilePath], Field(min_length=1)]
+    """The playbooks that deploy the site, in order."""
     users: list[UserName] = Field(default=[])
+    """The login users that exist on a new host. They may use `sudo` without a password."""
     networks: Annotated[list[Network], Field(min_length=1, max_length=MAX_NETWORKS)]
+    """The networks of the site. They are routed to each other."""
     floating_addresses: list[Address] = Field(default=[])
+    """Addresses that move between hosts. No host gets one from the testbed, and load to them counts as load
+    on the site.
+    """
     reserved_addresses: list[Address] = Field(default=[])
+    """Addresses that the testbed gives to no router, observer or node."""
     downloads: list[DownloadHost] = Field(default=[])
+    """The outside hosts that the playbooks may reach, by default on the ports 80 and 443. A playbook can also
+    write to them.
+    """
 
 
 def argument_problems(arguments: list[str]) -> Iterator[str]:

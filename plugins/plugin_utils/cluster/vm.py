@@ -27,11 +27,20 @@ class Vm(HandWritten):
     """Settings that all virtual machines share."""
 
     bridge: Annotated[str, Field(pattern=r"^[A-Za-z0-9_.-]{1,15}$")] | None = None
-    # A disk image with cloud-init and a boot loader; a relative path starts at the description's folder.
+    """An existing bridge on the hypervisor. The first address of `subnet` is its gateway.
+    Default: a new bridge
+    """
     image: Annotated[str, Field(min_length=1)] | None = None
+    """The path of [your own disk image](providers.md#your-own-image). With a remote hypervisor, it is an
+    absolute path there.
+    Default: built by the testbed
+    """
     nameservers: list[Address] | None = None
-    # Without it, the virtual machines run on this machine.
+    """The DNS servers of the machines. Only with `image`."""
     hypervisor: cluster_hypervisor.Hypervisor | None = None
+    """[Another host](providers.md#a-remote-hypervisor) that runs the machines.
+    Default: this machine
+    """
 
 
 def check(cluster: Any) -> None:

@@ -85,7 +85,9 @@ class Ulimit(HandWritten):
     """One of `ulimits`; -1 is no limit. Compose does not print a zero."""
 
     soft: Annotated[int, Field(ge=-1, lt=2**63)] = 0
+    """The soft limit; -1 is none."""
     hard: Annotated[int, Field(ge=-1, lt=2**63)] = 0
+    """The hard limit; -1 is none."""
 
     @model_validator(mode="before")
     @classmethod
@@ -103,15 +105,29 @@ class Limits(HandWritten):
     """A limit of zero is none."""
 
     mem_limit: Memory = 0
+    """The container's memory, at least `6m`; 0 is no limit."""
     cpus: Cpus = 0
+    """The container's processors, from 0.01 to 1024; 0 is no limit."""
     pids_limit: Pids = 0
+    """The container's processes and threads; 0 and -1 are no limit."""
     shm_size: Size = 0
+    """The size of `/dev/shm`.
+    Default: Docker's
+    """
     ulimits: dict[Annotated[str, BeforeValidator(choice(*ULIMITS))], Ulimit] = Field(default={})
+    """Limits such as `nofile`, up to what the node has. One number sets both the soft and the hard limit."""
     sysctls: Annotated[dict[str, str], BeforeValidator(_sysctls)] = Field(default={})
+    """[Some network settings](images.md#keys-of-a-service) of the kernel. They apply to the whole node, so
+    bare metal refuses them.
+    """
     read_only: bool = False
+    """Whether the image's files are read-only."""
     cap_add: list[Annotated[Capability, AfterValidator(_harmless)]] = Field(default=[])
+    """Capabilities to add, of [those that are allowed](images.md#keys-of-a-service)."""
     cap_drop: list[Capability] = Field(default=[])
+    """Capabilities to remove."""
     security_opt: list[Annotated[str, BeforeValidator(_security_option)]] = Field(default=[])
+    """Docker's security options. A container has no profile anyway."""
 
     @property
     def resources(self) -> dict[str, float]:

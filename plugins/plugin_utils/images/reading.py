@@ -37,12 +37,32 @@ class Compose(HandWritten):
     """`compose` in `system.yml`; `files` are relative to the role, all other paths to the first file."""
 
     files: Annotated[list[str], Field(min_length=1)]
+    """The Compose file and its overrides, relative to the role. A lone file gets what `docker compose` adds
+    in its folder: the other files of `COMPOSE_FILE`, or an override file. A `.json` file is taken as the
+    output of `docker compose config --format json`.
+    """
     clients_use: list[str] = Field(default=[])
+    """The services that the client talks to. Only these have `states` and `metrics`.
+    Required with a client
+    """
     jobs: list[str] = Field(default=[])
+    """The services that run once, at every reset, and must exit with status 0. Those that others wait for
+    with `service_completed_successfully` always count. Faults cannot be aimed at them.
+    """
     setup_complete: list[str] = Field(default=[])
+    """Only with `antithesis`: the services that send this message. Every reset waits up to 280 s for it."""
     profiles: list[str] = Field(default=[])
+    """The Compose profiles to switch on.
+    Default: those of `COMPOSE_PROFILES`
+    """
     copy_from: list[str] = Field(default=[])
+    """The paths outside the Compose file's folder that bind mounts, `secrets`, `configs` and builds may read.
+    Others are refused. A path named here gives no [warning](images.md#secrets).
+    """
     images: dict[str, Reference] = Field(default={})
+    """Other [sources](images.md#where-images-come-from) for images, such as `{"shop:dev":
+    "docker-archive:shop.tar"}`.
+    """
 
 
 def project_of(role: Path) -> Path:

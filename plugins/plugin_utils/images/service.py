@@ -79,25 +79,56 @@ class HealthCheck(HandWritten):
     """A health check. What is zero or missing comes from the image, or else is Docker's default."""
 
     test: Annotated[list[Text] | None, BeforeValidator(_test)] = None
+    """A shell command, `[CMD, ...]`, `[CMD-SHELL, ...]` or `[NONE]`.
+    Default: the image's
+    """
     interval: Seconds = 0
+    """The time between two checks.
+    Default: the image's, or Docker's
+    """
     timeout: Seconds = 0
+    """The time limit for a check.
+    Default: the image's, or Docker's
+    """
     start_period: Seconds = 0
+    """The time after a start in which failures do not count.
+    Default: the image's, or Docker's
+    """
     start_interval: Seconds = 0
+    """The time between two checks in that period.
+    Default: the image's, or Docker's
+    """
     retries: Annotated[int, Field(ge=0)] = 0
+    """How many failures in a row make the container unhealthy.
+    Default: the image's, or Docker's
+    """
     disable: bool = False
+    """Switches the image's health check off."""
 
 
 class Volume(HandWritten):
     """A volume, a bind mount or a tmpfs, in Compose's long or short form."""
 
     type: Literal["volume", "bind", "tmpfs"]
+    """A `volume` is a folder on the node's disk, a `bind` mount is a copy of your files, and a `tmpfs` is in
+    memory.
+    """
     target: Annotated[str, BeforeValidator(parse_target)]
+    """The absolute path in the container."""
     source: str = ""
+    """The name of the volume, or the path of your files.
+    Required for `bind`
+    """
     read_only: bool = False
+    """Whether the container may only read it."""
     consistency: str = ""
+    """Accepted as in Compose, and ignored."""
     bind: dict[Literal["create_host_path", "selinux"], Any] = Field(default={})
+    """Compose's `create_host_path` and `selinux`."""
     volume: dict[Literal["nocopy"], bool] = Field(default={})
+    """With `{nocopy: true}`, the volume does not start with the image's files."""
     tmpfs: dict[Literal["size", "mode"], int | str] = Field(default={})
+    """The `size` and the `mode` of a tmpfs."""
 
     @model_validator(mode="before")
     @classmethod
@@ -118,27 +149,48 @@ class Process(HandWritten):
     """What the first process and a hook have in common."""
 
     command: Words = None
+    """The program and its arguments, also as one line. It runs without a shell."""
     environment: Variables = Field(default={})
+    """Its variables, also as a list of `NAME=VALUE`."""
     user: Text = ""
+    """The user who runs it, as `USER` or `USER:GROUP`."""
     working_dir: str = ""
+    """The folder in which it starts."""
 
 
 class Container(Process, Limits):
     """The keys that mean the same with and without a Compose file."""
 
     image: Reference
+    """The image, by its name or [its source](images.md#where-images-come-from)."""
     platform: Platform = "linux"
+    """Which of the image's platforms to use."""
     pull_policy: Literal["missing", "if_not_present", "always", "never", "build"] = "missing"
+    """`never` leaves out the registry, and `always` asks only the registry, at every run."""
     entrypoint: Words = None
+    """Replaces the image's entrypoint."""
     group_add: list[Text] = Field(default=[])
+    """Further groups of the user."""
     volumes: list[Volume] = Field(default=[])
+    """The volumes and mounts. Each may be written as `TARGET`, `SOURCE:TARGET` or `SOURCE:TARGET:ro`."""
     tmpfs: list[str] | str = Field(default=[])
+    """The folders that are kept in memory, each as `PATH` or `PATH:OPTIONS`."""
     healthcheck: HealthCheck = HealthCheck()
+    """How to tell that the container works.
+    Default: the image's
+    """
     init: bool = False
+    """Whether an init process forwards signals and reaps children."""
     restart: Annotated[str, BeforeValidator(_restart)] = "no"
+    """When the container starts again after an exit. The end of a fault and a boot always start it."""
     post_start: list[Process] = Field(default=[])
+    """Commands that run once after every reset, but not after a fault."""
     stop_signal: Annotated[int, BeforeValidator(signal_number)] = 0
+    """The signal that stops the container.
+    Default: the image's, or `SIGTERM`
+    """
     stop_grace_period: Seconds = 10
+    """The time between that signal and SIGKILL."""
 
     @model_validator(mode="after")
     def _mounts_fit(self) -> Container:

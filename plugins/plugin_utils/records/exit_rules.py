@@ -32,9 +32,13 @@ class AllowedCrash(HandWritten):
     """A crash that is no failure; all of its keys must match."""
 
     by: Annotated[str | int | None, BeforeValidator(_cause)] = None
-    """A signal such as SIGABRT, `memory`, or an exit status."""
+    """A signal such as `SIGABRT`, also one that Go's runtime reports before status 2; `memory`, for a kill at
+    the memory limit; or an exit status from 0 to 255.
+    """
     log: RegularExpression | None = None
-    """Matches one of the last lines that the server logged."""
+    """Matches one of the last 20 lines of the unit's journal before the exit. Indented lines and stack frames
+    are skipped. The first lines of Go's report on a signal count too.
+    """
 
     @model_validator(mode="after")
     def _says_something(self) -> AllowedCrash:

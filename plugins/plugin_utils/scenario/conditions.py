@@ -56,10 +56,15 @@ class StateCondition(HandWritten):
     """A state of a node's own system: `state` and one of `is`, `above`, `below`, `changed`."""
 
     state: str
+    """One of the system's `states`, such as `leader`."""
     is_: Annotated[Answer, Field(alias="is")] = None
+    """The state has this value."""
     above: Figure = None
+    """The state is above this number."""
     below: Figure = None
+    """The state is below this number."""
     changed: Annotated[Literal[True] | None, PlainValidator(_true), WithJsonSchema({"const": True})] = None
+    """The state has changed."""
 
     @model_validator(mode="after")
     def _one(self) -> StateCondition:
@@ -142,28 +147,41 @@ class Condition(HandWritten):
     """One condition. The parameters of its fault type are checked with it, and are then in `params`."""
 
     type: str
-    id: Annotated[str, BeforeValidator(fault_id), WithJsonSchema(schema_of(fault_id))] | None = Field(
-        None, description="Name in the report; must be unique."
-    )
-    at: Instant | None = Field(
-        None,
-        description="Start, counted from the start of the run, or from the end of the condition in after.",
-    )
-    after: str | None = Field(None, description="Starts when the condition with this id has ended.")
-    for_: Annotated[FaultDuration, Field(alias="for", description="Length.")]
-    end: Instant | None = Field(None, description="All repetitions end by this time.")
+    """The [fault type](faults.md), such as `partition`."""
+    id: Annotated[str, BeforeValidator(fault_id), WithJsonSchema(schema_of(fault_id))] | None = None
+    """A unique name for the report and for `after`.
+    Default: `<type>-<position>`
+    """
+    at: Instant | None = None
+    """The start, counted from the beginning of the load.
+    Required without `after`
+    """
+    after: str | None = None
+    """The `id` of another condition. This one starts when that has ended, and `at` then adds a delay."""
+    for_: Annotated[FaultDuration, Field(alias="for")]
+    """How long the fault lasts. It must end within `duration`."""
+    end: Instant | None = None
+    """Cuts repetitions off at this time. Not with `when`."""
     nodes: NodesField = None
-    affected_percentage: Percentage | None = Field(
-        None, description="Share of the nodes, drawn from the seed."
-    )
-    when: StateCondition | None = Field(None, description="Starts when a node's system reaches this state.")
-    within: Duration | None = Field(None, description="How long to wait for that state.")
-    until: StateCondition | None = Field(None, description="Ends when a node's system reaches this state.")
+    """The nodes that it hits. A fault that takes nodes out of service must name them.
+    Default: `all`
+    """
+    affected_percentage: Percentage | None = None
+    """Short for `nodes: {percentage: P}`."""
+    when: StateCondition | None = None
+    """Waits from `at` for this state of the system, and then starts. It needs `within`."""
+    within: Duration | None = None
+    """The longest wait for the state of `when`."""
+    until: StateCondition | None = None
+    """Ends the fault early when the system reaches this state."""
     every: Annotated[Every | None, PlainValidator(_every), WithJsonSchema(EVERY_SCHEMA)] = None
-    count: Annotated[int, Field(ge=1, le=100)] | None = Field(None, description="Number of repetitions.")
-    max_down: Annotated[int, Field(ge=0)] | None = Field(
-        None, description="Most nodes that may be down at once."
-    )
+    """The time between the starts of repetitions. It needs `count`."""
+    count: Annotated[int, Field(ge=1, le=100)] | None = None
+    """The number of repetitions. Their ids end in `-1`, `-2`, and so on."""
+    max_down: Annotated[int, Field(ge=0)] | None = None
+    """How many nodes may be down at once, over all conditions.
+    Default: the cluster's `partition_tolerance`
+    """
 
     _params: dict[str, Any] = PrivateAttr(default_factory=dict)
 

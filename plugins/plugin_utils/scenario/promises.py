@@ -158,13 +158,25 @@ class SteadyState(HandWritten):
     """A state that the system must be in before and after the run: one of its own, or a PromQL expression."""
 
     state: str | None = None
+    """`healthy`, or one of the system's `states`.
+    Required without `promql`
+    """
     promql: Query = None
+    """Instead of `state`: a [PromQL expression](criteria.md#promql-criteria)."""
     is_: Annotated[Answer, Field(alias="is")] = None
+    """Only with `state`: it must have this value."""
     above: Figure = None
+    """The value must be above this number."""
     below: Figure = None
+    """The value must be below this number."""
     at_most: Figure = None
+    """Only with `promql`: the highest allowed value."""
     at_least: Figure = None
+    """Only with `promql`: the lowest allowed value."""
     nodes: Literal["any", "all"] | None = None
+    """Only with `state`: whether it must hold on at least one node, or on all.
+    Default: `all`
+    """
 
     @model_validator(mode="after")
     def _one(self) -> SteadyState:
@@ -192,8 +204,11 @@ class AbortBound(HandWritten):
     """A limit, and how long a measure must be beyond it before the run ends."""
 
     above: Figure = None
+    """The run ends if the measure stays above this."""
     below: Figure = None
+    """Instead of `above`: the run ends if the measure stays below this."""
     for_: Annotated[Duration, Field(alias="for")]
+    """How long the measure must stay there."""
 
     @model_validator(mode="after")
     def _one_bound(self) -> AbortBound:
@@ -212,8 +227,11 @@ class AbortCondition(HandWritten):
     """A limit for one measure of the running system."""
 
     error_rate: ShareBound | None = None
+    """The share of the operations that failed or got no answer, from 0 to 1 or as a percentage."""
     throughput: AbortBound | None = None
+    """The answered operations per second."""
     unhealthy_nodes: AbortBound | None = None
+    """The number of nodes that received requests and answered none."""
 
     @model_validator(mode="after")
     def _one(self) -> AbortCondition:

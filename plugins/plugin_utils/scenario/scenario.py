@@ -52,49 +52,62 @@ def _translated(entry: Any, duration_s: float) -> Any:
 class Scenario(HandWritten):
     """One scenario file."""
 
-    name: Annotated[str, Field(min_length=1, max_length=100, description="Title in the report.")]
-    description: Annotated[str, Field(description="Shown in the report.")] = ""
-    system: Annotated[str, AfterValidator(short_name), Field(description="The system under test.")]
-    options: Annotated[dict[str, Scalar], Field(description="Options that the system declares.")] = Field(
-        default={}
-    )
-    node_count: (
-        Annotated[int, Field(ge=2, description="Number of nodes that the cluster must have.")] | None
-    ) = None
-    seed: Annotated[int, Field(ge=0, description="Seed of all random choices.")] = 1
-    duration: Annotated[Duration, Field(description="Duration of the load.")]
-    time_scale: Annotated[
-        float, Field(gt=0, le=100, description="Factor for the duration, the stages and the faults' times.")
-    ] = 1.0
-    workload: Annotated[Workload, Field(description="The load; by default the `load` of system.yml.")] = (
-        Field(default_factory=lambda: Workload.model_validate({"engine": "command"}))
-    )
-    conditions: Annotated[list[Condition], BeforeValidator(_with_types), Field(description="The faults.")] = (
-        Field(default=[])
-    )
-    steady_state: Annotated[
-        list[SteadyState],
-        Field(description="State that the system must be in before the run, and again after it."),
-    ] = Field(default=[])
-    recovery_wait: Annotated[
-        Instant, Field(description="How long to wait after the end for the servers and the steady state.")
-    ] = 30.0
-    recovery_window: Annotated[
-        Duration, Field(description="How long requests must keep succeeding to count as a recovery.")
-    ] = RECOVERY_WINDOW_S
+    name: Annotated[str, Field(min_length=1, max_length=100)]
+    """The title in the report."""
+    description: str = ""
+    """A text for the report."""
+    system: Annotated[str, AfterValidator(short_name)]
+    """The system under test. At least one node must run it."""
+    options: dict[str, Scalar] = Field(default={})
+    """[Settings of the system](scenarios.md#options) for this run."""
+    node_count: Annotated[int, Field(ge=2)] | None = None
+    """The number of nodes that the cluster must have.
+    Default: any
+    """
+    seed: Annotated[int, Field(ge=0)] = 1
+    """The seed of every random choice. `testbed run --seed` replaces it."""
+    duration: Duration
+    """How long the load lasts."""
+    time_scale: Annotated[float, Field(gt=0, le=100)] = 1.0
+    """A factor for `duration`, `stages` and the times of faults. `-e time_scale=0.1` makes a short run of any
+    scenario.
+    """
+    workload: Workload = Field(default_factory=lambda: Workload.model_validate({"engine": "command"}))
+    """The load.
+    Default: the system's [`load`](system.md#load)
+    """
+    conditions: Annotated[list[Condition], BeforeValidator(_with_types)] = Field(default=[])
+    """The faults."""
+    steady_state: list[SteadyState] = Field(default=[])
+    """What must hold before the run, and again after it."""
+    recovery_wait: Instant = 30.0
+    """The time after the end for the [servers](criteria.md#a-server-that-does-not-come-back) and the steady
+    state to return.
+    """
+    recovery_window: Duration = RECOVERY_WINDOW_S
+    """How long requests must keep succeeding after a fault, for
+    [`recovery_time`](criteria.md#how-they-are-measured).
+    """
     outage: OutageDefinition = Field(default_factory=OutageDefinition)
-    abort_conditions: Annotated[
-        list[AbortCondition], Field(description="Limits that end the run early; all faults are reverted.")
-    ] = Field(default=[])
+    """What counts as an outage.
+    Default: that of `system.yml`
+    """
+    abort_conditions: list[AbortCondition] = Field(default=[])
+    """Limits that end the run early."""
     success_criteria: Criteria = Field(default={})
-    expect: Annotated[str, Field(description="The kind of anomaly that must be found for a pass.")] = ""
-    excuse_starvation: Annotated[
-        bool, Field(description="Whether a timing criterion that is missed on a starved machine is unknown.")
-    ] = True
-    search: Annotated[Search, Field(description="What `testbed search` may draw.")] = Field(
-        default_factory=Search
-    )
-    finding: Certified | None = Field(None, description="Written by `testbed search`, for `testbed regress`.")
+    """[The criteria](scenarios.md#success_criteria) and their thresholds.
+    Required with `conditions`, except with `expect` or the system's `load`
+    """
+    expect: str = ""
+    """A [kind of anomaly](anomalies.md#expecting-one) that must be found for a pass."""
+    excuse_starvation: bool = True
+    """Whether a timing criterion that is missed on a [starved machine](criteria.md#a-starved-machine) is
+    `unknown` instead of `fail`.
+    """
+    search: Search = Field(default_factory=Search)
+    """What `testbed search` may draw."""
+    finding: Certified | None = None
+    """What `testbed search` has found with this scenario, for `testbed regress`."""
 
     _source: Source | None = PrivateAttr(default=None)
     _locustfile: dict[str, Any] = PrivateAttr(default={})

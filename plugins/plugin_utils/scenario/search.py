@@ -71,35 +71,45 @@ SearchedFault = Annotated[
 class Search(HandWritten):
     """What a search may draw."""
 
-    faults: Annotated[
-        list[SearchedFault],
-        Field(min_length=1, max_length=40, description="Fault types, their variants, or exact faults."),
-    ] = Field(default=[])
-    no_faults_on: Annotated[list[str], Field(description="Services or nodes that no fault may hit.")] = Field(
-        default=[]
-    )
-    max_faults: Annotated[int, Field(ge=1, le=20, description="Most faults in one episode.")] = 7
-    strength: Annotated[
-        Literal["low", "medium", "high"], Field(description="Limit for delays, losses and the like.")
-    ] = "high"
-    longest_fault: Duration | None = Field(
-        default=None, description="By default as measured, or half of `episode`."
-    )
-    episode: Duration | None = Field(
-        default=None, description="Duration of the load; by default as the measured system needs."
-    )
+    faults: Annotated[list[SearchedFault], Field(min_length=1, max_length=40)] = Field(default=[])
+    """What to draw: [variants](search-reference.md#what-is-drawn) such as `pause`; fault types such as
+    `partition`, for all their variants; or [faults](faults.md) with your own parameters, but without nodes
+    and times.
+    Default: the default variants
+    """
+    no_faults_on: list[str] = Field(default=[])
+    """The services, tiers, groups or nodes that no fault may hit, besides those in `system.yml`. If one of
+    them could become the leader, no fault is aimed at the leader.
+    """
+    max_faults: Annotated[int, Field(ge=1, le=20)] = 7
+    """The most faults in a drawn plan."""
+    strength: Literal["low", "medium", "high"] = "high"
+    """Most faults come in several strengths. `low` uses the weakest, `medium` the weaker half, and `high`
+    all.
+    """
+    longest_fault: Duration | None = None
+    """The longest time that a fault may last.
+    Default: as measured, or half of `episode`
+    """
+    episode: Duration | None = None
+    """A fixed duration of the load. The search then does not time your failover, so make it at least four
+    times as long as one.
+    Default: as the faults need
+    """
     crash_points: Annotated[
         float | None, PlainValidator(_share), WithJsonSchema({"type": ["boolean", "string"]})
-    ] = Field(
-        default=None, description="Whether to sweep the crash points, or the sweep's share, such as 80%."
-    )
+    ] = None
+    """Whether to try [crash points](search-reference.md#crash-points), or their share of the searching, such
+    as `80%`.
+    Default: `true`, except in an application, on your own hosts, or with `faults` or `episode`
+    """
 
     calls: Annotated[
         float | None, PlainValidator(_share), WithJsonSchema({"type": ["boolean", "string"]})
-    ] = Field(
-        default=None,
-        description="Whether to break each call between services, or the share of the time for it.",
-    )
+    ] = None
+    """Whether to break [the calls between services](search-reference.md#calls), or their share of the time.
+    Default: `true` in an application, except on your own hosts, or with `faults` or `episode`
+    """
 
     @model_validator(mode="after")
     def _sound(self) -> Search:
@@ -111,10 +121,14 @@ class Search(HandWritten):
 class Certified(HandWritten):
     """The kind of failure that a scenario showed, and in how many of its runs."""
 
-    format: Annotated[int, Field(description="Of the file; findings of format 2 did not state it.")] = 2
+    format: int = 2
+    """The format of the finding's file."""
     kind: Annotated[str, Field(min_length=1)]
+    """The kind of failure that the scenario showed."""
     failed: Annotated[int, Field(ge=1)]
+    """How many of the runs failed."""
     runs: Annotated[int, Field(ge=1, le=1000)]
+    """How often the search ran the scenario to measure that."""
 
     @model_validator(mode="before")
     @classmethod

@@ -82,17 +82,33 @@ class ClientGroup(HandWritten):
     """Clients of one node (`to: n1`), of `each` node, of `any` node with failover, or of the `leader`."""
 
     to: str
+    """A node, to which the clients are pinned; `each`, for one such group per node; `any`, for one group that
+    fails over between all nodes; or `leader`, for one that [follows the
+    leader](clients.md#following-the-leader).
+    """
     weight: Weight = 1.0
+    """The share of the operations, per group."""
     mix: Mix = Field(default={})
+    """The weight of each operation for these clients.
+    Default: `workload.mix`
+    """
     options: dict[str, Annotated[Any, BeforeValidator(_plain)]] = Field(default={})
+    """[Any key of a ready-made client](clients.md#settings-in-a-scenario), or the system's `client_options`,
+    such as etcd's `serializable_reads: true`.
+    """
 
 
 class Stage(HandWritten):
     """A period in which the load changes evenly, up or down to `rate` or `users`."""
 
     for_: Annotated[Instant, Field(alias="for")]
+    """How long the change takes."""
     rate: Rate | None = None
+    """The rate at the end of the stage.
+    Required without `users`
+    """
     users: Users | None = None
+    """Instead of `rate`: the number of users at the end of the stage."""
 
     @model_validator(mode="after")
     def _one_level(self) -> Stage:
@@ -109,9 +125,17 @@ class WeightedWorkload(HandWritten):
     """One of several workloads that run at once, and its share of the load."""
 
     type: WorkloadName
+    """One of the system's [workloads](workloads.md)."""
     weight: Weight = 1.0
+    """Its share of the load."""
     mix: Mix = Field(default={})
+    """The weight of each of its operations.
+    Default: the workload's
+    """
     promise: PromiseName | None = None
+    """[What the system promises](workloads.md#promises) for it.
+    Default: the strictest
+    """
 
     @property
     def shares(self) -> Mapping[str, float]:
@@ -123,6 +147,9 @@ class LimitSearch(HandWritten):
     """Raise the rate in steps, to find the highest one at which a criterion holds."""
 
     criterion: Literal["p95_response_time", "average_response_time", "error_rate", "system_availability"]
+    """The criterion that must hold. Its threshold comes from `success_criteria`, or else from the defaults of
+    load tests.
+    """
 
 
 WITH_LOCUST = ("locustfile", "users", "stages", "generators", "operation_timeout", "minimum_operations")
@@ -135,35 +162,73 @@ class Workload(HandWritten):
     """The load: an open loop with a rate, or a closed loop of users who wait for each answer."""
 
     engine: Literal["testbed", "locust", "command"] = "testbed"
+    """What sends the load: the testbed's own generators, [Locust](scenarios.md#your-own-locustfile), or [the
+    system's `load`](scenarios.md#the-systems-own-load).
+    """
     locustfile: str = "locustfile.py"
+    """Only with `engine: locust`: the file, relative to the scenario."""
     type: WorkloadName = "register"
+    """One of the system's [workloads](workloads.md), which defines the operations and the checks."""
     mix: Mix = Field(default={})
+    """The weight of each operation. Those that are left out are not sent, and the run names them.
+    Default: the workload's
+    """
     promise: PromiseName | None = None
+    """[What the system promises](workloads.md#promises), such as `snapshot isolation`, `at least once` or
+    `eventual`.
+    Default: the strictest
+    """
     types: list[WeightedWorkload] = Field(default=[])
+    """Several workloads at once, instead of `type`, `mix` and `promise`."""
     rate: Rate | None = None
+    """The operations per second, of all generators together."""
     users: Users | None = None
+    """With `rate`: the limit of operations in flight, by default 100 for each generator. Alone: users who
+    [wait for each answer](scenarios.md#open-and-closed-loops).
+    """
     max_in_flight: Annotated[int, Field(ge=1, le=100000)] | None = Field(
-        None, description="Deprecated: write users.", json_schema_extra={"deprecated": True}
+        None, json_schema_extra={"deprecated": True}
     )
+    """Deprecated: write `users`."""
     think_time: Instant = 0.0
+    """The mean pause of a user between an answer and the next operation. Only without `rate`."""
     stages: list[Stage] = Field(default=[])
+    """Changes of the load over time."""
     find_limit: LimitSearch | None = None
+    """Raises the rate, to find the highest one at which a criterion holds."""
     generators: Literal["observers", "nodes"] | Annotated[int, Field(ge=1, le=64)] = "observers"
+    """One load generator on each observer or on each node, or so many on the observers."""
     keys: Annotated[int, Field(ge=1, le=10000)] | None = None
+    """How many keys are in use at a time.
+    Default: `rate` / 20 or `users`, at least 10
+    """
     operations_per_key: Annotated[int, Field(ge=10, le=100000)] = 200
+    """A key is replaced after about this many operations."""
     value_size: ValueSize | None = None
+    """Each write also stores so many random bytes. [The client must support it](clients.md#large-values)."""
     operation_timeout: Duration = 1.0
+    """The time limit for an answer. After it, a read has failed, and the effect of any other operation is
+    unknown.
+    """
     clients: Annotated[list[ClientGroup], Field(min_length=1)] = Field(
         default=[ClientGroup(to="each", weight=1.0), ClientGroup(to="any", weight=5.0)]
     )
+    """Where the operations go.
+    Default: `[{to: each}, {to: any, weight: 5}]`, unless the system has `send_to: leader`
+    """
     final_read_timeout: Duration = 30.0
+    """The time limit for reading every key at the end. The default grows with the cluster's
+    `min_operation_timeout`.
+    """
     minimum_operations: Annotated[int, Field(ge=1)] = 100
+    """With fewer answers, the verdict is `unknown`."""
     minimum_rate_share: Annotated[
         float,
         Field(gt=0, le=1),
         BeforeValidator(share),
         WithJsonSchema({**SHARE_SCHEMA, "exclusiveMinimum": 0}),
     ] = 0.9
+    """If the generators reach a smaller share of the planned operations, the verdict is `unknown`."""
 
     @property
     def workloads(self) -> list[WeightedWorkload]:
