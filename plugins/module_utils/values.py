@@ -88,12 +88,12 @@ def not_allowed(given: object, allowed: Iterable[str]) -> str:
     return f"given {quoted(given)}; allowed: {', '.join(words) or 'nothing'}{closest(given, words)}"
 
 
-def _like(units: Units, *examples: str) -> Schema:
+def _like(title: str, units: Units, *examples: str) -> Schema:
     """Return the schema of a string with a number and one of these units."""
-    return {"type": "string", "pattern": units.pattern, "examples": list(examples)}
+    return {"title": title, "type": "string", "pattern": units.pattern, "examples": list(examples)}
 
 
-@described(_like(quantities.SECONDS, "500ms", "15s", "1m30s"), duration)
+@described(_like("duration", quantities.SECONDS, "500ms", "15s", "1m30s"), duration)
 def parse_duration(text: object) -> float:
     """Parse a duration such as '500ms', '30 sec' or '1m30s' into seconds."""
     return _quantity(text, quantities.SECONDS, MAX_DURATION_S, _A_DURATION)
@@ -107,7 +107,7 @@ def parse_instant(value: object) -> float:
     return _quantity(value, quantities.SECONDS, MAX_DURATION_S, f"0, or {_A_DURATION}")
 
 
-@described({"type": "string"}, duration)
+@described({"title": "duration with a sign", "type": "string"}, duration)
 def parse_offset(text: object) -> float:
     """Parse a duration with an optional sign, such as '-30s' or '+250ms', into seconds; never 0."""
     sign, rest = 1.0, text
@@ -122,6 +122,7 @@ def parse_offset(text: object) -> float:
         ) from None
 
 
+@described({"title": "factor from 0.5 to 2, or difference in ppm"})
 def parse_speed(value: object) -> float:
     """Parse the speed of a clock, such as 1.05 or '-200ppm', into a factor; 1 is the correct speed."""
     number, factor = value, 1.0
@@ -136,7 +137,7 @@ def parse_speed(value: object) -> float:
     return speed
 
 
-@described(schema_of(parse_duration))
+@described({**schema_of(parse_duration), "title": f"duration up to {duration(MAX_FAULT_S)}"})
 def parse_fault_duration(text: object) -> float:
     """Parse the duration of a fault into seconds."""
     seconds = parse_duration(text)
@@ -145,19 +146,19 @@ def parse_fault_duration(text: object) -> float:
     return seconds
 
 
-@described(_like(quantities.BYTES, "512M"), size)
+@described(_like("size", quantities.BYTES, "512M"), size)
 def parse_size(text: object) -> int:
     """Parse a size such as '512M', '512MB' or '1GiB' into bytes."""
     return int(_quantity(text, quantities.BYTES, MAX_SIZE, _A_SIZE, least=1))
 
 
-@described(_like(quantities.BYTES_PER_S, "32M"), size)
+@described(_like("size per second", quantities.BYTES_PER_S, "32M"), size)
 def parse_bandwidth(text: object) -> int:
     """Parse a size per second, such as '32M' or '32MB/s', into bytes per second."""
     return int(_quantity(text, quantities.BYTES_PER_S, MAX_SIZE, _A_SIZE, least=1))
 
 
-@described({"type": ["number", "string"]}, size)
+@described({"title": "bytes or size", "type": ["number", "string"]}, size)
 def parse_bytes(value: object) -> int:
     """Parse a number of bytes, which may be 0, or a size such as '4K'."""
     try:
@@ -172,7 +173,7 @@ def parse_bytes(value: object) -> int:
         ) from None
 
 
-@described(_like(quantities.BITS_PER_S, "10mbit"), lambda rate: size(rate, BITS_PER_S, 1000.0))
+@described(_like("bandwidth", quantities.BITS_PER_S, "10mbit"), lambda rate: size(rate, BITS_PER_S, 1000.0))
 def parse_rate(text: object) -> float:
     """Parse a rate such as '512kbit' or '10mbit' into bits per second."""
     allowed = "a positive number with a unit, such as 10mbit (units: kbit, mbit, gbit), at least 8bit"
@@ -232,6 +233,7 @@ def whole(low: int, high: int) -> Parser:
 
 @described(
     {
+        "title": "percentage",
         "type": ["number", "string"],
         "exclusiveMinimum": 0,
         "maximum": 100,
@@ -262,7 +264,7 @@ def choice(*words: str) -> Parser:
 def text(pattern: str, allowed: str) -> Parser:
     """Return a parser of strings that match the whole pattern; `allowed` describes them in words."""
 
-    @described({"type": "string", "pattern": f"^({pattern})$", "description": allowed})
+    @described({"type": "string", "pattern": f"^({pattern})$", "title": allowed})
     def parse(value: object) -> str:
         if not isinstance(value, str) or not re.fullmatch(pattern, value):
             raise ValueError(f"given {quoted(value)}; allowed: {allowed}")
@@ -271,7 +273,7 @@ def text(pattern: str, allowed: str) -> Parser:
     return parse
 
 
-@described({"type": ["boolean", "string"]})
+@described({"title": "boolean", "type": ["boolean", "string"]})
 def flag(value: object) -> bool:
     """Parse a boolean, or one of the words true, false, yes and no."""
     words = {"true": True, "yes": True, "false": False, "no": False}

@@ -17,12 +17,12 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   name:
     description:
-      - One of the actions in system.yml.
+      - One of the C(actions) in C(system.yml).
       - Required with O(state=present).
     type: str
   twice:
     description:
-      - Run a playbook a second time if it has changed something.
+      - 'Only for a playbook: runs it a second time if it has changed something. Default: C(false).'
     type: bool
   max_down:
     description:

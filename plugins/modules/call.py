@@ -32,29 +32,31 @@ options:
       - trace
   call:
     description:
-      - The call, such as 'INSERT INTO orders'.
+      - The name of the call, such as C(INSERT INTO orders), in upper or lower case. Required except
+        for C(trace).
     type: str
   occurrence:
     description:
-      - Which of these calls since the start; 1 by default.
+      - 'Which of these calls to act at, counted from the start of the fault. Default: C(1).'
     type: int
   delay:
     description:
-      - 'Delay_reply: how long the reply is held.'
+      - How long the reply is held. Required for C(delay_reply).
     type: str
   peers:
     description:
-      - Only calls to these names or addresses (all other nodes by default).
+      - 'The callees: nodes, groups, services or addresses. Default: all other nodes, and floating
+        addresses.'
     type: list
     elements: str
   ports:
     description:
-      - Only calls to these ports.
+      - 'The ports of the callees. Default: all.'
     type: list
     elements: int
   unit:
     description:
-      - 'Kill_caller: systemd services; by default those of the node''s systems.'
+      - 'Only for C(kill_caller): the services to kill. Default: those of the node''s systems.'
     type: list
     elements: str
   max_down:

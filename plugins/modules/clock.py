@@ -17,7 +17,7 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   action:
     description:
-      - Step once, run fast or slow (skew), or jump back and forth (strobe).
+      - C(step) jumps once, C(skew) runs fast or slow, and C(strobe) jumps back and forth.
       - Required with O(state=present).
     type: str
     choices:
@@ -26,15 +26,15 @@ options:
       - strobe
   offset:
     description:
-      - 'Step, strobe: offset, such as -30s or +250ms.'
+      - The size of the jump, such as C(-30s) or C(+250ms). Required for C(step) and C(strobe).
     type: str
   rate:
     description:
-      - 'Skew: speed of the clock, such as 1.05 or -200ppm.'
+      - The speed of the clock, such as C(1.05) or C(-200ppm). Required for C(skew).
     type: str
   interval:
     description:
-      - 'Strobe: time between two jumps; 1s by default.'
+      - 'Only for C(strobe): the time between two jumps, at least 200 ms. Default: C(1s).'
     type: str
 """
 

@@ -30,56 +30,64 @@ options:
       - trace
   point:
     description:
-      - The call, such as 'write wal/*.wal after sync', or any.
+      - The name of the point, such as C(write wal/*.wal after sync), or C(any) for a series. Required
+        except for C(trace).
     type: str
   occurrence:
     description:
-      - Which of these calls since the start; 1 by default.
+      - 'Which of these calls to act at, counted from the start of the fault. Default: C(1).'
     type: int
   delay:
     description:
-      - 'Stall, kill_before: how long the call is held first.'
+      - 'Only for C(stall) and C(kill_before): how long the call waits while other threads go on,
+        at most until the end of the fault. Before a kill they may answer, but not change the data.
+        Required for C(stall).'
     type: str
   error:
     description:
-      - 'Fail: the call''s error; EIO by default.'
+      - 'Only for C(fail): the error that the call returns. Default: C(EIO).'
     type: str
     choices:
       - EIO
       - ENOSPC
   hold:
     description:
-      - Keep the killed services down until the end.
+      - Keeps the killed services down until the end. Otherwise systemd may restart them.
     type: bool
     default: false
   unit:
     description:
-      - Systemd services; by default those of the node's systems.
+      - 'The services to trace: some of the node''s systems, or any on a host without a system. Default:
+        those of the node''s systems.'
     type: list
     elements: str
   path:
     description:
-      - Folders of the data; by default the systems' data_paths.
+      - 'The folders of the data. Default: the systems'' C(data_paths), or a container''s whole disk.'
     type: list
     elements: str
   during:
     description:
-      - 'Any point: actions of system.yml to run, and to repeat after a hit.'
+      - 'Only for a series: the actions that it runs, and repeats after each hit. They must have
+        no C(undo), C(stops_node) or C(playbook). One starts only while its C(takes) fits before
+        the end. Attached hosts must allow C(action).'
     type: list
     elements: str
   calls:
     description:
-      - 'Any point: only those of these calls.'
+      - 'Only for a series: the calls at whose points it acts. Default: all.'
     type: list
     elements: str
   skip:
     description:
-      - 'Any point: the hits that count as tried, such as ''start: sync log''.'
+      - 'Only for a series: the hits that count as tried, together with their earlier occurrences.
+        Write each in quotes, such as C(''start: sync log'').'
     type: list
     elements: str
   only:
     description:
-      - 'Any point: just these hits, all of which must come.'
+      - 'Only for a series, instead of C(calls) and C(skip): just these hits, each once, in the order
+        in which they come. Without C(as leader), any role matches.'
     type: list
     elements: str
   max_down:

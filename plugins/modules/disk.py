@@ -26,7 +26,7 @@ options:
       - fail
   iops:
     description:
-      - 'Slow: operations per second that the disk performs.'
+      - The reads per second, and the writes per second, that the disk does. Required for C(slow).
     type: int
   max_down:
     description:

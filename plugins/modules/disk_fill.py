@@ -18,7 +18,7 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   target:
     description:
-      - Percentage of the file system to use.
+      - How much of the file system is in use, as C(df) counts it.
       - Required with O(state=present).
     type: float
   resource:
@@ -31,7 +31,8 @@ options:
     default: space
   path:
     description:
-      - A path on that file system; by default the data folder of the node's system.
+      - 'Any path on the file system to fill. Default: the data folder of the node''s system, or
+        else C(/var/lib).'
     type: str
   max_down:
     description:

@@ -18,7 +18,8 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   name:
     description:
-      - The interfaces; by default all of the site in a twin, and elsewhere that of the node's address.
+      - 'The interfaces to take down. Each chosen node must have them all. Default: in a twin, all
+        of the host''s C(interfaces); elsewhere, the one with the node''s address.'
     type: list
     elements: str
 """

@@ -20,15 +20,17 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   delay:
     description:
-      - Delay of every packet.
+      - The delay of every packet. With its jitter, it is at most one minute.
     type: str
   jitter:
     description:
-      - 'Variation of the delay: half the width, or one standard deviation.'
+      - 'The variation of the delay, at most C(delay): half the width of a uniform distribution,
+        or one standard deviation of a normal one.'
     type: str
   distribution:
     description:
-      - Distribution of the jitter (uniform by default).
+      - 'The distribution of the jitter. C(pareto) has a long tail, of at most four jitters. Default:
+        C(uniform).'
     type: str
     choices:
       - uniform
@@ -36,40 +38,43 @@ options:
       - pareto
   in_order:
     description:
-      - The jitter changes the delay slowly over time, so that no packet overtakes another.
+      - 'Makes the jitter change the delay over time, so that no packet overtakes another. Not with
+        C(reorder) or another C(distribution). Default: C(false).'
     type: bool
   loss:
     description:
-      - Percentage of packets that are lost.
+      - The share of the packets that are lost.
     type: float
   loss_burst:
     description:
-      - Mean number of packets lost in a row; by default losses are independent.
+      - 'The mean number of packets lost in a row; the total stays at C(loss). Bursts are rare, so
+        a fault of a few seconds may have none, and is then not proved. Default: independent losses.'
     type: float
   duplicate:
     description:
-      - Percentage of packets that arrive twice.
+      - The share of the packets that arrive twice.
     type: float
   corrupt:
     description:
-      - Percentage of packets in which one bit is flipped.
+      - The share of the packets in which one bit is flipped.
     type: float
   reorder:
     description:
-      - Percentage of packets that overtake the delayed ones.
+      - The share of the packets that skip the delay, and overtake others.
     type: float
   rate:
     description:
-      - Bandwidth in bits per second.
+      - The bandwidth, such as C(10mbit). It includes Ethernet headers.
     type: str
   peers:
     description:
-      - Only packets to these names or addresses (all other nodes by default).
+      - 'Impairs only the packets to these nodes, groups, tiers, services, observers or IPv4 addresses.
+        Default: all other nodes.'
     type: list
     elements: str
   protocol:
     description:
-      - Only packets of this protocol.
+      - 'Impairs only the packets of this protocol. Default: all; C(tcp) with C(ports).'
     type: str
     choices:
       - tcp
@@ -77,12 +82,12 @@ options:
       - icmp
   ports:
     description:
-      - Only packets from and to these ports (tcp by default).
+      - 'Impairs only the packets from or to these ports. Default: all.'
     type: list
     elements: int
   backend:
     description:
-      - Mechanism to use (by default what the node supports).
+      - 'The mechanism to use. A node without it refuses the fault. Default: what the node supports.'
     type: str
     choices:
       - netem

@@ -17,7 +17,7 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   action:
     description:
-      - Whether names resolve to nothing or to the wrong node.
+      - With C(nothing), the names are not found. With C(wrong), they resolve to another node.
       - Required with O(state=present).
     type: str
     choices:
@@ -25,16 +25,17 @@ options:
       - wrong
   names:
     description:
-      - Affected names; by default those of all other nodes.
+      - 'The names of nodes or observers, or any name with a domain. Default: all other nodes.'
     type: list
     elements: str
   to:
     description:
-      - Node or address that the names resolve to; by default drawn from the seed.
+      - 'Only for C(wrong): the node or IPv4 address that the names resolve to. Default: drawn from
+        the seed.'
     type: str
   dns:
     description:
-      - Whether to cut off DNS as well, for all names.
+      - Also cuts off DNS, for all names.
     type: bool
     default: false
 """

@@ -10,6 +10,7 @@ short_description: Write a small working system into your project
 description:
   - Writes a role, an inventory and a scenario into the current folder of the controller, and an
     C(ansible.cfg) if there is none. It never replaces a file.
+  - The files link their schemas for editors, which it copies into C(.testbed-schemas/).
 version_added: 0.2.0
 author: Foundation Testbed contributors (@foundation)
 options:

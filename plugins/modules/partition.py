@@ -22,11 +22,12 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   groups:
     description:
-      - Named groups of nodes that cannot reach each other.
+      - Two or more named lists of nodes, groups, tiers or services. Nodes of different lists cannot
+        reach each other. It replaces C(nodes) and C(affected_percentage).
     type: dict
   shape:
     description:
-      - Shape of the partition, instead of groups; drawn from the seed.
+      - How to split the chosen nodes. Random choices follow the seed.
     type: str
     choices:
       - alone
@@ -38,12 +39,14 @@ options:
       - one_way
   peers:
     description:
-      - Peers (names or addresses) that each chosen node is cut off from.
+      - The nodes, groups, tiers, services or IPv4 addresses that each chosen node is cut off from.
     type: list
     elements: str
   clients:
     description:
-      - Whether clients still reach all sides.
+      - With C(stay), clients on observers reach all sides. With C(cut), they reach only the first
+        group, the larger side, or the nodes that are not C(alone). Only for C(groups), C(alone),
+        C(majority), C(halves) and C(random).
     type: str
     choices:
       - stay
@@ -51,7 +54,7 @@ options:
     default: stay
   protocol:
     description:
-      - Drop only packets of this protocol.
+      - 'Drops only the packets of this protocol. Default: all; C(tcp) with C(ports).'
     type: str
     choices:
       - tcp
@@ -59,7 +62,7 @@ options:
       - icmp
   ports:
     description:
-      - Drop only packets from and to these ports (tcp by default).
+      - 'Drops only the packets from or to these ports. Default: all.'
     type: list
     elements: int
 """

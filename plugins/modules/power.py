@@ -10,8 +10,8 @@ DOCUMENTATION = r"""
 module: power
 short_description: Cut the power of a node, or reboot it
 description:
-  - Applied by the node's provider; docs/reference/providers.md lists what each can do. The node is on again
-    at the end, even if the controller dies.
+  - Applied by the node's provider; docs/reference/providers.md lists what each can do. The node
+    is on again at the end, even if the controller dies.
   - C(crash) cuts the power and switches it on again at once. C(off) cuts it at the start and switches
     it on at the end. C(reboot) shuts the node down and boots it, like C(systemctl reboot).
   - C(panic) is refused on containers, which share the host's kernel.
@@ -29,7 +29,7 @@ options:
       - panic
   lose_unsynced:
     description:
-      - 'Crash, off: whether the node''s own disk loses writes that were not fsynced.'
+      - 'Only for C(crash) and C(off): data that was not fsynced must be lost.'
     type: bool
     default: false
   max_down:

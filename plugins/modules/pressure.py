@@ -24,7 +24,7 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   resource:
     description:
-      - Resource to use up.
+      - What to use up.
       - Required with O(state=present).
     type: str
     choices:
@@ -36,28 +36,32 @@ options:
       - oom
   target:
     description:
-      - 'Percentage of the node''s own limit (memory: required, at most 98; cpu), of the time that
-        the disk is busy (io), or of the open-file limit (descriptors); 100 by default.'
+      - 'How much to use: of the node''s own limit for C(memory) (at most 98) and C(cpu), of the
+        disk''s time for C(io), or of the open-file limit for C(descriptors). Default: C(100); required
+        for C(memory).'
     type: float
   workers:
     description:
-      - 'Number of load processes (cpu: one per processor of the limit; io: one).'
+      - 'Only for C(cpu) and C(io): the number of processes. Default: one per processor of the limit
+        for C(cpu), one for C(io).'
     type: int
   rate:
     description:
-      - Most bytes per second that io writes; 32M by default.
+      - 'Only for C(io): the most that all workers together write. Default: C(32M).'
     type: str
   path:
     description:
-      - Folder on the disk that io loads; by default the data folder of the node's system.
+      - 'Only for C(io): a folder on the disk to load. Default: the data folder of the node''s system,
+        or else C(/var/lib).'
     type: str
   left:
     description:
-      - Tasks that can still start (pids); 16 by default.
+      - 'Only for C(pids): how many processes and threads can still start. Default: C(16).'
     type: int
   unit:
     description:
-      - Service (descriptors, oom); by default the first one of the node's system.
+      - 'Only for C(descriptors) and C(oom): the service to hit. Default: the first one of the node''s
+        system.'
     type: str
   max_down:
     description:

@@ -34,21 +34,23 @@ options:
       - crash_loop
   unit:
     description:
-      - Systemd services; by default those of the node's systems.
+      - 'The services to hit. With tiers, one that only other nodes have is an error. Default: those
+        of the node''s systems.'
     type: list
     elements: str
   pattern:
     description:
-      - Regular expression that matches command lines, instead of units.
+      - 'Instead of C(unit): hits the processes whose command lines match. Not with C(restart) or
+        C(hold).'
     type: str
   hold:
     description:
-      - Keep a killed or terminated service down until the end.
+      - 'Only for C(kill) and C(terminate): keeps the service down until the end.'
     type: bool
     default: false
   interval:
     description:
-      - Time between two kills in a crash loop; 1s by default.
+      - 'Only for C(crash_loop): the time between two kills. Default: C(1s).'
     type: str
   max_down:
     description:

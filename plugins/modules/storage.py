@@ -18,7 +18,8 @@ extends_documentation_fragment: foundation.testbed.fault_module
 options:
   action:
     description:
-      - What to do.
+      - 'What to do. C(slow), C(errors) and C(lost_writes) are refused: use the faults C(disk) and
+        C(power) for those.'
       - Required with O(state=present).
     type: str
     choices:
@@ -30,34 +31,39 @@ options:
       - lost_writes
   path:
     description:
-      - 'Read_only: folder or file to make read-only.'
+      - The folder or file to make read-only. Required for C(read_only).
     type: str
   file:
     description:
-      - 'Truncate, bit_flip: the file, or a pattern that matches exactly one; bit_flip: or random.'
+      - The file, or a pattern that matches exactly one. For C(bit_flip), C(random) draws a file
+        in a role's C(data_paths) from the seed. The node's only unit is then restarted, and the
+        node counts as down for the rest of the run. Required for C(truncate) and C(bit_flip).
     type: str
   size:
     description:
-      - 'Truncate: size to keep, such as 4K.'
+      - How much of the file to keep, such as C(0) or C(4K). Required for C(truncate) without C(bytes).
     type: str
   bytes:
     description:
-      - 'Truncate: bytes to remove from its end.'
+      - 'Instead of C(size): how much to cut off the end of the file.'
     type: str
   bits:
     description:
-      - 'Bit_flip: number of bits, drawn from the seed; 1 by default.'
+      - 'Only for C(bit_flip): the number of bits. Each node draws its own from the seed. Default:
+        C(1).'
     type: int
   restore:
     description:
-      - 'Truncate: whether to restore the file even if it was written to meanwhile; always by default.'
+      - 'Only for C(truncate): whether to restore the old content always, or only if the file was
+        not written to since. Default: C(always).'
     type: str
     choices:
       - always
       - unwritten
   unit:
     description:
-      - Service to stop before the change and start after it, and again when the file is restored.
+      - A service to stop before the change and to start after it, and again for the revert. Not
+        ssh, dbus, C(systemd-*) or the testbed's own.
     type: str
   max_down:
     description:

@@ -16,6 +16,7 @@ from ..module_utils.fault import Row, fault_class, fault_kinds
 from ..module_utils.fault_variant import Variant
 from ..module_utils.faults._switches import SWITCHES, why_not
 from ..module_utils.workload import Workload, all_workloads
+from .cluster.schema import cluster_schema, system_schema
 from .cluster.systems import all_systems, read_system
 from .contracts.schema import contract_schema
 from .fault_modules import fault_module, runtime
@@ -23,6 +24,9 @@ from .gallery.page import findings_page
 from .judge.criteria import all_criteria
 from .judge.rules import RULES, rule_name
 from .pipeline.file import pipeline_schema
+from .reference.excuse_tables import excuse_tables
+from .reference.key_tables import page_with_keys, written_pages
+from .reference.markdown import table_line
 from .scenario.schema import scenario_schema
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -42,15 +46,11 @@ def _faults() -> Iterator[str]:
         yield f"| **[`{kind}`](faults/{kind}.md)** | | | |"
         for row in fault_class(kind).catalogue:
             details = ["" if text == "the same" else text for text in (row.mechanism, row.evidence)]
-            yield _line([_title(row), f"`{row.example}`", *details])
+            yield table_line([_title(row), f"`{row.example}`", *details])
 
 
 def _title(row: Row) -> str:
     return row.fault.split(": ", 1)[-1]
-
-
-def _line(cells: list[str]) -> str:
-    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
 
 
 def _support(row: Row, provider: str) -> str:
@@ -74,7 +74,7 @@ def _matrix() -> Iterator[str]:
             by_support.setdefault(support, []).append(_title(row))
         for support, titles in by_support.items():
             faults = "all" if len(by_support) == 1 else "; ".join(titles)
-            yield _line([f"[`{kind}`](faults/{kind}.md)", faults, *support])
+            yield table_line([f"[`{kind}`](faults/{kind}.md)", faults, *support])
 
 
 def _switches() -> Iterator[str]:
@@ -96,7 +96,11 @@ def variants() -> str:
     ]
     head = ["variant", "type", "what happens", "shortest", "drawn by default"]
     return "\n".join(
-        [_line(head), "|" + "---|" * len(head), *map(_line, sorted(rows, key=lambda row: not row[-1]))]
+        [
+            table_line(head),
+            "|" + "---|" * len(head),
+            *map(table_line, sorted(rows, key=lambda row: not row[-1])),
+        ]
     )
 
 
@@ -117,10 +121,21 @@ def criteria() -> str:
     return "\n".join(rows)
 
 
+def planting_workloads() -> str:
+    """Return the sentence that lists the workloads in whose histories violations can be planted."""
+    names = [
+        f"`{name}`"
+        for name, workload in all_workloads().items()
+        if workload._own_planter() or workload.serve is not Workload.serve
+    ]
+    return f"These workloads support it: {', '.join(names)}."
+
+
 def rules() -> str:
     """Return the table of the judge's rules (Markdown)."""
     rows = [
-        _line([f"`{rule_name(rule)}`", cleandoc(rule.__doc__ or "").partition("\n")[0]]) for rule in RULES
+        table_line([f"`{rule_name(rule)}`", cleandoc(rule.__doc__ or "").partition("\n")[0]])
+        for rule in RULES
     ]
     return "\n".join(["| rule | what it demands |", "|---|---|", *rows])
 
@@ -157,11 +172,13 @@ def _description(workload: type[Workload]) -> list[str]:
     return [paragraph for paragraph in paragraphs if general or not paragraph.startswith("- ")]
 
 
-def _page(name: str, table: Callable[[], str]) -> str:
-    """Return a page of docs/ with its table between the two markers; raises ValueError without them."""
-    before, rest = (ROOT / "docs" / name).read_text(encoding="utf-8").split(BEGIN)
-    _, after = rest.split(END)
-    return f"{before}{BEGIN}\n\n{table()}\n\n{END}{after}"
+def _page(name: str, *tables: Callable[[], str]) -> str:
+    """Return a page of docs/ with a table between each pair of markers; raises ValueError without them."""
+    page, *parts = (ROOT / "docs" / name).read_text(encoding="utf-8").split(BEGIN)
+    for table, part in zip(tables, parts, strict=True):
+        _, after = part.split(END)
+        page += f"{BEGIN}\n\n{table()}\n\n{END}{after}"
+    return page
 
 
 def _schema(schema: Callable[[], dict[str, Any]]) -> str:
@@ -170,15 +187,18 @@ def _schema(schema: Callable[[], dict[str, Any]]) -> str:
 
 GENERATED: dict[str, Callable[[], str]] = {
     **{f"plugins/modules/{kind}.py": partial(fault_module, kind) for kind in fault_kinds()},
+    **{f"docs/reference/{page}": partial(page_with_keys, page) for page in written_pages()},
     "meta/runtime.yml": runtime,
     "docs/reference/faults.md": partial(_page, "reference/faults.md", catalogue),
     "docs/findings.md": partial(_page, "findings.md", findings_page),
     "docs/reference/providers.md": partial(_page, "reference/providers.md", abilities),
     "docs/reference/search-reference.md": partial(_page, "reference/search-reference.md", variants),
-    "docs/reference/criteria.md": partial(_page, "reference/criteria.md", criteria),
-    "docs/reference/rules.md": partial(_page, "reference/rules.md", rules),
+    "docs/reference/criteria.md": partial(_page, "reference/criteria.md", criteria, planting_workloads),
+    "docs/reference/rules.md": partial(_page, "reference/rules.md", rules, excuse_tables),
     "docs/reference/workloads.md": partial(_page, "reference/workloads.md", workloads),
     "schemas/scenario.schema.json": partial(_schema, scenario_schema),
+    "schemas/cluster.schema.json": partial(_schema, cluster_schema),
+    "schemas/system.schema.json": partial(_schema, system_schema),
     "schemas/contract.schema.json": partial(_schema, contract_schema),
     "schemas/pipeline.schema.json": partial(_schema, pipeline_schema),
 }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -13,6 +14,7 @@ import yaml
 from ..module_utils.agent.tasks import TASKS
 from ..module_utils.fault import Fault, fault_class, fault_kinds
 from ..module_utils.values import Parameter, schema_of
+from .inputs.key_descriptions import without_links
 
 Entry = dict[str, Any]
 MODULES = Path(__file__).resolve().parents[1] / "modules"
@@ -101,7 +103,8 @@ def _takes_testbed_id(module: str) -> bool:
 
 
 def _option(parameter: Parameter) -> Entry:
-    about = f"{parameter.about[:1].upper()}{parameter.about[1:]}."
+    about = re.sub(r"`(.+?)`", r"C(\1)", without_links(parameter.about))
+    about = f"{about[:1].upper()}{about[1:].removesuffix('.')}."
     needed = ["Required with O(state=present)."] if parameter.required else []
     default = {} if parameter.default is None else {"default": parameter.default}
     return {"description": [about, *needed], **_type(schema_of(parameter.parse)), **default}

@@ -1,5 +1,5 @@
 ---
-# What the testbed needs to know about kv. All keys: docs/guides/adding-a-system.md and docs/reference/clients.md.
+# What the testbed needs to know about kv. All keys: docs/reference/system.md.
 title: kv
 packages: [] # FILL IN: Debian packages of your system; the nodes have no network to fetch them later
 units: [kv.service] # FILL IN: the systemd units that faults kill or pause, and whose logs are collected

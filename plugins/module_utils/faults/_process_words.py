@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 
 from ..linux.processes import PROTECTED_UNITS
-from ..values import parse_duration, quoted
+from ..values import described, parse_duration, quoted
 
 SHORTEST_INTERVAL_S = 0.1
 # A name with another dot, such as php8.2-fpm, is short for a service.
@@ -17,6 +17,7 @@ UNIT_TYPES = (
 )  # fmt: skip
 
 
+@described({"title": "systemd service"})
 def unit(value: object) -> str:
     """Return the full name of a service that a fault may touch; raises ValueError."""
     name = value if isinstance(value, str) else ""
@@ -34,6 +35,7 @@ def unit(value: object) -> str:
     return name
 
 
+@described({"title": "regular expression"})
 def pattern(value: object) -> str:
     """Return a regular expression; raises ValueError."""
     allowed = "a regular expression that matches a command line"
@@ -46,6 +48,7 @@ def pattern(value: object) -> str:
     return value
 
 
+@described({"title": f"duration from {SHORTEST_INTERVAL_S:g} s"})
 def interval(value: object) -> float:
     """Return the seconds between two kills; raises ValueError."""
     seconds = parse_duration(value)

@@ -28,7 +28,10 @@ def _why_not_in_grid(cluster: ClusterView, _node: str) -> str:
 
 
 class Action(WithHelper):
-    """One action on this node; `program` holds `name`, `command`, `undo`, and the `units` that it stops."""
+    """One action on this node; `program` holds `name`, `command`, `undo`, and the `units` that it stops.
+
+    Excuses: With `stops_node`, an exit of the system's units.
+    """
 
     title: ClassVar[str] = "Run an operator's action that the system declares"
     about: ClassVar[Sequence[str]] = (

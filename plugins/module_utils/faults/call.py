@@ -51,7 +51,10 @@ def _column(place: int, title: str, action: str, **keys: str) -> Cell:
 
 
 class Call(WithHelper):
-    """A trap for one call; `program` holds the parameters, `units`, and the `callees`' addresses."""
+    """A trap for one call; `program` holds the parameters, `units`, and the `callees`' addresses.
+
+    Excuses: With `kill_caller`, an exit of the units that it kills.
+    """
 
     title: ClassVar[str] = "Lose, delay or reset one call between two services, or kill its caller"
     about: ClassVar[Sequence[str]] = (

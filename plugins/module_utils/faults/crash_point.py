@@ -65,7 +65,10 @@ _swept = partial(Variant, shortest_s=2.5, in_sweep=ACTS)
 
 
 class CrashPoint(WithHelper):
-    """A tracer on this node; `program` holds the parameters, `units`, and the `files` of their data."""
+    """A tracer on this node; `program` holds the parameters, `units`, and the `files` of their data.
+
+    Excuses: An exit of the traced units. With `fail`, also one by SIGBUS, and errors in the log.
+    """
 
     title: ClassVar[str] = "Kill a server at one of its file system calls, or stall or fail that call"
     about: ClassVar[Sequence[str]] = (
@@ -90,7 +93,8 @@ class CrashPoint(WithHelper):
         "delay": Parameter(
             parse_fault_duration,
             "Only for `stall` and `kill_before`: how long the call waits while other threads go on, at most "
-            "until the end of the fault. Before a kill they may answer, but not change the data.",
+            "until the end of the fault. Before a kill they may answer, but not change the "
+            "data. Required for `stall`",
         ),
         "error": Parameter(
             choice("EIO", "ENOSPC"), "Only for `fail`: the error that the call returns. Default: `EIO`"

@@ -22,7 +22,10 @@ _ELSEWHERE = {"vm": NO_HAND, "baremetal": NO_HAND}
 
 
 class Disk(Fault):
-    """A disk that is slow or fails; `program` holds `action`, and `iops` for a slow disk."""
+    """A disk that is slow or fails; `program` holds `action`, and `iops` for a slow disk.
+
+    Excuses: An exit of any unit, also by SIGBUS, and errors in the log.
+    """
 
     title: ClassVar[str] = "Make a node's own disk slow, or make it fail"
     about: ClassVar[Sequence[str]] = (

@@ -125,7 +125,10 @@ def is_hosts(place: Path) -> bool:
 
 
 class DiskFill(Fault):
-    """A full file system; `program` holds `resource` (space, inodes), `target` (percent) and `path`."""
+    """A full file system; `program` holds `resource` (space, inodes), `target` (percent) and `path`.
+
+    Excuses: An exit of any unit, also by SIGBUS, and errors in the log.
+    """
 
     title: ClassVar[str] = "Fill a node's disk, or use up its inodes"
     about: ClassVar[Sequence[str]] = (

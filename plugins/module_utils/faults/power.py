@@ -32,7 +32,10 @@ def action(value: object) -> str:
 
 
 class Power(Fault):
-    """A node whose power is cut by its provider; `program` holds `action`, `lose_unsynced` and `switch`."""
+    """A node whose power is cut by its provider; `program` holds `action`, `lose_unsynced` and `switch`.
+
+    Excuses: An exit of any unit.
+    """
 
     title: ClassVar[str] = "Cut the power of a node, or reboot it"
     about: ClassVar[Sequence[str]] = (

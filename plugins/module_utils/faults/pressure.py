@@ -58,7 +58,10 @@ SHORT_OF = {
 
 
 class Pressure(Fault):
-    """One resource under pressure; `program` holds `resource` and the values of its `OWN_PARAMETERS`."""
+    """One resource under pressure; `program` holds `resource` and the values of its `OWN_PARAMETERS`.
+
+    Excuses: With `memory`, `oom` or `io`, an exit of any unit. Except with `cpu`, errors in the log.
+    """
 
     title: ClassVar[str] = "Use up a resource of a node, or of one of its services"
     about: ClassVar[Sequence[str]] = (

@@ -56,6 +56,8 @@ class ProcessFault(Fault):
     """What is done to processes of this node.
 
     `program` holds `action`, `units` or `pattern`, and `hold` or `interval_s` if the action has it.
+
+    Excuses: An exit of the units that it is aimed at; with a `pattern`, of any unit.
     """
 
     title: ClassVar[str] = "Kill, terminate, pause, restart or repeatedly crash processes of a node"

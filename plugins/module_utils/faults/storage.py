@@ -21,7 +21,7 @@ from ..fault import ERRORS_BESIDE_IO, UNIT, ClusterView, Context, Fault, Row, Ta
 from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
 from ..oci.installed import path_inside
-from ..values import Parameter, choice, parse_bytes, text, whole
+from ..values import Parameter, choice, described, parse_bytes, text, whole
 from . import _file_damage, _process_markers, _process_words, _read_only
 
 TRACE_PREFIX = "foundation_testbed_storage_"
@@ -62,6 +62,7 @@ def kept_by(path: str) -> Optional[str]:
     return next((kept for kept in KEPT if own.startswith(f"{kept}/") or f"{kept}/".startswith(own)), None)
 
 
+@described({"title": "absolute path"})
 def absolute(value: object) -> str:
     """Return an absolute path or pattern; raises ValueError unless it is normalized."""
     path: str = text(r"/[^\x00-\x1f]*", "an absolute path")(value)
@@ -70,6 +71,7 @@ def absolute(value: object) -> str:
     return path
 
 
+@described({"title": "absolute path or `random`"})
 def _file(value: object) -> str:
     return RANDOM if value == RANDOM else absolute(value)
 
@@ -79,6 +81,9 @@ class Storage(Fault):
 
     `program` holds `action`, `unit`, and the action's own parameters: `path`, or `file` with `size` or
     `bytes` and `restore`, or `file` with `bits` and `seed`.
+
+    Excuses: An exit of any unit, also by SIGBUS, and errors in the log. With `truncate` or `bit_flip`, that
+    holds for any signal and for the rest of the run.
     """
 
     title: ClassVar[str] = "Make a path read-only, truncate a file, or flip bits of a file"
@@ -92,7 +97,8 @@ class Storage(Fault):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("read_only", "truncate", "bit_flip", *NOT_HERE),
-            "What to do to the path or the file.",
+            "What to do. `slow`, `errors` and `lost_writes` are refused: use the faults `disk` and "
+            "`power` for those.",
             required=True,
             phrase="{}",
         ),

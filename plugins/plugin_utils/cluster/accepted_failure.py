@@ -12,7 +12,7 @@ from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.values import not_allowed, text
 from ..inputs.hand_written import HandWritten
 
-Text = Annotated[str, BeforeValidator(text(r"(?s)\s*\S.{0,299}", "a text of 1 to 300 characters"))]
+Text = Annotated[str, BeforeValidator(text(r"\s*\S[\s\S]{0,299}", "a text of 1 to 300 characters"))]
 
 
 def _fault_name(given: str) -> str:

@@ -9,7 +9,8 @@ from typing import Annotated, Any, ClassVar
 from pydantic import Field, PlainValidator, ValidationError, field_validator, model_validator
 
 from ...module_utils.values import quoted
-from ..inputs.fields import Duration
+from ..inputs.fields import AS_IT_IS, Duration
+from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, as_duration, problems_of
 from ..playbook_io.limiting import ONE_PATTERN, split_limits
@@ -39,7 +40,7 @@ class Action(Command):
     """Only for an image: whether both commands run inside the container.
     Default: `true` if `in` is given
     """
-    takes: Duration = 4.0
+    takes: Annotated[Duration, durations(SHORTEST_S, LONGEST_S)] = 4.0
     """The least time that a search allows for it on each node."""
     stops_node: bool = False
     """Whether the node counts against `max_down`. Its servers may then exit, and are started at the end."""
@@ -77,7 +78,7 @@ class PlaybookAction(HandWritten):
     """Any of `-e`, `--tags`, `--skip-tags`, `--limit` with one pattern, `--forks`, `--become` and
     `--force-handlers`, also as one line. `plan.json` stores them, so give secrets as `-e @FILE`.
     """
-    timeout: Duration = PLAYBOOK_TIMEOUT_S
+    timeout: Annotated[Duration, durations(1, LONGEST_PLAYBOOK_S)] = PLAYBOOK_TIMEOUT_S
     """The time limit, unless a scenario gives one."""
 
     @model_validator(mode="before")
@@ -122,4 +123,5 @@ def _any_action(given: Any) -> Action | PlaybookAction:
 AnyAction = Annotated[
     Action | PlaybookAction,
     PlainValidator(_any_action, json_schema_input_type=Action | PlaybookAction | str | list[str]),
+    AS_IT_IS,
 ]

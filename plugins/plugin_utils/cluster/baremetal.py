@@ -14,6 +14,7 @@ from pydantic import BeforeValidator, Field, model_validator
 
 from ...module_utils.lab.redfish_tls import parse_fingerprint
 from ...module_utils.values import quoted
+from ..inputs.forms import allows
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 
@@ -24,6 +25,7 @@ _VARIABLE = re.compile(r"\{\{.*\}\}", re.DOTALL)
 NOTHING_LIMITED = "no limits with provider baremetal; set them in the systems' units on the host"
 
 
+@allows("IPv4 address")
 def _address(value: object) -> str:
     try:
         address = netaddr.IPAddress(value if isinstance(value, str) else "")
@@ -39,6 +41,7 @@ def _is_host(address: netaddr.IPAddress) -> bool:
     return 2**24 <= int(address) < 224 * 2**24 and not address.is_loopback()
 
 
+@allows("`SHA256:...`, from `ssh-keygen -l`")
 def _fingerprint(value: object) -> str:
     if not isinstance(value, str) or not re.fullmatch(r"SHA256:[A-Za-z0-9+/]{43}", value):
         raise ValueError(
@@ -47,6 +50,7 @@ def _fingerprint(value: object) -> str:
     return value
 
 
+@allows("Ansible variable")
 def _secret(value: object) -> str:
     # the error must not repeat the given value, which may be a secret
     if not isinstance(value, str) or not _VARIABLE.fullmatch(value.strip()):

@@ -18,19 +18,36 @@ from pydantic import (
 
 from ...module_utils.load.client_variables import is_variable
 from ...module_utils.values import quoted
+from ..inputs.fields import AS_IT_IS
+from ..inputs.forms import TEXT, allows, also_takes
 from ..inputs.hand_written import HandWritten
 
+VARIABLE_SCHEMA = {
+    "title": "variable",
+    "type": "object",
+    "required": ["variable"],
+    "additionalProperties": False,
+    "properties": {"variable": {**TEXT, "description": "The name of an Ansible variable."}},
+}
 
+
+@allows("text or variable", {"anyOf": [TEXT, VARIABLE_SCHEMA]})
 def _or_variable(given: Any, parse: ValidatorFunctionWrapHandler) -> Any:
     if isinstance(given, dict) and not is_variable(given):
         raise ValueError("given another mapping; allowed: text, or {variable: NAME}")
     return given if is_variable(given) else parse(given)
 
 
-Setting = Annotated[str, WrapValidator(_or_variable)]
+@allows("text or variable")
+@also_takes("number", "boolean")
+def _password(given: Any) -> Any:
+    """Take any value as text, so that no error repeats it."""
+    return given if is_variable(given) else str(given)
+
+
+Setting = Annotated[str, WrapValidator(_or_variable), AS_IT_IS]
 """Text, or `{variable: NAME}`."""
-# Any value is taken as text, so that no error repeats it.
-Password = Annotated[Setting, BeforeValidator(lambda given: given if is_variable(given) else str(given))]
+Password = Annotated[Setting, BeforeValidator(_password)]
 Status = Annotated[int, Field(ge=200, le=599)]
 Method = Literal["GET", "PUT", "POST", "PATCH", "DELETE"]
 Target = Annotated[str, Field(pattern=r"^/[!-~]*$")]
@@ -71,9 +88,14 @@ class Tls(HandWritten):
         return self
 
 
-OptionalTls = Annotated[
-    Tls | None, BeforeValidator(lambda given: {} if given is True else None if given is False else given)
-]
+@also_takes("boolean")
+def _tls(given: Any) -> Any:
+    if isinstance(given, bool):
+        return {} if given else None
+    return given
+
+
+OptionalTls = Annotated[Tls | None, BeforeValidator(_tls)]
 
 
 class Login(HandWritten):

@@ -14,7 +14,8 @@ from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, Validati
 
 from ...module_utils.load.client_variables import is_variable, with_values
 from ...module_utils.values import not_allowed
-from ..inputs.fields import RegularExpression, one_of
+from ..inputs.fields import AS_IT_IS, RegularExpression, one_of
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of, word
 from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
@@ -175,7 +176,7 @@ class Client(HandWritten):
     @property
     def settings(self) -> dict[str, Any]:
         """All its keys with their values, as they are in JSON."""
-        return dict(json.loads(json.dumps(self.model_dump(warnings=False))))  # a variable is no text
+        return dict(json.loads(json.dumps(self.model_dump())))
 
     @property
     def described(self) -> Mapping[str, Operation]:
@@ -291,6 +292,8 @@ class Amqp(Driver):
     packages: ClassVar = ["python3-pika"]
 
 
+@allows("text")
+@also_takes("number", "boolean")
 def _text(given: Any) -> Any:
     return json.dumps(given) if isinstance(given, (int, float)) else given
 
@@ -305,7 +308,7 @@ class Program(Client):
     command: Annotated[list[Annotated[str, BeforeValidator(_text)]], Field(min_length=1)]
     """The program and its arguments, also as one line. It runs without a shell."""
     environment: dict[str, Annotated[Setting, BeforeValidator(_text)]] = Field(default={})
-    """Further variables for the program."""
+    """Further environment variables for the program. A value may be a [variable](clients.md#secrets)."""
     packages: ClassVar = []
 
     @model_validator(mode="before")
@@ -328,4 +331,4 @@ def parse_client(given: Any) -> Client:
         raise Mistakes(problems_of(TYPES[name], error)) from None
 
 
-AnyClient = Annotated[Client | None, PlainValidator(parse_client)]
+AnyClient = Annotated[Client | None, PlainValidator(parse_client), AS_IT_IS]

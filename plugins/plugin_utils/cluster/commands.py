@@ -11,10 +11,19 @@ from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
 from ...module_utils.values import quoted
 from ..inputs.fields import Strict, one_of
+from ..inputs.forms import TEXT, allows, also_takes
 from ..inputs.hand_written import HandWritten
 
 SHELL = ("/bin/sh", "-c")
 FORMS = "a command as text, a list of arguments, or {shell: TEXT}"
+LINE_SCHEMA = {
+    "type": ["string", "array", "object"],
+    "items": {"type": ["string", "number"]},
+    "required": ["shell"],
+    "additionalProperties": False,
+    "properties": {"shell": {**TEXT, "description": "A script for `/bin/sh`."}},
+}
+short_for_command = also_takes("string", "array")
 
 
 def _is_script(given: Any) -> bool:
@@ -36,6 +45,7 @@ class Shell(Strict):
     shell: Script
 
 
+@allows("command", LINE_SCHEMA)
 def _line(given: Any) -> Any:
     """Return one of the three forms, with numbers among the arguments as text; raises ValueError."""
     if isinstance(given, str):
@@ -119,6 +129,7 @@ def text_of(line: Written | None) -> str | None:
     return line if line is None or isinstance(line, str) else shlex.join(arguments_of(line))
 
 
+@short_for_command
 def long_form(given: Any) -> Any:
     """Return text or a list as the mapping that it is short for; raises ValueError for other values."""
     if isinstance(given, (str, list)):

@@ -20,8 +20,10 @@ from ...module_utils.values import (
     parse_size,
     parse_testbed_id,
     quoted,
+    schema_of,
 )
 from ..inputs.fields import Duration, short_name
+from ..inputs.forms import allows, durations
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, Source, parse_model
 from . import baremetal as cluster_baremetal
@@ -53,6 +55,7 @@ def parse_system_name(value: object, *, collection: str = r"(\w+\.\w+\.)?") -> s
     return value
 
 
+@allows("size from `1M`", schema_of(parse_size))
 def _memory(value: object) -> int:
     size = parse_size(value)
     if size < 2**20:
@@ -60,6 +63,7 @@ def _memory(value: object) -> int:
     return size
 
 
+@allows(f"size from `{MIN_DISK // 2**20}M`", schema_of(parse_size))
 def _disk(value: object) -> int:
     size = parse_size(value)
     if size < MIN_DISK:
@@ -67,6 +71,7 @@ def _disk(value: object) -> int:
     return size
 
 
+@allows("boolean, or whole number from 0 to `node_count`")
 def _tolerance(value: object) -> object:
     value = as_number(value)
     if not isinstance(value, int) or value < 0:
@@ -196,7 +201,7 @@ class Cluster(HandWritten):
     """
     min_operation_timeout: Duration | None = None
     """For slow clusters: the lower limit for a scenario's `operation_timeout`."""
-    scrape_interval: Annotated[Duration, AfterValidator(_scrape_interval)] = 1.0
+    scrape_interval: Annotated[Duration, AfterValidator(_scrape_interval), durations(1, 60)] = 1.0
     """How often nodes and systems are monitored."""
     metrics: bool = True
     """With `false`, no exporters and no Prometheus run, and criteria that need them are refused. Attached

@@ -10,7 +10,8 @@ from typing import Annotated, Any, Literal
 from pydantic import BaseModel, BeforeValidator, Field, model_validator
 
 from ...module_utils.quantities import SECONDS
-from ...module_utils.values import parse_instant, quoted
+from ...module_utils.values import parse_instant, quoted, schema_of
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 
 Kind = Literal["ring", "star", "mesh", "custom"]
@@ -21,6 +22,7 @@ _UNITS_MS = {"microsecond": 0.001, "millisecond": 1.0, "second": 1000.0}
 MAX_MS = 10_000.0
 
 
+@allows(f"duration from 0 to {MAX_MS / 1000:g} s", schema_of(parse_instant))
 def _held_ms(value: object) -> object:
     held_ms = parse_instant(value) * 1000
     if held_ms > MAX_MS:
@@ -28,6 +30,7 @@ def _held_ms(value: object) -> object:
     return held_ms
 
 
+@also_takes("array")
 def _link(value: object) -> object:
     if isinstance(value, (list, tuple)):
         return {"between": value}
@@ -39,6 +42,7 @@ def _link(value: object) -> object:
     return value
 
 
+@allows("list of two nodes")
 def _ends(value: object) -> object:
     if (
         not isinstance(value, (list, tuple))

@@ -11,6 +11,7 @@ from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.values import not_allowed
 from ..inputs.fields import SHARE_SCHEMA, Duration, share
+from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..records.plan import PlannedOutage
 
@@ -30,11 +31,11 @@ def _fault_name(given: str) -> str:
 class OutageDefinition(HandWritten):
     """An outage lasts while more than `failing` of the due requests fail, or take longer than `slow`."""
 
-    failing: Annotated[float, Field(ge=0, lt=1), BeforeValidator(share), WithJsonSchema(SHARE_SCHEMA)] = (
-        _USUAL.failing
-    )
+    failing: Annotated[
+        float, Field(ge=0, lt=1, title="ratio below 1"), BeforeValidator(share), WithJsonSchema(SHARE_SCHEMA)
+    ] = _USUAL.failing
     """The share of the requests that may fail or be slow before an outage begins."""
-    slow: Annotated[Duration, Field(le=60)] = _USUAL.slow_s
+    slow: Annotated[Duration, Field(le=60), durations(0, 60)] = _USUAL.slow_s
     """A request that takes longer than this is slow."""
 
 

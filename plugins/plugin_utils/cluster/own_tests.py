@@ -15,11 +15,12 @@ from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.checks.sighting import EVENTUALLY, RULES, SOMETIMES
 from ...module_utils.values import flag, quoted, text
 from ..inputs.fields import Duration, RegularExpression, one_of
+from ..inputs.forms import also_takes, durations
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Mistakes, Source, as_duration
 from .accepted_failure import AcceptedFailure
-from .commands import Command, ScriptLine, long_form
+from .commands import Command, ScriptLine, long_form, short_for_command
 from .outage import OutageTerms
 from .url_request import URL_ALONE, Headers, Method, Url, planned_request
 
@@ -35,6 +36,11 @@ OF_URLS = ("rate", "timeout", "method", "headers", "body", "status")
 URL = re.compile(
     r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
 )
+ONLY_UNDER = {
+    "log": {SOMETIMES},
+    "within": {EVENTUALLY, ACKNOWLEDGED},
+    "violated_status": {*RULES} - {SOMETIMES},
+}
 ONLY_WITH = {
     "database": ("sql",), "user": ("sql",), "violated_status": ("command", "shell", "http"),
     "port": ("sql",),
@@ -55,18 +61,20 @@ def _bounded(seconds: float) -> float:
     return seconds
 
 
+@also_takes("boolean")
 def _services(given: Any) -> Any:
     with contextlib.suppress(ValueError):
         return [] if flag(given) else None
     return as_declared(given, list[str])
 
 
+@also_takes("boolean")
 def _restarted(given: Any) -> Any:
-    """Return what `restarts` names. Only `true` stands for everything; an empty list promises nothing."""
+    """Return what `restarts` names. That is empty for `true`, which is everything, and None for nothing."""
     return None if given == [] else _services(given)
 
 
-Time = Annotated[Duration, AfterValidator(_bounded)]
+Time = Annotated[Duration, AfterValidator(_bounded), durations(0.1, LONGEST_S)]
 CheckName = Annotated[
     str,
     BeforeValidator(text(r"\S[^\x00-\x1f]{0,99}", "a name of at most 100 characters")),
@@ -135,14 +143,9 @@ class Check(Command):
 
     def misfits(self, rule: str) -> Iterator[str]:
         """Yield a problem for each key that has no meaning under a rule."""
-        allowed = {
-            "log": {SOMETIMES},
-            "within": {EVENTUALLY, ACKNOWLEDGED},
-            "violated_status": {*RULES} - {SOMETIMES},
-        }
-        for key in sorted(self.model_fields_set & allowed.keys()):
-            if rule not in allowed[key]:
-                yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(allowed[key]))}"
+        for key in sorted(self.model_fields_set & ONLY_UNDER.keys()):
+            if rule not in ONLY_UNDER[key]:
+                yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(ONLY_UNDER[key]))}"
 
 
 class OwnLoad(Command):
@@ -163,7 +166,7 @@ class OwnLoad(Command):
     """
     rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
     """Only for a URL: the requests per second, of all senders together."""
-    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S)] | None = None
+    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S), durations(0.1, MAX_URL_TIMEOUT_S)] | None = None
     """Only for a URL: the time limit for an answer.
     Default: `2s`, or twice `outage.slow` if that is longer
     """
@@ -195,6 +198,7 @@ class OwnLoad(Command):
         return planned_request(self.url, self.method, self.headers, self.body, self.status)
 
 
+@short_for_command
 def _load_in_long_form(given: Any) -> Any:
     if isinstance(given, str) and URL_ALONE.fullmatch(given):
         return {"url": given}
@@ -248,10 +252,12 @@ class Verify(HandWritten):
         return self
 
 
+@also_takes("string", "array")
 def _verify_in_long_form(given: Any) -> Any:
     return {"paths": given} if isinstance(given, (str, list)) else given
 
 
+KEYS_OF_A_CHECK = {"in", "command", "shell", *Check.alternatives}
 Checks = Annotated[
     dict[CheckName, Annotated[Check, BeforeValidator(long_form)]], Field(max_length=MOST_CHECKS)
 ]
@@ -259,8 +265,7 @@ Checks = Annotated[
 
 def _with_name(given: Any) -> Any:
     """Return checks by name, also for a single check without a name."""
-    keys_of_a_check = {"in", "command", "shell", *Check.alternatives}
-    if isinstance(given, (str, list)) or (isinstance(given, dict) and given.keys() & keys_of_a_check):
+    if isinstance(given, (str, list)) or (isinstance(given, dict) and given.keys() & KEYS_OF_A_CHECK):
         return {EXACTLY_ONCE: given}
     return given
 
@@ -277,7 +282,7 @@ class OwnTests(HandWritten):
     sometimes: Checks = Field(default={})
     """Checks, by name, that must find something at least once in a search, which is otherwise `unknown`."""
     acknowledged: Annotated[Checks, BeforeValidator(_with_name)] = Field(default={})
-    """A check that lists the stored ids, or several by name. The load must be a command that sends
+    """A [check](system.md#checks) that lists the stored ids. The load must be a command that sends
     `$TESTBED_ID` and exits. If it succeeded, its id must be listed exactly once.
     """
     verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
@@ -290,7 +295,9 @@ class OwnTests(HandWritten):
     """The services, tiers, groups or nodes that a search keeps faults off."""
     accepted_failures: Annotated[list[AcceptedFailure], Field(max_length=MOST_CHECKS)] = Field(default=[])
     """Known failures that do not fail a search."""
-    longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None
+    longest_outage: (
+        Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S), durations(0, MAX_PROMISED_OUTAGE_S)] | None
+    ) = None
     """[The longest outage](outages.md#the-promise) that a search accepts for one crash, stop, pause, restart,
     cut or reboot.
     """

@@ -13,7 +13,7 @@ from pydantic import BeforeValidator, model_validator
 
 from ...module_utils.oci.entering import enter_words
 from ...module_utils.values import quoted
-from .commands import Command, Line, WordsLine, Written, arguments_of, long_form
+from .commands import Command, Line, WordsLine, Written, arguments_of, long_form, short_for_command
 from .shell_syntax import JINJA
 
 KILL = "kill"
@@ -73,6 +73,7 @@ def _split_around_templates(text: str) -> list[str]:
     return [re.sub("\0", lambda _match: next(templates, ""), word) for word in words]
 
 
+@short_for_command
 def _step(given: Any) -> Any:
     if not isinstance(given, (str, list, dict, ResetStep)):
         raise ValueError(f"given {quoted(given)}; allowed: a command, {KILL}, or in_order: COMMAND")
@@ -94,6 +95,7 @@ class RecoveryStep(Command):
         return self.command if isinstance(self.command, str) else shlex.join(self.arguments)
 
 
+@short_for_command
 def _recovery_step(given: Any) -> Any:
     is_empty = given is None or (isinstance(given, str) and not given.strip())
     return None if is_empty else long_form(given)

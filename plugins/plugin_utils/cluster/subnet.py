@@ -10,8 +10,10 @@ import netaddr
 from pydantic import BeforeValidator
 
 from ...module_utils.values import quoted
+from ..inputs.forms import TEXT, allows
 
 
+@allows("IPv4 network", TEXT)
 def _subnet(value: object) -> netaddr.IPNetwork:
     try:
         network = netaddr.IPNetwork(value if isinstance(value, str) else "")

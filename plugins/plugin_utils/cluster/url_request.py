@@ -12,6 +12,7 @@ from urllib.parse import quote, urlsplit
 from pydantic import AfterValidator, BeforeValidator
 
 from ...module_utils.values import quoted, text
+from ..inputs.forms import also_takes
 
 URL_ALONE = re.compile(r"\s*https?://\S*\s*", re.IGNORECASE)
 SET_BY_THE_TESTBED = ("connection", "content-length", "transfer-encoding")
@@ -40,6 +41,7 @@ def _header_name(given: str) -> str:
     return given
 
 
+@also_takes("number")
 def _header_value(given: Any) -> str:
     value = str(given).strip() if type(given) in (str, int, float) else ""
     if not (value and value.isprintable()):

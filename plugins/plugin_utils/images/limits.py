@@ -12,6 +12,7 @@ from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 from ...module_utils.oci.installed import Spec
 from ...module_utils.oci.runtime_config import CAPABILITIES, MORE_CAPABILITIES
 from ...module_utils.values import choice, not_allowed, quoted, text
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 
 ULIMITS = (
@@ -26,6 +27,7 @@ SYSCTLS = (
 LEAST_MEMORY = 6 * 2**20
 
 
+@allows("bytes or size", {"type": ["string", "number"]})
 def parse_docker_size(value: Any) -> int:
     """Parse a size as Docker does, where 1k, 1kb and 1kib are all 1,024 bytes; -1 is 0. Raises ValueError."""
     match = re.fullmatch(r"-1|([0-9]{1,16}(?:\.[0-9]{1,9})?) ?(?:([kmgt])(?:i?b)?|b)?", str(value).lower())
@@ -58,6 +60,7 @@ def _harmless(name: str) -> str:
     return name
 
 
+@allows("mapping or list", {"type": ["object", "array"]})
 def _sysctls(value: Any) -> Any:
     if isinstance(value, list):
         value = dict(str(each).partition("=")[::2] for each in value)
@@ -91,6 +94,7 @@ class Ulimit(HandWritten):
 
     @model_validator(mode="before")
     @classmethod
+    @also_takes("integer", "string")
     def _from_short_form(cls, given: Any) -> Any:
         return given if isinstance(given, dict) else {"soft": given, "hard": given}
 
@@ -112,7 +116,7 @@ class Limits(HandWritten):
     """The container's processes and threads; 0 and -1 are no limit."""
     shm_size: Size = 0
     """The size of `/dev/shm`.
-    Default: Docker's
+    Default: `64m`
     """
     ulimits: dict[Annotated[str, BeforeValidator(choice(*ULIMITS))], Ulimit] = Field(default={})
     """Limits such as `nofile`, up to what the node has. One number sets both the soft and the hard limit."""

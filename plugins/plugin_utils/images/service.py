@@ -14,10 +14,13 @@ from typing import Annotated, Any, Literal
 from pydantic import BeforeValidator, Field, model_validator
 
 from ...module_utils.values import parse_instant, quoted, text
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 from .limits import Limits
 
 
+@allows("text")
+@also_takes("number", "boolean")
 def _text(value: Any) -> Any:
     return json.dumps(value) if isinstance(value, (bool, int, float)) else value
 
@@ -29,6 +32,8 @@ def _words(value: Any) -> Any:
         raise ValueError(f"given {quoted(value)}; allowed: a command ({error})") from None
 
 
+@allows("mapping or list")
+@also_takes("array")
 def _variables(value: Any) -> Any:
     if not isinstance(value, list):
         return value
@@ -43,6 +48,7 @@ def parse_target(value: Any) -> str:
     return path
 
 
+@allows("name or number", {"type": ["string", "integer"]})
 def signal_number(value: Any) -> int:
     """Parse a signal such as SIGINT, INT, RTMIN+3 or 2; raises ValueError."""
     name, _, offset = str(value).upper().removeprefix("SIG").partition("+")
@@ -59,6 +65,8 @@ def _test(value: Any) -> Any:
     return value if is_marked else ["CMD-SHELL", value]
 
 
+@allows("`no`, `always`, `unless-stopped` or `on-failure`")
+@also_takes("boolean")
 def _restart(value: Any) -> str:
     parse = text(r"no|always|unless-stopped|on-failure(:\d+)?", "no, always, unless-stopped, on-failure")
     return str(parse("no" if value is False else value))
@@ -124,7 +132,7 @@ class Volume(HandWritten):
     consistency: str = ""
     """Accepted as in Compose, and ignored."""
     bind: dict[Literal["create_host_path", "selinux"], Any] = Field(default={})
-    """Compose's `create_host_path` and `selinux`."""
+    """Compose's `create_host_path` and `selinux` are accepted, and ignored."""
     volume: dict[Literal["nocopy"], bool] = Field(default={})
     """With `{nocopy: true}`, the volume does not start with the image's files."""
     tmpfs: dict[Literal["size", "mode"], int | str] = Field(default={})
@@ -132,6 +140,7 @@ class Volume(HandWritten):
 
     @model_validator(mode="before")
     @classmethod
+    @also_takes("string")
     def _from_short_form(cls, given: Any) -> Any:
         if not isinstance(given, str):
             return given

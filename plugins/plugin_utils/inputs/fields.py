@@ -15,6 +15,7 @@ from pydantic import (
     BeforeValidator,
     ConfigDict,
     Field,
+    PlainSerializer,
     PlainValidator,
     WithJsonSchema,
 )
@@ -30,6 +31,7 @@ from ...module_utils.values import (
     schema_of,
 )
 from ...module_utils.workload import all_workloads
+from .forms import allows
 
 
 class Strict(BaseModel):
@@ -93,14 +95,18 @@ def one_of(model: Strict, words: tuple[str, ...], what: str = "") -> str:
     return given[0]
 
 
+AS_IT_IS = PlainSerializer(lambda value: value, return_type=Any)
+"""Dumps a value by its own type, where a validator and not the annotation has chosen that."""
+
 Duration = Annotated[float, BeforeValidator(parse_duration), WithJsonSchema(schema_of(parse_duration))]
 FaultDuration = Annotated[
-    float, BeforeValidator(parse_fault_duration), WithJsonSchema(schema_of(parse_duration))
+    float, BeforeValidator(parse_fault_duration), WithJsonSchema(schema_of(parse_fault_duration))
 ]
 Instant = Annotated[float, BeforeValidator(parse_instant), WithJsonSchema(schema_of(parse_instant))]
 Percentage = Annotated[float, BeforeValidator(percentage), WithJsonSchema(schema_of(percentage))]
 Figure = Annotated[float | int | None, PlainValidator(figure), WithJsonSchema({"type": "number"})]
 SHARE_SCHEMA = {
+    "title": "ratio",
     "type": ["number", "string"],
     "minimum": 0,
     "maximum": 1,
@@ -126,9 +132,12 @@ def _workload(name: str) -> str:
     return name
 
 
-WorkloadName = Annotated[str, AfterValidator(_workload), WithJsonSchema({"enum": sorted(all_workloads())})]
+WorkloadName = Annotated[
+    str, AfterValidator(_workload), WithJsonSchema({"title": "name", "enum": sorted(all_workloads())})
+]
 
 
+@allows("regular expression")
 def _regular_expression(text: str) -> str:
     try:
         re.compile(text)

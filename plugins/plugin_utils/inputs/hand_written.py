@@ -13,6 +13,9 @@ from pydantic import BeforeValidator, PlainValidator, ValidationInfo, field_vali
 from ...module_utils.quantities import NUMBER_PATTERN, as_number
 from .fields import Strict
 
+# Editors follow YAML 1.2, in which these are text.
+BOOLEAN_WORDS = "^([Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF)$"
+
 
 class HandWritten(Strict):
     """A model that rejects unknown keys, but takes values as people type them."""
@@ -64,7 +67,9 @@ def hand_written_schema(schema: Any) -> Any:
     schema = {key: hand_written_schema(each) for key, each in schema.items()}
     if schema.get("type") in ("number", "integer"):
         return {**schema, "type": [schema["type"], "string"], "pattern": NUMBER_PATTERN}
-    if schema.get("type") == "array":
+    if schema.get("type") in ("boolean", ["boolean"]):
+        return {**schema, "type": ["boolean", "string"], "pattern": BOOLEAN_WORDS}
+    if schema.get("type") == "array" and "items" in schema:
         about = {key: schema.pop(key) for key in ("title", "description", "default") if key in schema}
         return {**about, "anyOf": [schema, schema["items"]]}
     return schema

@@ -112,7 +112,7 @@ GENERAL: dict[str, Criterion] = {
         Criterion(
             "log_errors",
             "Lines in the system's own logs that match `log_errors` of its `system.yml`, such as a panic. "
-            "A node is excused while a fault deprives it of memory, tasks or files, or attacks its disk. "
+            "Lines that a fault excuses do not count. "
             "Unknown if a log is missing or has a gap. 0 unless the scenario sets it.",
             "lines", "<=", measures.log_errors, final=True,
         ),

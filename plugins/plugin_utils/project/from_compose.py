@@ -23,7 +23,7 @@ from ..images.shared_volumes import sharing_notes
 from ..inputs.validation import InputError, Source
 
 SYSTEM = """---
-# All keys: docs/reference/images.md, docs/guides/adding-a-system.md and docs/reference/clients.md.
+# All keys: docs/reference/system.md.
 title: {name}
 compose:
   files: {files}
@@ -35,7 +35,7 @@ chain_episodes: true # a search resets less often; remove this if your client re
 log_errors: ["panic: "] # FILL IN: regular expressions for log lines that fail a run
 """
 APPLICATION = """---
-# All keys: docs/guides/applications.md and docs/reference/images.md.
+# All keys: docs/reference/system.md.
 title: {name}
 compose:
   files: {files}

@@ -26,9 +26,11 @@ from ..twin.users_ansible import find_ansible
 from .location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files
+from .schema_links import with_schemas
 
 CLUSTER = """---
-# Your running hosts. The testbed never deploys, resets or erases there. All keys: docs/guides/attach.md.
+# Your running hosts. The testbed never deploys, resets or erases there.
+# All keys: docs/reference/cluster.md.
 plugin: foundation.testbed.cluster
 testbed_id: {testbed_id}
 applications: [{name}]
@@ -43,7 +45,7 @@ nodes: # each with the address at which the others reach it
 """
 SYSTEM = """---
 # What your site runs, and what must be true of it.
-# All keys: docs/reference/outages.md and docs/guides/applications.md.
+# All keys: docs/reference/system.md.
 title: {name}
 units: # FILL IN: what runs now, by tier; remove what no fault may hit
 {tiers}
@@ -99,6 +101,7 @@ def new_attached(
     }
     parse_cluster(yaml.safe_load(texts[cluster]), f"the proposed {cluster}", {name}, here)
     option = f" -i {Path(cluster).parent}" if any(here.glob(CLUSTERS)) else ""
+    texts = with_schemas(texts, here)
     write_files(here, texts)
     say(f"site      {counted(len(hosts), 'running host')} of {', '.join(inventories)}")
     for line in (*(f"wrote {path}" for path in texts), *(f"warning: {warning}" for warning in warnings)):

@@ -13,6 +13,7 @@ from ..cluster.systems import GALLERY_DIR
 from ..inputs.validation import InputError
 from .from_compose import ComposeRequest, from_compose
 from .naming import check_name, lab_identity
+from .schema_links import with_schemas
 from .settings import ansible_cfg
 
 EXAMPLES_DIR = Path(__file__).resolve().parents[3] / "examples"
@@ -49,7 +50,9 @@ def new_files(
     _refuse_existing(name, project, files)
     settings = ansible_cfg().replace("[defaults]", f"[defaults]\ninventory = inventories/{name}")
     shared = {"ansible.cfg": settings, ".gitignore": "/runs/\n__pycache__/\n"}
-    return files | {path: text for path, text in shared.items() if not (project / path).exists()}
+    return with_schemas(files, project) | {
+        path: text for path, text in shared.items() if not (project / path).exists()
+    }
 
 
 def _refuse_existing(name: str, project: Path, files: Iterable[str]) -> None:

@@ -43,6 +43,7 @@ from ..twin.vault import VaultPassword, ask_at_terminal, split_vault_arguments, 
 from .location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files
+from .schema_links import with_schemas
 
 NEXT = """
 Check {cluster}, and search for FILL IN. Next, as root:
@@ -114,7 +115,9 @@ def plan_twin(name: str, request: TwinRequest, here: Path) -> NewTwin:
         f"ansible   {ansible.program} {ansible.version}",
         f"site      {count} of {', '.join(inventories)}",
     ]
-    return NewTwin(texts, summary, [*warnings, *(printable(one, 1000) for one in proposal.warnings)])
+    return NewTwin(
+        with_schemas(texts, here), summary, [*warnings, *(printable(one, 1000) for one in proposal.warnings)]
+    )
 
 
 def _survey(

@@ -110,18 +110,19 @@ def _every(value: object) -> Every | None:
     return Every(**values)
 
 
-EVERY_SCHEMA = {
-    "description": "Time between the starts of repetitions; jitter moves each start randomly.",
-    "anyOf": [
-        schema_of(parse_duration),
-        {
-            "type": "object",
-            "required": ["interval"],
-            "additionalProperties": False,
-            "properties": dict.fromkeys(("interval", "jitter"), schema_of(parse_duration)),
+REPETITION_SCHEMA = {
+    "type": "object",
+    "required": ["interval"],
+    "additionalProperties": False,
+    "properties": {
+        "interval": {**schema_of(parse_duration), "description": "The time between two starts."},
+        "jitter": {
+            **schema_of(parse_duration),
+            "description": "Moves each start earlier or later by up to this; less than half of `interval`.",
         },
-    ],
+    },
 }
+EVERY_SCHEMA = {"anyOf": [schema_of(parse_duration), REPETITION_SCHEMA]}
 
 
 @dataclass(frozen=True)
@@ -163,7 +164,7 @@ class Condition(HandWritten):
     end: Instant | None = None
     """Cuts repetitions off at this time. Not with `when`."""
     nodes: NodesField = None
-    """The nodes that it hits. A fault that takes nodes out of service must name them.
+    """[The nodes](scenarios.md#nodes) that it hits. A fault that takes nodes down must name them.
     Default: `all`
     """
     affected_percentage: Percentage | None = None
@@ -175,7 +176,7 @@ class Condition(HandWritten):
     until: StateCondition | None = None
     """Ends the fault early when the system reaches this state."""
     every: Annotated[Every | None, PlainValidator(_every), WithJsonSchema(EVERY_SCHEMA)] = None
-    """The time between the starts of repetitions. It needs `count`."""
+    """The time between the starts of [repetitions](scenarios.md#timing). It needs `count`."""
     count: Annotated[int, Field(ge=1, le=100)] | None = None
     """The number of repetitions. Their ids end in `-1`, `-2`, and so on."""
     max_down: Annotated[int, Field(ge=0)] | None = None

@@ -64,10 +64,24 @@ def _threshold_schema(unit: str) -> dict[str, Any]:
     return SHARE_SCHEMA if unit == "ratio" else {"type": "number"}
 
 
+QUERY_SCHEMA = {
+    "type": "object",
+    "required": ["promql"],
+    "properties": {
+        "promql": {"type": "string", "minLength": 1, "description": "The expression to measure."},
+        **{
+            bound: {"type": "number", "description": f"Every value must be {bound.replace('_', ' ')} this."}
+            for bound in BOUNDS
+        },
+        "unit": {"type": "string", "description": "The unit of the values, for the report."},
+    },
+    "additionalProperties": False,
+    "oneOf": [{"required": [bound]} for bound in BOUNDS],
+}
 CRITERIA_SCHEMA = {
     "type": "object",
     "minProperties": 1,
-    "description": "What the run must achieve: thresholds of criteria, or PromQL expressions with a bound.",
+    "title": "mapping",
     "properties": {
         name: {
             "description": f"{criterion.definition} ({criterion.unit}, {criterion.comparison})",
@@ -75,17 +89,7 @@ CRITERIA_SCHEMA = {
         }
         for name, criterion in all_criteria().items()
     },
-    "additionalProperties": {
-        "type": "object",
-        "required": ["promql"],
-        "properties": {
-            "promql": {"type": "string", "minLength": 1, "description": "What is measured."},
-            **{bound: {"type": "number"} for bound in BOUNDS},
-            "unit": {"type": "string"},
-        },
-        "additionalProperties": False,
-        "oneOf": [{"required": [bound]} for bound in BOUNDS],
-    },
+    "additionalProperties": QUERY_SCHEMA,
 }
 Criterion = Annotated[float | str | QueryCriterion, PlainValidator(_criterion)]
 

@@ -15,6 +15,7 @@ from ...module_utils.quantities import percent
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import flag, not_allowed, quoted
 from ..inputs.fields import Duration
+from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, as_duration, problems_of
 from .conditions import Condition, shared_keys
@@ -64,7 +65,9 @@ def _fault(given: Any) -> str | dict[str, Any]:
 SearchedFault = Annotated[
     str | dict[str, Any],
     PlainValidator(_fault),
-    WithJsonSchema({"anyOf": [{"enum": fault_names()}, {"type": "object", "required": ["type"]}]}),
+    WithJsonSchema(
+        {"anyOf": [{"title": "name", "enum": fault_names()}, {"type": "object", "required": ["type"]}]}
+    ),
 ]
 
 
@@ -91,7 +94,7 @@ class Search(HandWritten):
     """The longest time that a fault may last.
     Default: as measured, or half of `episode`
     """
-    episode: Duration | None = None
+    episode: Annotated[Duration, durations(SHORTEST_EPISODE_S, LONGEST_EPISODE_S)] | None = None
     """A fixed duration of the load. The search then does not time your failover, so make it at least four
     times as long as one.
     Default: as the faults need

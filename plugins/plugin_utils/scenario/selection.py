@@ -76,25 +76,24 @@ def _how_many(value: object) -> int:
 
 _PARSERS = {"group": name, "role": name, "random": _how_many, "percentage": percentage}
 
-NODES_SCHEMA = {
-    "description": "Target nodes: a keyword, names, or random nodes of a group or role, drawn from the seed.",
-    "anyOf": [
-        {"enum": list(NODE_WORDS)},
-        {"type": "null"},
-        schema_of(many(name)),
-        {
-            "type": "object",
-            "minProperties": 1,
-            "maxProperties": 2,
-            "additionalProperties": False,
-            "properties": {
-                "group": {**schema_of(name), "description": "Nodes of a group, a tier or a service."},
-                "role": {**schema_of(name), "description": "Nodes that run a system."},
-                "random": {"type": "integer", "minimum": 1, "description": "Number of nodes."},
-                "percentage": {**schema_of(percentage), "description": "Share of the nodes."},
-            },
+SELECTION_SCHEMA = {
+    "type": "object",
+    "minProperties": 1,
+    "maxProperties": 2,
+    "additionalProperties": False,
+    "properties": {
+        "group": {**schema_of(name), "description": "The nodes of a group, a tier or a Compose service."},
+        "role": {**schema_of(name), "description": "Instead of `group`: the nodes that run this system."},
+        "random": {"type": "integer", "minimum": 1, "description": "So many of them, drawn from the seed."},
+        "percentage": {
+            **schema_of(percentage),
+            "description": "Instead of `random`: this share of them, and at least one.",
         },
-    ],
+    },
+}
+NODES_SCHEMA = {
+    "title": "word, list or mapping",
+    "anyOf": [{"enum": list(NODE_WORDS)}, {"type": "null"}, schema_of(many(name)), SELECTION_SCHEMA],
 }
 NodesField = Annotated[
     str | list[str] | Selection | None, PlainValidator(parse_nodes), WithJsonSchema(NODES_SCHEMA)

@@ -45,7 +45,12 @@ def settling_begins_s(duration_s: float) -> float:
 def _or_milliseconds(parse: Parser, least: float) -> Parser:
     """Return a parser of durations that also takes a bare number, in milliseconds."""
 
-    @described({"anyOf": [{"type": "number", "minimum": least, "maximum": 3.6e6}, schema_of(parse)]})
+    @described(
+        {
+            "title": "duration or milliseconds",
+            "anyOf": [{"type": "number", "minimum": least, "maximum": 3.6e6}, schema_of(parse)],
+        }
+    )
     def seconds(value: object) -> float:
         is_bare = isinstance(as_number(value), (int, float)) and not isinstance(value, bool)
         return float(number(least, 3.6e6)(value) / 1000.0 if is_bare else parse(value))
@@ -81,26 +86,28 @@ def _message_loss(params: Params) -> Params:
 
 
 _SHARED = {
-    "id": Parameter(fault_id, "name in the report"),
-    "at": Parameter(_from_zero, "start, counted from the start of the run"),
-    "for": Parameter(_milliseconds, "duration; by default until the recovery period starts"),
+    "id": Parameter(fault_id, "A unique name for the report."),
+    "at": Parameter(_from_zero, "The start. Default: `0`, or one `interval` for `node_failure`"),
+    "for": Parameter(_milliseconds, "How long it lasts. Default: until the time for recovery begins"),
 }
-_SHARE = {"affected_percentage": Parameter(percentage, "share of the nodes")}
+_SHARE = {"affected_percentage": Parameter(percentage, "The share of the nodes that it hits. Default: all")}
 SHORT_FORMS: Mapping[str, tuple[Mapping[str, Parameter], Callable[[Params], Params]]] = {
     "node_failure": (
         {
-            "type": Parameter(choice("random"), "target nodes", "random"),
-            "interval": Parameter(_milliseconds, "time between two failures", required=True),
-            "count": Parameter(whole(1, 100), "number of nodes", required=True),
-            "max_down": Parameter(whole(0, 10000), "most nodes that may be down at once"),
+            "type": Parameter(choice("random"), "How the nodes are chosen.", "random"),
+            "interval": Parameter(_milliseconds, "The time between two failures.", required=True),
+            "count": Parameter(whole(1, 100), "How many nodes fail.", required=True),
+            "max_down": Parameter(
+                whole(0, 10000), "How many nodes may be down at once. Default: `partition_tolerance`"
+            ),
             **_SHARED,
         },
         _node_failure,
     ),
     "network_latency": (
         {
-            "min": Parameter(_from_zero, "smallest delay", required=True),
-            "max": Parameter(_milliseconds, "largest delay", required=True),
+            "min": Parameter(_from_zero, "The shortest delay.", required=True),
+            "max": Parameter(_milliseconds, "The longest delay.", required=True),
             **_SHARE,
             **_SHARED,
         },
@@ -108,8 +115,8 @@ SHORT_FORMS: Mapping[str, tuple[Mapping[str, Parameter], Callable[[Params], Para
     ),
     "resource_exhaustion": (
         {
-            "type": Parameter(choice("memory", "cpu"), "resource to use up", required=True),
-            "target_percentage": Parameter(percentage, "share of the node's own limit", required=True),
+            "type": Parameter(choice("memory", "cpu"), "What to use up.", required=True),
+            "target_percentage": Parameter(percentage, "The share of the node's own limit.", required=True),
             **_SHARE,
             **_SHARED,
         },
@@ -117,9 +124,11 @@ SHORT_FORMS: Mapping[str, tuple[Mapping[str, Parameter], Callable[[Params], Para
     ),
     "message_loss": (
         {
-            "percentage": Parameter(percentage, "share of the packets", required=True),
-            "peers": Parameter(many(name), "only packets to these peers"),
-            "ports": Parameter(many(whole(1, 65535)), "only packets of these ports"),
+            "percentage": Parameter(percentage, "The share of the packets that are lost.", required=True),
+            "peers": Parameter(many(name), "Loses only packets to these peers. Default: all other nodes"),
+            "ports": Parameter(
+                many(whole(1, 65535)), "Loses only packets from or to these ports. Default: all"
+            ),
             **_SHARE,
             **_SHARED,
         },

@@ -35,7 +35,7 @@ def _plain(value: object) -> object:
 
 
 MIX_SCHEMA = {
-    "description": "Relative shares of the workload's operations; they need not add up to 1.",
+    "title": "mapping",
     "anyOf": [
         {
             "type": "object",
@@ -59,7 +59,7 @@ Mix = Annotated[
     dict[str, Annotated[float, Field(ge=0)]], BeforeValidator(_shares), WithJsonSchema(MIX_SCHEMA)
 ]
 PROMISES = sorted({name for workload in all_workloads().values() for name in workload.promises})
-PromiseName = Annotated[str, WithJsonSchema({"enum": PROMISES})]
+PromiseName = Annotated[str, WithJsonSchema({"title": "name", "enum": PROMISES})]
 
 
 MOST, MOST_USERS = 20000, 10000
@@ -75,7 +75,11 @@ def _value_size(given: object) -> int:
     return size
 
 
-ValueSize = Annotated[int, BeforeValidator(_value_size), WithJsonSchema(schema_of(parse_bytes))]
+ValueSize = Annotated[
+    int,
+    BeforeValidator(_value_size),
+    WithJsonSchema({**schema_of(parse_bytes), "title": f"size up to `{MAX_VALUE_SIZE // 1024}K`"}),
+]
 
 
 class ClientGroup(HandWritten):
@@ -226,7 +230,7 @@ class Workload(HandWritten):
         float,
         Field(gt=0, le=1),
         BeforeValidator(share),
-        WithJsonSchema({**SHARE_SCHEMA, "exclusiveMinimum": 0}),
+        WithJsonSchema({**SHARE_SCHEMA, "title": "ratio above 0", "exclusiveMinimum": 0}),
     ] = 0.9
     """If the generators reach a smaller share of the planned operations, the verdict is `unknown`."""
 

@@ -18,6 +18,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.finding
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from click.testing import CliRunner
 
@@ -42,6 +43,7 @@ def test_a_system_can_be_copied_under_another_name(project, system):
         Path(name).parent.mkdir(parents=True, exist_ok=True)
         Path(name).write_text(text)
         assert f"'{system}'" not in text and f" {system}_" not in text
+    assert_fits_linked_schemas(project, "mine")
     scenarios = list(Path("scenarios").glob("mine_*.yml"))
     assert len(scenarios) > 1 and warnings_of(Path("inventories/mine/cluster.yml"), scenarios) == []
 

@@ -19,6 +19,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_twi
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey import request
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.files import Files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.request import TwinRequest
+from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas
 from click.testing import CliRunner
 
 EXAMPLE = Path(__file__).parents[3] / "examples/site"
@@ -44,7 +45,7 @@ def new(**options):
     return "\n".join(lines)
 
 
-def test_the_example_gets_three_new_files_and_no_warning(site):
+def test_the_example_gets_three_new_files_with_their_schemas_and_no_warning(site):
     before = contents(site)
     line = [sys.executable, "-m", command.__name__, "new", "site", "--inventory", "inventories/staging/"]
     line += ["--playbook", "./site.yml", "-e", "a=b c=d", "--", "--tags", "all"]
@@ -56,7 +57,9 @@ def test_the_example_gets_three_new_files_and_no_warning(site):
         "inventories/site/cluster.yml",
         "roles/site/system.yml",
         "scenarios/site_killed.yml",
+        *(f".testbed-schemas/{file}.schema.json" for file in ("cluster", "system", "scenario")),
     }
+    assert_fits_linked_schemas(site, "site")
     cluster = yaml.safe_load(written["inventories/site/cluster.yml"])
     assert cluster["twin"] == {
         "folder": "../..",

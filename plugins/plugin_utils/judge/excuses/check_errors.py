@@ -14,7 +14,11 @@ EARLY_S = 1.0
 
 
 def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield the time from the start of each fault until the system has had time to recover."""
+    """Yield the time from the start of each fault until the system has had time to recover.
+
+    Excuses: **Any fault** explains the errors of a named check on all hosts, from its start until
+    `recovery_wait` after its end. They are still counted and quoted.
+    """
     plan = evidence.plan
     for fault in evidence.faults:
         planned = plan.fault(fault.id)

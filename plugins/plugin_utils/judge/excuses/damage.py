@@ -19,7 +19,13 @@ DOWN = [Symptom.STAYS_DOWN, Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP]
 
 
 def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield an excuse for the nodes of each fault, and one for the others if they cannot do without them."""
+    """Yield an excuse for the nodes of each fault, and one for the others if they cannot do without them.
+
+    Excuses: **Damaged data**, from a `storage` fault that truncates a file or flips bits, explains the
+    failures of its node. Of several systems, it excuses only the one whose `data_paths` hold the file. With
+    [too few intact nodes](#too-few-intact-nodes), it excuses all nodes. A missing answer at the end becomes
+    `unknown`.
+    """
     plan = evidence.plan
     system = plan.scenario.system
     damaged: list[str] = []

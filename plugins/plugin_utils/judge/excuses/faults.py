@@ -20,7 +20,11 @@ OTHER_CLOCK_S = 0.25
 
 
 def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield what each fault explains on each node that took part in it."""
+    """Yield what each fault explains on each node that took part in it.
+
+    Excuses: **A fault** of a type in the next table explains what happens on its nodes, from its start until
+    just after they have recovered.
+    """
     for fault in evidence.plan.faults:
         own = [entry for entry in evidence.records.ledger if entry.get("fault") == fault.id]
         for node, program in (fault.nodes | fault.power).items():

@@ -16,7 +16,12 @@ NAME = "the recovery_step"
 
 
 def excuses(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield the steps that the plan expects, and what the steps that ran have caused."""
+    """Yield the steps that the plan expects, and what the steps that ran have caused.
+
+    Excuses: **An [outage](criteria.md#outages)**, or a fault type under `recovery_step_after`, explains that
+    the system needs its `recovery_step`. That step explains an exit on its node. If it came only after the
+    probes, what they missed becomes `unknown`.
+    """
     plan = evidence.plan
     expected = plan.expected_steps
     if plan.recovery_step_in_run and not expected:  # a plan of a release up to 0.15.0

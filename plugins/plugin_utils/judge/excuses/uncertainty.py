@@ -24,14 +24,20 @@ STILL_ARRIVING = "Writes were still arriving at final_read_timeout; give the sys
 
 
 def leftover_faults(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield each fault that may not have ended."""
+    """Yield each fault that may not have ended.
+
+    Excuses: **A fault that may not have ended** makes the failure `unknown`.
+    """
     for fault in filter(may_not_have_ended, evidence.faults):
         sentence = f"Fault {fault.id} may not have ended."
         yield _maybe(evidence, "a fault left over", sentence, AFTER_FAULTS, Doubt.UNPROVED_FAULT)
 
 
 def short_wait(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield that the testbed waited less than the scenario asks for."""
+    """Yield that the testbed waited less than the scenario asks for.
+
+    Excuses: **A `recovery_wait` above the limit** of 10 minutes makes the failure `unknown`.
+    """
     wait_s = evidence.plan.recovery_wait_s
     if wait_s > LONGEST_WAIT_S:
         sentence = f"The testbed waits no longer, although recovery_wait is {wait_s:g} s."
@@ -40,7 +46,10 @@ def short_wait(evidence: RunEvidence) -> Iterator[Excuse]:
 
 
 def arriving_writes(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield the checks whose writes were still arriving when the final read gave up."""
+    """Yield the checks whose writes were still arriving when the final read gave up.
+
+    Excuses: **Writes that were still arriving** under `promise: eventual` make the failure `unknown`.
+    """
     if checks := _checks_with_arriving_writes(evidence):
         excuse = _maybe(
             evidence, "arriving writes", STILL_ARRIVING, [Symptom.MISSING_WRITES], Doubt.UNDECIDED
@@ -49,14 +58,20 @@ def arriving_writes(evidence: RunEvidence) -> Iterator[Excuse]:
 
 
 def overloaded_generator(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield that a generator may have measured itself."""
+    """Yield that a generator may have measured itself.
+
+    Excuses: **An [overloaded generator](criteria.md#incomplete-data)** makes the failure `unknown`.
+    """
     if may_have_measured_itself(evidence.plan, evidence.records):
         sentence = "The generator was overloaded and may be the cause."
         yield _maybe(evidence, "an overloaded generator", sentence, [Symptom.SLOW], Doubt.OVERLOADED)
 
 
 def starved_machine(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield that others took the CPU time, during the load or in the last wait."""
+    """Yield that others took the CPU time, during the load or in the last wait.
+
+    Excuses: **A [starved machine](criteria.md#a-starved-machine)** makes the failure `unknown`.
+    """
     for load, covers, doubt in _starvations(evidence):
         sentence = (
             f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its "
@@ -66,7 +81,11 @@ def starved_machine(evidence: RunEvidence) -> Iterator[Excuse]:
 
 
 def single_wait(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield that a system without an answer was not asked again."""
+    """Yield that a system without an answer was not asked again.
+
+    Excuses: **A single wait** makes the failure `unknown`: unlike a [search](search-reference.md#hangs), a
+    run does not ask again.
+    """
     if evidence.asked_again is None:
         yield _maybe(evidence, "a single wait", "", [Symptom.UNANSWERED], Doubt.HANG)
 

@@ -16,7 +16,7 @@ from .proposal import Proposal
 
 CLUSTER = """---
 # A twin of your site, as `testbed new` has read it from the repository.
-# Correct what is wrong: docs/guides/twin.md.
+# Correct what is wrong. All keys: docs/reference/cluster.md.
 plugin: foundation.testbed.cluster
 testbed_id: {testbed_id}
 {provider}subnet: {subnet} # the testbed's own way to the nodes; each cluster on this machine needs its own
@@ -36,7 +36,7 @@ DOWNLOADS = (
 )
 SYSTEM = """---
 # What your site runs, and what must be true of it.
-# All keys: docs/guides/twin.md and docs/guides/applications.md.
+# All keys: docs/reference/system.md.
 title: {name}
 units: {{}} # the first `testbed up` fills in what the playbooks have started
 {load}
