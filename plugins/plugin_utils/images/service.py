@@ -32,8 +32,7 @@ def _words(value: Any) -> Any:
         raise ValueError(f"given {quoted(value)}; allowed: a command ({error})") from None
 
 
-@allows("mapping or list")
-@also_takes("array")
+@allows("mapping or list", {"type": ["object", "array"]})
 def _variables(value: Any) -> Any:
     if not isinstance(value, list):
         return value

@@ -35,6 +35,7 @@ def reference(name: str) -> Schema:
 def editor_schema(keys: Schema, title: str, **shared: Schema) -> Schema:
     """Return a key schema for editors. Each long part in `shared` is written only once."""
     shared["duration"] = DURATION
+    shared = {name: _shortened(part, {}) for name, part in shared.items()}
     schema = _shortened(keys, shared)
     schema["$defs"] |= shared
     return {
@@ -45,13 +46,16 @@ def editor_schema(keys: Schema, title: str, **shared: Schema) -> Schema:
 
 
 def _shortened(schema: Any, shared: dict[str, Schema]) -> Any:
-    """Replace each shared part with a reference to it, and remove the links into the manual."""
+    """Replace each shared part with a reference to it, and remove the titles and links of the manual."""
     if isinstance(schema, list):
         return [_shortened(part, shared) for part in schema]
     if not isinstance(schema, dict):
         return schema
+    schema = dict(schema)
+    if isinstance(schema.get("title"), str):  # and not a key of that name
+        del schema["title"]
     if isinstance(schema.get("description"), str):
-        schema = {**schema, "description": without_links(schema["description"])}
+        schema["description"] = without_links(schema["description"])
     for name, part in shared.items():
         if part.items() <= schema.items():
             return reference(name) | {key: schema[key] for key in schema if key not in part}
