@@ -135,7 +135,7 @@ def test_the_trial_finds_a_client_that_takes_a_lost_answer_for_a_failure(trial):
         (
             "type: http",
             "type: grpc",
-            ":18: client.type: given 'grpc'; allowed: amqp, http, program, redis, sql",
+            ":19: client.type: given 'grpc'; allowed: amqp, http, program, redis, sql",
         ),
         ("mismatch", "mismach", "client.operations.cas: given 'mismach'; allowed: mismatch"),
         ("missing:", "mising:", "did you mean 'missing'"),
@@ -191,5 +191,5 @@ def test_every_example_is_described_right(project, monkeypatch, name):
 def test_all_typos_of_a_scenario_are_reported_at_once(change):
     path = find_scenario(f"{NAME}_killed")
     path.write_text(path.read_text().replace("rate:", "rat:").replace("consistency", "consistancy"))
-    with pytest.raises(InputError, match=r":6: workload.rat: .*\n.*:10: success_criteria.data_consistancy: "):
+    with pytest.raises(InputError, match=r":7: workload.rat: .*\n.*:11: success_criteria.data_consistancy: "):
         load_scenario(path)
