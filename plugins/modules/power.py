@@ -29,7 +29,7 @@ options:
       - panic
   lose_unsynced:
     description:
-      - 'Crash, off: whether the node''s own disk loses writes that were not fsynced.'
+      - 'Only for C(crash) and C(off): data that was not fsynced must be lost.'
     type: bool
     default: false
   sync_first:

@@ -28,7 +28,10 @@ def _why_not_in_grid(cluster: ClusterView, _node: str) -> str:
 
 
 class Action(WithHelper):
-    """One action on this node; `program` holds `name`, `command`, `undo`, and the `units` that it stops."""
+    """One action on this node; `program` holds `name`, `command`, `undo`, and the `units` that it stops.
+
+    Excuses: With `stops_node`, an exit of the system's units.
+    """
 
     title: ClassVar[str] = "Run an operator's action that the system declares"
     about: ClassVar[Sequence[str]] = (
@@ -37,8 +40,12 @@ class Action(WithHelper):
         "it has stopped are started.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "name": Parameter(name, "one of the actions in system.yml", required=True, phrase="{}"),
-        "twice": Parameter(flag, "run a playbook a second time if it has changed something"),
+        "name": Parameter(
+            name, "One of the [`actions`](../system.md#actions) in `system.yml`.", required=True, phrase="{}"
+        ),
+        "twice": Parameter(
+            flag, "Only for a playbook: runs it a second time if it has changed something. Default: `false`"
+        ),
     }
     cells: ClassVar[Sequence[Cell]] = (
         Cell(

@@ -125,7 +125,10 @@ def is_hosts(place: Path) -> bool:
 
 
 class DiskFill(Fault):
-    """A full file system; `program` holds `resource` (space, inodes), `target` (percent) and `path`."""
+    """A full file system; `program` holds `resource` (space, inodes), `target` (percent) and `path`.
+
+    Excuses: An exit of any unit, also by SIGBUS, and errors in the log.
+    """
 
     title: ClassVar[str] = "Fill a node's disk, or use up its inodes"
     about: ClassVar[Sequence[str]] = (
@@ -135,11 +138,14 @@ class DiskFill(Fault):
         "limit.",
     )
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "target": Parameter(percentage, "percentage of the file system to use", required=True),
-        "resource": Parameter(choice("space", "inodes"), "what to use up", "space", phrase="{}"),
+        "target": Parameter(
+            percentage, "How much of the file system is in use, as `df` counts it.", required=True
+        ),
+        "resource": Parameter(choice("space", "inodes"), "What to use up.", "space", phrase="{}"),
         "path": Parameter(
             text(r"/[^\0\n]*", "an absolute path on the node"),
-            "a path on that file system; by default the data folder of the node's system",
+            "Any path on the file system to fill. Default: the data folder of the node's system, or else "
+            "`/var/lib`",
         ),
     }
     survives_reboot: ClassVar[bool] = True

@@ -32,7 +32,10 @@ def action(value: object) -> str:
 
 
 class Power(Fault):
-    """A node whose power is cut by its provider; `program` holds the parameters and the `switch`."""
+    """A node whose power is cut by its provider; `program` holds the parameters and the `switch`.
+
+    Excuses: An exit of any unit.
+    """
 
     title: ClassVar[str] = "Cut the power of a node, or reboot it"
     about: ClassVar[Sequence[str]] = (
@@ -44,12 +47,12 @@ class Power(Fault):
     )
     on_node: ClassVar[bool] = False
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "action": Parameter(action, "what happens to the node", required=True, phrase="{}"),
+        "action": Parameter(action, "What happens to the node.", required=True, phrase="{}"),
         "lose_unsynced": Parameter(
-            flag, "crash, off: whether the node's own disk loses writes that were not fsynced", False
+            flag, "Only for `crash` and `off`: data that was not fsynced must be lost.", False
         ),
         "sync_first": Parameter(
-            flag, "whether an episode first saves what the servers left unsynced at their start", False
+            flag, "Save what the servers left unsynced before this run, even right after a reset.", False
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT, POWER)

@@ -21,7 +21,7 @@ from ..fault import ERRORS_BESIDE_IO, UNIT, ClusterView, Context, Fault, Row, Ta
 from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
 from ..oci.installed import path_inside
-from ..values import Parameter, choice, parse_bytes, text, whole
+from ..values import Parameter, choice, described, parse_bytes, text, whole
 from . import _file_damage, _process_markers, _process_words, _read_only
 
 TRACE_PREFIX = "foundation_testbed_storage_"
@@ -62,6 +62,7 @@ def kept_by(path: str) -> Optional[str]:
     return next((kept for kept in KEPT if own.startswith(f"{kept}/") or f"{kept}/".startswith(own)), None)
 
 
+@described({"title": "absolute path"})
 def absolute(value: object) -> str:
     """Return an absolute path or pattern; raises ValueError unless it is normalized."""
     path: str = text(r"/[^\x00-\x1f]*", "an absolute path")(value)
@@ -70,6 +71,7 @@ def absolute(value: object) -> str:
     return path
 
 
+@described({"title": "absolute path or `random`"})
 def _file(value: object) -> str:
     return RANDOM if value == RANDOM else absolute(value)
 
@@ -79,6 +81,9 @@ class Storage(Fault):
 
     `program` holds `action`, `unit`, and the action's own parameters: `path`, or `file` with `size` or
     `bytes` and `restore`, or `file` with `bits` and `seed`.
+
+    Excuses: An exit of any unit, also by SIGBUS, and errors in the log. With `truncate` or `bit_flip`, that
+    holds for any signal and for the rest of the run.
     """
 
     title: ClassVar[str] = "Make a path read-only, truncate a file, or flip bits of a file"
@@ -92,24 +97,36 @@ class Storage(Fault):
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("read_only", "truncate", "bit_flip", *NOT_HERE),
-            "what to do",
+            "What to do. `slow`, `errors` and `lost_writes` are refused: use the faults `disk` and "
+            "`power` for those.",
             required=True,
             phrase="{}",
         ),
-        "path": Parameter(absolute, "read_only: folder or file to make read-only"),
+        "path": Parameter(absolute, "The folder or file to make read-only. Required for `read_only`"),
         "file": Parameter(
-            _file, "truncate, bit_flip: the file, or a pattern that matches exactly one; bit_flip: or random"
+            _file,
+            "The file, or a pattern that matches exactly one. For `bit_flip`, `random` draws a file in a "
+            "role's `data_paths` from the seed. The node's only unit is then restarted, and the node counts "
+            "as down for the rest of the run. Required for `truncate` and `bit_flip`",
         ),
-        "size": Parameter(parse_bytes, "truncate: size to keep, such as 4K"),
-        "bytes": Parameter(parse_bytes, "truncate: bytes to remove from its end"),
-        "bits": Parameter(whole(1, 4096), "bit_flip: number of bits, drawn from the seed; 1 by default"),
+        "size": Parameter(
+            parse_bytes,
+            "How much of the file to keep, such as `0` or `4K`. Required for `truncate` without `bytes`",
+        ),
+        "bytes": Parameter(parse_bytes, "Instead of `size`: how much to cut off the end of the file."),
+        "bits": Parameter(
+            whole(1, 4096),
+            "Only for `bit_flip`: the number of bits. Each node draws its own from the seed. Default: `1`",
+        ),
         "restore": Parameter(
             choice("always", "unwritten"),
-            "truncate: whether to restore the file even if it was written to meanwhile; always by default",
+            "Only for `truncate`: whether to restore the old content always, or only if the file was not "
+            "written to since. Default: `always`",
         ),
         "unit": Parameter(
             _process_words.unit,
-            "service to stop before the change and start after it, and again when the file is restored",
+            "A service to stop before the change and to start after it, and again for the revert. Not ssh, "
+            "dbus, `systemd-*` or the testbed's own.",
         ),
     }
     probe_needs: ClassVar[str] = UNIT

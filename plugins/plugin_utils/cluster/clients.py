@@ -14,7 +14,8 @@ from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, Validati
 
 from ...module_utils.load.client_variables import is_variable, with_values
 from ...module_utils.values import not_allowed
-from ..inputs.fields import RegularExpression, one_of
+from ..inputs.fields import AS_IT_IS, RegularExpression, one_of
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes, problems_of, word
 from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
@@ -39,7 +40,9 @@ class Operation(HandWritten):
     """What operations of all clients have in common."""
 
     default: JsonValue = None
+    """The result if the server returns nothing."""
     pattern: RegularExpression | None = Field(None, exclude_if=lambda given: given is None)
+    """Replaces the result with its first group. Without a group, the result is whether it matches."""
 
     @property
     def errors(self) -> set[str]:
@@ -71,12 +74,24 @@ class Request(Operation):
     """One HTTP request, and what its answers mean."""
 
     method: Method = "GET"
+    """The method of the request. [Behind a proxy](clients.md#behind-a-proxy), send writes with `POST`."""
     path: Target
+    """The path of the request. Placeholders in it are percent-encoded."""
     body: JsonValue = None
+    """The body of the request, which is sent as JSON."""
     value: JsonPath | None = None
+    """The place of the result in the JSON answer, such as `.items.0.id`,
+    [`.items.*.id`](clients.md#lists-and-errors-in-http), or `.` for all.
+    Required if the operation returns a value
+    """
     missing: list[Status] = Field(default=[])
+    """The statuses that mean null, such as 404."""
     refusals: dict[StatusKey, str] = Field(default={})
+    """The workload's error for each status that is a valid refusal, such as `{409: mismatch}`."""
     refusal_patterns: dict[RegularExpression, str] = Field(default={}, exclude_if=lambda given: not given)
+    """The workload's error for each regular expression that marks a refusal [in the
+    body](clients.md#errors-with-status-200).
+    """
 
     @property
     def errors(self) -> set[str]:
@@ -93,10 +108,19 @@ class Transaction(Operation):
     """Statements that are committed together, or one such operation for each step of the value."""
 
     sql: Statements | None = None
+    """One statement or several, which run as one transaction.
+    Required without `steps`
+    """
     steps: dict[str, Transaction] | None = None
+    """Instead of `sql`, for `txn` and `rw_txn`: an operation for each type of step."""
     each: bool = False
+    """Whether the statements run once for each entry of a value that is a mapping."""
     returns: Literal["value", "list", "mapping"] | None = None
+    """The form of the result, which comes from the last statement.
+    Required if `sql` returns a value
+    """
     no_rows: str | None = None
+    """If a statement matches no row, the transaction is rolled back with this error."""
 
     @property
     def missing_for_a_value(self) -> str:
@@ -113,14 +137,18 @@ class Command(Operation):
     """One Redis command."""
 
     command: Annotated[list[str | int], Field(min_length=1)]
+    """The command and its arguments, such as `[GET, $key]`."""
     refusals: dict[int | str | None, str] = Field(default={})
+    """The workload's error for each answer that is a valid refusal, such as `{0: mismatch}`."""
 
 
 class Message(Operation):
     """Publish a message to a queue, get one, or ask about the server."""
 
     action: Literal["publish", "get", "declare", "version"]
+    """What to do. `publish` is persistent and confirmed, and `get` is acknowledged on delivery."""
     queue: str = "$key"
+    """The name of the queue."""
 
     @property
     def stores_filler(self) -> bool:
@@ -132,6 +160,7 @@ class Client(HandWritten):
     """What all ready-made clients have in common."""
 
     type: str
+    """The type of the client."""
     packages: ClassVar[list[str]]
 
     @property
@@ -147,7 +176,7 @@ class Client(HandWritten):
     @property
     def settings(self) -> dict[str, Any]:
         """All its keys with their values, as they are in JSON."""
-        return dict(json.loads(json.dumps(self.model_dump(warnings=False))))  # a variable is no text
+        return dict(json.loads(json.dumps(self.model_dump())))
 
     @property
     def described(self) -> Mapping[str, Operation]:
@@ -171,7 +200,11 @@ class Driver(Client):
     """A client that speaks the server's protocol itself."""
 
     operations: Mapping[str, Operation]
+    """Each operation of the [workloads](workloads.md) and each state, by name. It must include `read` or
+    `health`.
+    """
     tls: OptionalTls = None
+    """Connects with TLS. `true` takes all defaults."""
 
     @property
     def described(self) -> Mapping[str, Operation]:
@@ -196,11 +229,17 @@ class Http(Driver):
     """A client for JSON over HTTP."""
 
     headers: Annotated[dict[str, Setting], BeforeValidator(_headers)] = Field(default={})
+    """Headers for every request. They can replace `Host` and `Content-Type`."""
     login: Login | None = None
+    """The request that returns a token."""
     successes: list[Status] = Field(default=[])
+    """Further statuses that mean done, such as 202."""
     failures: list[Status] = Field(default=[])
+    """The statuses after which a request certainly had no effect."""
     errors_at: list[JsonPath] = Field(default=[".error", ".errors", ".results.0.error"])
+    """The places in a JSON answer at which the server [reports errors](clients.md#errors-with-status-200)."""
     proxy_repeats: Literal["auto", True, False] = "auto"
+    """Whether [a proxy](clients.md#behind-a-proxy) may send a request twice."""
     operations: dict[str, Request]
     packages: ClassVar = ["python3-httptools", "python3-uvloop"]
 
@@ -209,12 +248,17 @@ class Sql(Driver):
     """A client for PostgreSQL and MySQL."""
 
     server: Literal["postgresql", "mysql"]
+    """The protocol of the server. MariaDB speaks `mysql`."""
     user: Setting
+    """The user who logs in."""
     password: Password = ""
+    """The password of that user."""
     database: Setting
+    """The database to use."""
     isolation: Literal["serializable", "repeatable read", "read committed", "read uncommitted"] = (
         "serializable"
     )
+    """The isolation level of every transaction. A PostgreSQL standby refuses `serializable`."""
     operations: dict[str, Transaction]
     packages: ClassVar = ["python3-psycopg2", "python3-pymysql"]
 
@@ -228,6 +272,7 @@ class Redis(Driver):
     """A client for Redis and servers with its protocol."""
 
     password: Password = ""
+    """The password of the server."""
     operations: dict[str, Command]
     packages: ClassVar = ["python3-hiredis"]
 
@@ -236,13 +281,19 @@ class Amqp(Driver):
     """A client for AMQP 0-9-1."""
 
     user: Setting
+    """The user who logs in."""
     password: Password
+    """The password of that user."""
     virtual_host: Setting = "/"
+    """The virtual host to use."""
     queue_arguments: dict[str, JsonValue] = Field(default={})
+    """The arguments with which queues are declared, such as `{x-queue-type: quorum}`."""
     operations: dict[str, Message]
     packages: ClassVar = ["python3-pika"]
 
 
+@allows("text")
+@also_takes("number", "boolean")
 def _text(given: Any) -> Any:
     return json.dumps(given) if isinstance(given, (int, float)) else given
 
@@ -255,7 +306,9 @@ class Program(Client):
     """The user's own program, which gets each operation as a line of JSON."""
 
     command: Annotated[list[Annotated[str, BeforeValidator(_text)]], Field(min_length=1)]
+    """The program and its arguments, also as one line. It runs without a shell."""
     environment: dict[str, Annotated[Setting, BeforeValidator(_text)]] = Field(default={})
+    """Further environment variables for the program. A value may be a [variable](clients.md#secrets)."""
     packages: ClassVar = []
 
     @model_validator(mode="before")
@@ -278,4 +331,4 @@ def parse_client(given: Any) -> Client:
         raise Mistakes(problems_of(TYPES[name], error)) from None
 
 
-AnyClient = Annotated[Client | None, PlainValidator(parse_client)]
+AnyClient = Annotated[Client | None, PlainValidator(parse_client), AS_IT_IS]
