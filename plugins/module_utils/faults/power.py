@@ -32,7 +32,10 @@ def action(value: object) -> str:
 
 
 class Power(Fault):
-    """A node whose power is cut by its provider; `program` holds `action`, `lose_unsynced` and `switch`."""
+    """A node whose power is cut by its provider; `program` holds `action`, `lose_unsynced` and `switch`.
+
+    Excuses: An exit of any unit.
+    """
 
     title: ClassVar[str] = "Cut the power of a node, or reboot it"
     about: ClassVar[Sequence[str]] = (
@@ -45,9 +48,9 @@ class Power(Fault):
     )
     on_node: ClassVar[bool] = False
     parameters: ClassVar[Mapping[str, Parameter]] = {
-        "action": Parameter(action, "what happens to the node", required=True, phrase="{}"),
+        "action": Parameter(action, "What happens to the node.", required=True, phrase="{}"),
         "lose_unsynced": Parameter(
-            flag, "crash, off: whether the node's own disk loses writes that were not fsynced", False
+            flag, "Only for `crash` and `off`: data that was not fsynced must be lost.", False
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT, POWER)

@@ -10,7 +10,8 @@ from typing import Annotated, Any, Literal
 from pydantic import BaseModel, BeforeValidator, Field, model_validator
 
 from ...module_utils.quantities import SECONDS
-from ...module_utils.values import parse_instant, quoted
+from ...module_utils.values import parse_instant, quoted, schema_of
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 
 Kind = Literal["ring", "star", "mesh", "custom"]
@@ -21,6 +22,7 @@ _UNITS_MS = {"microsecond": 0.001, "millisecond": 1.0, "second": 1000.0}
 MAX_MS = 10_000.0
 
 
+@allows(f"duration from 0 to {MAX_MS / 1000:g} s", schema_of(parse_instant))
 def _held_ms(value: object) -> object:
     held_ms = parse_instant(value) * 1000
     if held_ms > MAX_MS:
@@ -28,6 +30,7 @@ def _held_ms(value: object) -> object:
     return held_ms
 
 
+@also_takes("array")
 def _link(value: object) -> object:
     if isinstance(value, (list, tuple)):
         return {"between": value}
@@ -39,6 +42,7 @@ def _link(value: object) -> object:
     return value
 
 
+@allows("list of two nodes")
 def _ends(value: object) -> object:
     if (
         not isinstance(value, (list, tuple))
@@ -56,8 +60,15 @@ class LinkSpec(HandWritten):
     """One link of a custom topology; `back` is the latency from the second node to the first."""
 
     between: Annotated[Pair, BeforeValidator(_ends)]
+    """The ends of the link."""
     latency: HeldMs | None = None
+    """The one-way latency of the link. Not with a `matrix`.
+    Default: from `network_latency`
+    """
     back: HeldMs | None = None
+    """The latency from the second node to the first. It needs `latency`.
+    Default: `latency`
+    """
 
     @model_validator(mode="after")
     def _whole(self) -> LinkSpec:
@@ -70,11 +81,27 @@ class NetworkLatency(HandWritten):
     """Latency of every link: random between min and max, or a matrix from the row's node to the column's."""
 
     min: Annotated[float, Field(ge=0)] | None = None
+    """The lowest latency of a link.
+    Required without `matrix`
+    """
     max: Annotated[float, Field(ge=0)] | None = None
+    """The highest latency of a link, at most 10 s.
+    Required without `matrix`
+    """
     unit: Literal["microsecond", "millisecond", "second"]
+    """The unit of all numbers here.
+    Required unless `min` and `max` are durations
+    """
     symmetrical: bool = True
+    """With `false`, each direction has its own latency."""
     seed: Annotated[int, Field(ge=0, lt=2**63)] | None = None
+    """The seed from which the latencies are drawn.
+    Default: from `testbed_id`
+    """
     matrix: list[list[float | None]] | None = None
+    """Only for `topology: custom`: the latency from each row's node to each column's, or `null` for no link.
+    It replaces all keys but `unit`, and makes `links` optional.
+    """
 
     @model_validator(mode="before")
     @classmethod

@@ -64,10 +64,24 @@ def _threshold_schema(unit: str) -> dict[str, Any]:
     return SHARE_SCHEMA if unit == "ratio" else {"type": "number"}
 
 
+QUERY_SCHEMA = {
+    "type": "object",
+    "required": ["promql"],
+    "properties": {
+        "promql": {"type": "string", "minLength": 1, "description": "The expression to measure."},
+        **{
+            bound: {"type": "number", "description": f"Every value must be {bound.replace('_', ' ')} this."}
+            for bound in BOUNDS
+        },
+        "unit": {"type": "string", "description": "The unit of the values, for the report."},
+    },
+    "additionalProperties": False,
+    "oneOf": [{"required": [bound]} for bound in BOUNDS],
+}
 CRITERIA_SCHEMA = {
     "type": "object",
     "minProperties": 1,
-    "description": "What the run must achieve: thresholds of criteria, or PromQL expressions with a bound.",
+    "title": "mapping",
     "properties": {
         name: {
             "description": f"{criterion.definition} ({criterion.unit}, {criterion.comparison})",
@@ -75,17 +89,7 @@ CRITERIA_SCHEMA = {
         }
         for name, criterion in all_criteria().items()
     },
-    "additionalProperties": {
-        "type": "object",
-        "required": ["promql"],
-        "properties": {
-            "promql": {"type": "string", "minLength": 1, "description": "What is measured."},
-            **{bound: {"type": "number"} for bound in BOUNDS},
-            "unit": {"type": "string"},
-        },
-        "additionalProperties": False,
-        "oneOf": [{"required": [bound]} for bound in BOUNDS],
-    },
+    "additionalProperties": QUERY_SCHEMA,
 }
 Criterion = Annotated[float | str | QueryCriterion, PlainValidator(_criterion)]
 
@@ -158,13 +162,25 @@ class SteadyState(HandWritten):
     """A state that the system must be in before and after the run: one of its own, or a PromQL expression."""
 
     state: str | None = None
+    """`healthy`, or one of the system's `states`.
+    Required without `promql`
+    """
     promql: Query = None
+    """Instead of `state`: a [PromQL expression](criteria.md#promql-criteria)."""
     is_: Annotated[Answer, Field(alias="is")] = None
+    """Only with `state`: it must have this value."""
     above: Figure = None
+    """The value must be above this number."""
     below: Figure = None
+    """The value must be below this number."""
     at_most: Figure = None
+    """Only with `promql`: the highest allowed value."""
     at_least: Figure = None
+    """Only with `promql`: the lowest allowed value."""
     nodes: Literal["any", "all"] | None = None
+    """Only with `state`: whether it must hold on at least one node, or on all.
+    Default: `all`
+    """
 
     @model_validator(mode="after")
     def _one(self) -> SteadyState:
@@ -192,8 +208,11 @@ class AbortBound(HandWritten):
     """A limit, and how long a measure must be beyond it before the run ends."""
 
     above: Figure = None
+    """The run ends if the measure stays above this."""
     below: Figure = None
+    """Instead of `above`: the run ends if the measure stays below this."""
     for_: Annotated[Duration, Field(alias="for")]
+    """How long the measure must stay there."""
 
     @model_validator(mode="after")
     def _one_bound(self) -> AbortBound:
@@ -212,8 +231,11 @@ class AbortCondition(HandWritten):
     """A limit for one measure of the running system."""
 
     error_rate: ShareBound | None = None
+    """The share of the operations that failed or got no answer, from 0 to 1 or as a percentage."""
     throughput: AbortBound | None = None
+    """The answered operations per second."""
     unhealthy_nodes: AbortBound | None = None
+    """The number of nodes that received requests and answered none."""
 
     @model_validator(mode="after")
     def _one(self) -> AbortCondition:
