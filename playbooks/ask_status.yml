@@ -30,6 +30,7 @@
           provider: "{{ testbed_provider | default('baremetal') }}"
           address: "{{ testbed_address }}"
           is_observer: "{{ inventory_hostname not in groups.nodes }}"
+          is_job: "{{ testbed_is_job | default(false) }}"
           fault_info: "{{ status_faults }}"
           healthy: "{{ status_health.results | default([]) }}"
 

@@ -132,6 +132,7 @@ def add_container_vars(hosts: list[dict[str, Any]], systems: Mapping[str, System
             members[host["name"]] = member = containers.on(host["name"])
             host["vars"] |= {
                 "testbed_serves": member.serves,
+                "testbed_is_job": member.is_job,
                 "testbed_container_start": containers.start_steps,
             }
     addresses = {host["name"]: host["vars"]["testbed_address"] for host in hosts}

@@ -35,11 +35,12 @@ class SystemHealth(BaseModel):
 
 
 class HostStatus(BaseModel):
-    """One node or observer; `error` says why it gave no answer."""
+    """One node or observer; `error` says why it gave no answer. A `job` is healthy once it has succeeded."""
 
     name: str
     address: str
     observer: bool
+    job: bool
     status: Literal["healthy", "unhealthy", "unreachable"]
     error: str | None
     started_at: str | None
@@ -98,6 +99,7 @@ def _host_status(answer: Answer) -> HostStatus:
         name=answer["name"],
         address=answer["address"],
         observer=answer["is_observer"],
+        job=answer["is_job"],
         status=status,
         error=error or None,
         started_at=_text(info.get("enrolled")),
@@ -144,7 +146,8 @@ def status_lines(status: ClusterStatus) -> list[str]:
     name_width = max(len(host.name) for host in status.nodes)
     address_width = max(len(host.address) for host in status.nodes)
     for host in status.nodes:
-        columns = f"{host.name:<{name_width}}  {host.address:<{address_width}}  {host.status:<11}"
+        state = "finished" if host.job and host.status == "healthy" else host.status
+        columns = f"{host.name:<{name_width}}  {host.address:<{address_width}}  {state:<11}"
         lines.append(f"{columns}  {_details(host)}".rstrip())
     faults = [
         f"{host.name:<{name_width}}  {_fault_words(one)}" for host in status.nodes for one in host.faults

@@ -20,7 +20,7 @@ def host(name, info=UP, **health):
     results = [{"item": "etcd", "health": {"healthy": True, **health}}] if "lock" in info else []
     return {
         "name": name, "cluster": "local", "provider": "container", "address": "10.0.0.1",
-        "is_observer": False, "fault_info": info, "healthy": results,
+        "is_observer": False, "is_job": False, "fault_info": info, "healthy": results,
     }  # fmt: skip
 
 
@@ -44,6 +44,14 @@ def test_a_node_that_is_cut_off_is_shown_with_its_fault():
     assert (status.status, status.exit_status) == ("degraded", 13)
     assert "n2  10.0.0.1  unhealthy    etcd (no leader)" in status_lines(status)
     assert status_lines(status)[-1] == "n2  cut (partition) until 2026-12-31 09:00:00 UTC, of the run r1"
+
+
+def test_a_job_is_shown_as_finished_only_once_it_has_succeeded():
+    job = {"is_job": True}
+    status = cluster_status([host("n1"), host("n2") | job])
+    assert (status.status, status.exit_status) == ("healthy", 0)
+    assert [line.split()[2] for line in status_lines(status)[2:4]] == ["healthy", "finished"]
+    assert "unhealthy" in status_lines(cluster_status([host("n2", healthy=False) | job]))[2]
 
 
 def test_a_cluster_is_down_only_if_no_host_answers():
