@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted, listed
 from ..judge.rules.named_checks import ONLY_CRASHES
+from ..manual import guide_lines
 from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
@@ -315,6 +316,7 @@ def finding_text(finding: Certificate, summary: Summary, folder: str) -> str:
 
 def terminal_text(summary: Summary, folder: str) -> str:
     """Return the results for a terminal."""
+    verdict = f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}"
     parts = [
         grid_words.terminal_text(summary),
         "\n".join(progress(summary)),
@@ -323,7 +325,6 @@ def terminal_text(summary: Summary, folder: str) -> str:
         "\n".join(
             [*[sentence(summary)] * (summary.verdict == "pass"), *remarks(summary), *inherited(summary)]
         ),
-        f"{summary.scenario}  seed {summary.seed}  verdict {summary.verdict.upper()}\n"
-        f"report  {folder}/report.html",
+        "\n".join([verdict, *guide_lines(summary.verdict), f"report  {folder}/report.html"]),
     ]
     return "\n\n".join(filter(None, parts))

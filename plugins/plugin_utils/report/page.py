@@ -18,6 +18,7 @@ from ..inputs.secrets import scenario_without_secrets
 from ..inputs.text import read_text
 from ..inputs.validation import InputError
 from ..judge.criteria import all_criteria
+from ..manual import UNKNOWN_GUIDE
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
 from ..records.judgement import CHECK
@@ -129,6 +130,7 @@ def environment() -> Environment:
         trim_blocks=True,
         lstrip_blocks=True,
     )
+    made.globals["unknown_guide"] = UNKNOWN_GUIDE.as_uri()
     made.filters.update(
         amount=words.amount,
         seconds=words.seconds,

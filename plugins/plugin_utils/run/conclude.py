@@ -12,6 +12,7 @@ from typing import Any
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.verdict import judge
+from ..manual import guide_lines
 from ..records import run_folder
 from ..records.earlier_results import earlier_verdicts
 from ..records.results import Results
@@ -82,7 +83,8 @@ def announce(
 ) -> dict[str, Any]:
     """Write all reports, show the table and some notes, and return the task's result."""
     problems = publish(folder, results, records)
-    lines = [verdict_table(results, records.plan), "", *notes, f"report  {folder / 'report.html'}", *problems]
+    lines = [verdict_table(results, records.plan), "", *notes, *guide_lines(results.verdict)]
+    lines += [f"report  {folder / 'report.html'}", *problems]
     show("\n" + "\n".join(lines) + "\n")
     return {
         "changed": True,
