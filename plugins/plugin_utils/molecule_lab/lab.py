@@ -26,7 +26,7 @@ from ..cluster.site import lay_out_site
 from ..cluster.twin_hosts import TwinLab, twin_lab
 from ..inputs.arguments import INVENTORY_OPTIONS, split_option
 from ..inputs.validation import InputError
-from ..project.command import as_text
+from ..project.commands.playing import as_text
 from ..project.node_access import environment
 from ..twin.inputs import Inputs, differences, read_inputs, store
 from ..twin.logins import root_login

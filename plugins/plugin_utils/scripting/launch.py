@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from ..inputs.exit_status import ExitStatus
-from ..project.command import with_inventory
+from ..project.commands.options import with_inventory
 from ..project.location import enter_project
 from ..project.node_access import environment, is_twin, require_root
 

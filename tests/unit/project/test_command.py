@@ -10,11 +10,13 @@ import os
 import shutil
 import subprocess
 import sys
+import webbrowser
 import zipfile
 from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command, node_access
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.commands import options
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import PLUGIN, SETTINGS
 from click.testing import CliRunner
 from hatchling.builders.wheel import WheelBuilder
@@ -114,15 +116,15 @@ def test_a_folder_that_anyone_can_write_is_not_taken_for_the_project(project, in
 
 
 def test_the_demos_cluster_is_named_as_such(in_subfolder, monkeypatch):
-    monkeypatch.setattr(command, "find_project", Path)
-    monkeypatch.setattr(command, "working_folder", lambda _inventory: Path())
+    monkeypatch.setattr(options, "find_project", Path)
+    monkeypatch.setattr(options, "working_folder", lambda _inventory: Path())
     assert in_subfolder("run s --check").startswith("cluster   the demo's, as no folder from here upwards")
 
 
 def test_the_latest_report_is_the_newer_of_the_subfolders_and_the_projects(
     project, in_subfolder, monkeypatch
 ):
-    monkeypatch.setattr(command.webbrowser, "open", bool)
+    monkeypatch.setattr(webbrowser, "open", bool)
     for age, folder in enumerate((project / "tests", project)):
         (folder / "runs/latest").mkdir(parents=True)
         (folder / "runs/latest/report.html").touch()

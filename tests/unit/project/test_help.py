@@ -1,0 +1,49 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Every command's help has whole sentences, and examples that the command accepts."""
+
+from __future__ import annotations
+
+import re
+import shlex
+
+import click
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from click.testing import CliRunner
+
+COMMANDS = command.testbed.commands
+EXAMPLES = [(name, line) for name in COMMANDS for line in COMMANDS[name].examples.values()]
+
+
+@pytest.fixture
+def parse(project, monkeypatch):
+    """A function that parses a command line, and returns the result with the command's name as its output."""
+    for cluster in ("local", "shop", "staging"):
+        (project / "inventories" / cluster).mkdir(parents=True)
+        (project / "inventories" / cluster / "cluster.yml").touch()
+    for name, subcommand in COMMANDS.items():
+        monkeypatch.setattr(subcommand, "callback", lambda own=name, **_given: print(own))
+    return lambda line: CliRunner().invoke(command.testbed, shlex.split(line)[1:])
+
+
+@pytest.mark.parametrize(("name", "line"), EXAMPLES)
+def test_the_parser_accepts_each_example_as_the_help_prints_it(parse, name, line):
+    assert f"\n  {line}\n" in parse(f"testbed {name} --help").output
+    assert line.startswith("testbed ")
+    assert parse(line).output == f"{name}\n"
+
+
+@pytest.mark.parametrize("line", ["testbed run", "testbed up --biuld", "testbed run s --repeat often"])
+def test_a_wrong_example_would_be_refused(parse, line):
+    assert parse(line).exit_code != 0
+
+
+@pytest.mark.parametrize("name", COMMANDS)
+def test_each_command_has_an_example_and_whole_sentences(parse, name):
+    subcommand = COMMANDS[name]
+    texts = [option.help for option in subcommand.params if isinstance(option, click.Option)]
+    assert subcommand.examples
+    assert subcommand.summary in parse("testbed --help").output
+    for text in (subcommand.summary, *texts):
+        assert re.fullmatch(r"(?!The |Only |Default)[A-Z]\w+( \S+){2,}\.", text)
