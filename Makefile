@@ -130,9 +130,10 @@ versions: ## Syntax and unit tests with PYTHON=python3.14 CORE=2.22; then try ma
 	.cache/venv/bin/ansible-playbook -i $(INVENTORY) --syntax-check playbooks/*.yml
 	$(MAKE) unit VENV=.cache/venv
 
-docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/
+docs: setup-dev ## Regenerate schemas/ and the generated parts of docs/, and build the manual's site
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue
 	PYTHONPATH=.collections python tests/support/interface.py
+	PYTHONPATH=bin python -m manual_site
 
 bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement checker compile detection episodes starts runs overhead cycles faults foundation histories images link load loop report scale short tracing trading")
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench $(BENCH)
