@@ -17,7 +17,11 @@ tags:
 dependencies: {}
 repository: https://example.org/foundation/testbed
 build_ignore:
-  - ".*"
+  # Everything that starts with a dot, except .github and .gitlab-ci.yml, to which the manual links.
+  - ".[!g]*"
+  - ".g[!i]*"
+  - .git
+  - ".git[!hl]*"
   - "*.tar.gz"
   - Makefile
   - action.yml
@@ -29,13 +33,11 @@ build_ignore:
   - examples/shop/runs
   - extensions
   - molecule
-  - pipeline.yml
   - pyproject.toml
   - python
   - requirements/constraints.txt
   - requirements/dev.txt
   - runs
-  - smoke.yml
   - tests
   - changelogs/fragments
   - changelogs/config.yaml

@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+import functools
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
+from hatchling.builders.wheel import WheelBuilder
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("roles/*/README.md")]
@@ -18,6 +21,7 @@ def prose(page: Path) -> str:
     return re.sub(r"```.*?```", "", page.read_text(encoding="utf-8"), flags=re.S)
 
 
+@functools.cache
 def anchors(page: Path) -> set[str]:
     headings = re.findall(r"^#+ (.*)", prose(page), re.M)
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
@@ -29,10 +33,29 @@ def resolves(link: str, page: Path) -> bool:
     return target.exists() and (not anchor or anchor in anchors(target))
 
 
-def test_every_link_of_a_page_resolves():
-    links = [(link, page) for page in PAGES for link in re.findall(r"\]\((?!https?:)([^)]+)\)", prose(page))]
+def broken_links(pages: list[Path]) -> list[str]:
+    pattern = r'(?:\]\(|<img src=")(?!https?:)([^)"]+)'
+    links = [(link, page) for page in pages for link in re.findall(pattern, prose(page))]
     assert len(links) > 300
-    assert [f"{page.name}: {link}" for link, page in links if not resolves(link, page)] == []
+    return [f"{page.name}: {link}" for link, page in links if not resolves(link, page)]
+
+
+def test_every_link_of_a_page_resolves():
+    assert broken_links(PAGES) == []
+
+
+def test_every_link_resolves_in_the_wheel(tmp_path):
+    (wheel,) = WheelBuilder(str(ROOT)).build(directory=str(tmp_path), versions=["standard"])
+    shutil.unpack_archive(wheel, tmp_path, "zip")
+    assert broken_links(list(tmp_path.rglob("*.md"))) == []
+
+
+def test_every_link_resolves_in_the_collection(tmp_path):
+    build = ["ansible-galaxy", "collection", "build", f"--output-path={tmp_path}", ROOT]
+    subprocess.run(build, check=True, stdin=subprocess.DEVNULL, capture_output=True)
+    subprocess.run(["tar", "-xf", *tmp_path.glob("*.tar.gz")], cwd=tmp_path, check=True)
+    assert sorted(path.name for path in tmp_path.glob(".*")) == [".github", ".gitlab-ci.yml"]
+    assert broken_links(list(tmp_path.rglob("*.md"))) == []
 
 
 def test_every_page_that_the_code_names_exists():
