@@ -130,7 +130,7 @@ def environment() -> Environment:
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    made.globals["unknown_guide"] = UNKNOWN_GUIDE.as_uri()
+    made.globals["unknown_guide"] = UNKNOWN_GUIDE
     made.filters.update(
         amount=words.amount,
         seconds=words.seconds,
