@@ -4,15 +4,13 @@
 
 from __future__ import annotations
 
-import subprocess
 from pathlib import Path
 
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.cluster.host_keys import SshEnd, check, parse_scan, question, unchecked
+from ..plugin_utils.cluster.host_keys import check, question, unchecked
+from ..plugin_utils.cluster.key_scan import has_key, scan, ssh_end
 from ..plugin_utils.inputs.exit_status import ExitStatus
-
-SCAN_S = 10
 
 
 class ActionModule(ActionBase):
@@ -30,13 +28,7 @@ class ActionModule(ActionBase):
         files, ends = {}, []
         for name in options["hosts"]:
             variables = task_vars["hostvars"][name]
-            address = str(variables.get("ansible_host") or variables["testbed_address"])
-            end = SshEnd(
-                name,
-                address,
-                int(variables.get("ansible_port") or 22),
-                variables.get("testbed_host_key") or "",
-            )
+            end = ssh_end(name, variables)
             ends.append(end)
             files[end.token] = Path(variables["testbed_known_hosts"])
         with_key = {end.name for end in ends if has_key(end.token, files[end.token])}
@@ -65,25 +57,3 @@ class ActionModule(ActionBase):
             "unknown": [key.fingerprint for key in checked.unknown.values()],
             "question": question(checked.unknown, ends) if checked.unknown else "",
         }
-
-
-def has_key(token: str, path: Path) -> bool:
-    """Return whether a known_hosts file has a key for a host name, hashed or not."""
-    if not path.is_file():
-        return False
-    return (
-        subprocess.run(
-            ["ssh-keygen", "-F", token, "-f", str(path)], capture_output=True, check=False
-        ).returncode
-        == 0
-    )
-
-
-def scan(ends):
-    """Return the keys that hosts offer, by their names in known_hosts."""
-    keys = {}
-    for port in sorted({end.port for end in ends}):
-        addresses = [end.address for end in ends if end.port == port]
-        command = ["ssh-keyscan", "-T", str(SCAN_S), "-p", str(port), "-t", "ed25519,ecdsa,rsa", *addresses]
-        keys.update(parse_scan(subprocess.run(command, capture_output=True, text=True, check=False).stdout))
-    return keys

@@ -382,7 +382,8 @@ def system_of(name, stopping):
             raise
         Display().warning(str(error))
         return None
-    notes = new_notes(system.containers, all_systems()[name]) if system.containers and not stopping else []
+    shows_notes = not stopping and playbook_names() != {"examine"}  # a note is shown only once
+    notes = new_notes(system.containers, all_systems()[name]) if system.containers and shows_notes else []
     for warning in (*notes, *system.warnings):
         Display().warning(warning)
     return system

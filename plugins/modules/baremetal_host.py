@@ -128,6 +128,7 @@ from ..module_utils.host import attaching, enrol, release
 from ..module_utils.host.command import HostError
 from ..module_utils.host.record import Record
 from ..module_utils.record_format import UnknownFormat
+from ..module_utils.shortfall import joined
 
 
 def present(module: AnsibleModule, record: Record) -> dict:
@@ -150,7 +151,7 @@ def present(module: AnsibleModule, record: Record) -> dict:
         enrol.refresh()
         planned = enrol.plan(wanted, record)
     if planned.refusals:
-        module.fail_json(msg="this host cannot be enrolled: " + "; ".join(planned.refusals))
+        module.fail_json(msg=f"this host cannot be enrolled: {joined(planned.refusals)}")
     if changes and not module.check_mode:
         enrol.enrol(wanted, record, planned)
     return {"changed": changes, **enrol.as_answer(planned)}

@@ -204,8 +204,8 @@ def laid_out(lab: VmLab, params: dict, check_mode: bool) -> dict:
         return {"changed": change.needed, "domains": {}, "known_hosts": []}
     if params["bridge"] is None:
         bridge.ensure(params["testbed_id"], params["gateway"], params["subnet"])
-    elif not bridge.is_bridge(params["bridge"]):
-        raise LabError(f"vm.bridge: given {params['bridge']}; allowed: a bridge on this machine")
+    else:
+        bridge.require_bridge(params["bridge"])
     lab.lay_out(change, specs)
     lab.record.write(wanted)
     domains = {spec.name: lab.domain(spec, params["kvm"]).xml() for spec in specs}

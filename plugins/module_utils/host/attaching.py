@@ -19,20 +19,21 @@ from ..linux.files import read_json, write_json
 from ..packets.addresses import announced_addresses
 from ..paths import AGENT, ENROLMENT, OWN_PYTHON, STATE, VOLATILE_UNDO
 from ..record_format import FORMAT
+from ..shortfall import INSTALL, Shortfall, joined
 from . import files
 from .command import HostError, do
 from .record import Record
 from .release import OWN_UNITS, UNITS_DIR
 
-TOOLS = ("ip", "nft")
+TOOLS = {"ip": "iproute2", "nft": "nftables"}
 OF_A_CONTROLLER = ("labs", "images", "failures", "molecule", "*.lock")
 """What a host has in the agent's folder if it also runs labs."""
 
 
 def attach(testbed_id: str, consent: str, address: str, hosts: list[str], check: bool) -> dict[str, Any]:
     """Mark this host as attached with other `hosts`, on the terms with a checksum; raises HostError."""
-    if reasons := [*_shortfalls(address), *_other_uses(testbed_id)]:
-        raise HostError(f"this host cannot be attached: {'; '.join(reasons)}")
+    if reasons := shortfalls(testbed_id, address):
+        raise HostError(f"this host cannot be attached: {joined(reasons)}")
     left = _left_behind(hosts)
     has_consent = attached_with() == consent
     is_complete = has_consent and OWN_PYTHON.resolve() == Path(sys.executable).resolve()
@@ -78,8 +79,19 @@ def _left_behind(hosts: list[str]) -> list[str]:
     ]
 
 
-def _shortfalls(address: str) -> list[str]:
-    reasons = [f"the command {tool} is missing" for tool in TOOLS if not shutil.which(tool)]
+def shortfalls(testbed_id: str, address: str) -> list[Shortfall]:
+    """Return every reason why this host cannot be attached."""
+    has_apt = shutil.which("apt-get")
+    tools = [
+        Shortfall(f"the command {tool} is missing", f"{INSTALL} {package}" if has_apt else "")
+        for tool, package in TOOLS.items()
+        if not shutil.which(tool)
+    ]
+    return [*tools, *map(Shortfall, _not_fit(address) + _other_uses(testbed_id))]
+
+
+def _not_fit(address: str) -> list[str]:
+    reasons = []
     if not Path("/run/systemd/system").is_dir():
         reasons.append("its PID 1 is not systemd")
     if os.geteuid() != 0:

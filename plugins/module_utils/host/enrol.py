@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..agent.enrolment import NotEnrolled, enrolled_in
+from ..shortfall import Shortfall
 from . import files, packages
 from .command import HostError, ask, do, last_words
 from .record import Record
@@ -49,7 +50,7 @@ class Wanted:
 class Plan:
     """What enrolment would do, and the reasons to refuse it."""
 
-    refusals: Sequence[str]
+    refusals: Sequence[Shortfall]
     install: Mapping[str, str] = field(default_factory=dict)
     enrolled: bool = False
     resumes: bool = False
@@ -59,7 +60,7 @@ class Plan:
 
 def plan(wanted: Wanted, record: Record) -> Plan:
     """Return what enrolment would do, without changing anything."""
-    refusals = [*not_fit(), *foreign(wanted.testbed_id, record)]
+    refusals = [Shortfall(reason) for reason in (*not_fit(), *foreign(wanted.testbed_id, record))]
     if refusals:
         return Plan(refusals, fit=False)
     there = packages.present()
@@ -71,9 +72,10 @@ def plan(wanted: Wanted, record: Record) -> Plan:
         changes, why = packages.simulate("install", missing, "--no-remove")
     refusals = apt_refusals(changes, why, there.remains) + in_use(wanted, record.data)
     if there.broken and not record:
-        refusals.append(f"dpkg was interrupted here ({', '.join(sorted(there.broken))}); repair it first")
+        problem = f"dpkg was interrupted here ({', '.join(sorted(there.broken))}); repair it first"
+        refusals.append(Shortfall(problem, "dpkg --configure --pending"))
     if not record:
-        refusals += ports_in_use(wanted.ports, listening())
+        refusals += map(Shortfall, ports_in_use(wanted.ports, listening()))
     enrolled = record.data.get("state") == "enrolled" and not missing
     return Plan(refusals, dict(changes.install), enrolled, bool(record) and not enrolled)
 
@@ -115,26 +117,34 @@ def foreign(testbed_id: str, record: Record) -> list[str]:
     return []
 
 
-def apt_refusals(changes: packages.Changes, why: Optional[str], remains: frozenset[str]) -> list[str]:
+def apt_refusals(changes: packages.Changes, why: Optional[str], remains: frozenset[str]) -> list[Shortfall]:
     """Return why the missing packages cannot be installed and later removed without a trace. Pure."""
-    reasons = [f"apt cannot install the missing packages: {why}"] if why else []
+    reasons = [Shortfall(f"apt cannot install the missing packages: {why}", "apt-get update")] if why else []
     reasons += [
-        f"apt would upgrade {name} from {old} to {new}, which cannot be undone; upgrade it first"
+        Shortfall(
+            f"apt would upgrade {name} from {old} to {new}, which cannot be undone; upgrade it first",
+            f"apt-get install --only-upgrade {name}",
+        )
         for name, (old, new) in sorted(changes.upgrade.items())
     ]
-    reasons += [f"apt would remove {name}" for name in sorted(changes.remove)]
+    reasons += [Shortfall(f"apt would remove {name}") for name in sorted(changes.remove)]
     reasons += [
-        f"the package {name} was removed but its configuration kept, which cannot be undone; purge it first "
-        f"(dpkg --purge {name})"
+        Shortfall(
+            f"the package {name} was removed but its configuration kept, which cannot be undone",
+            f"dpkg --purge {name}",
+        )
         for name in sorted(remains & set(changes.install))
     ]
     return reasons
 
 
-def in_use(wanted: Wanted, recorded: Mapping[str, Any]) -> list[str]:
+def in_use(wanted: Wanted, recorded: Mapping[str, Any]) -> list[Shortfall]:
     """Return which services and data are already in use; those in the record are the testbed's."""
     reasons = [
-        f"the service {unit} is already running; stop and disable it, or leave this host out"
+        Shortfall(
+            f"the service {unit} is already running; stop and disable it, or leave this host out",
+            f"systemctl disable --now {unit}",
+        )
         for unit in wanted.units
         if unit not in recorded.get("units", ())
         and ask("systemctl", "is-active", "--", unit).stdout.strip() in ("active", "activating", "reloading")
@@ -143,7 +153,9 @@ def in_use(wanted: Wanted, recorded: Mapping[str, Any]) -> list[str]:
         inside = [entry for entry in files.below(path) if not entry.is_dir()]
         if inside:
             names = ", ".join(map(str, inside[:LISTED_FILES]))
-            reasons.append(f"{path} already contains data ({names}); move it, or leave this host out")
+            reasons.append(
+                Shortfall(f"{path} already contains data ({names}); move it, or leave this host out")
+            )
     return reasons
 
 
@@ -277,7 +289,7 @@ def await_apt() -> None:
 def as_answer(planned: Plan) -> dict[str, Any]:
     """Return the plan as the module's return values."""
     return {
-        "refusals": list(planned.refusals),
+        "refusals": list(map(str, planned.refusals)),
         "packages": [f"{name} {version}".strip() for name, version in sorted(planned.install.items())],
         "python": sys.version.split()[0],
         "enrolled": planned.enrolled,

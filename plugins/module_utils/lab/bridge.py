@@ -15,6 +15,7 @@ import struct
 from pathlib import Path
 from typing import Any, Optional
 
+from ..shortfall import Shortfall, joined
 from .command import LabError, run, wait_until
 
 # The ioctl that sets the flags of a link (netdevice(7)).
@@ -47,9 +48,14 @@ def is_bridge(name: str) -> bool:
     return Path("/sys/class/net", name, "bridge").is_dir()
 
 
-def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
-    """Create the bridge with this machine's address; returns whether anything changed. Raises LabError."""
-    name = bridge_name(testbed_id)
+def require_bridge(name: str) -> None:
+    """Raise LabError unless the user's own bridge exists."""
+    if not is_bridge(name):
+        raise LabError(f"vm.bridge: given {name}; allowed: a bridge on this machine")
+
+
+def require_free(name: str, gateway: str, subnet: str) -> None:
+    """Raise LabError if something other than the lab's bridge has its subnet or its name."""
     prefix = ipaddress.ip_network(subnet).prefixlen
     used = conflicting_route(json.loads(run(["ip", "-j", "-4", "route"]) or "[]"), subnet, name)
     if used:
@@ -60,12 +66,22 @@ def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
     if present(name):
         addresses = json.loads(run(["ip", "-j", "-4", "address", "show", "dev", name]))[0]["addr_info"]
         if any(a["local"] == gateway and a["prefixlen"] == prefix for a in addresses):
-            return False
+            return
         raise LabError(
             f"the link {name} exists but is not this lab's bridge ({gateway}/{prefix}); "
             "remove it or choose another testbed_id"
         )
-    refuse_dropping_firewall(name)
+
+
+def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
+    """Create the bridge with this machine's address; returns whether anything changed. Raises LabError."""
+    name = bridge_name(testbed_id)
+    require_free(name, gateway, subnet)
+    if present(name):
+        return False
+    if shortfalls := firewall_shortfalls(name):
+        raise LabError(joined(shortfalls))
+    prefix = ipaddress.ip_network(subnet).prefixlen
     # Without an address of its own, a bridge takes that of a port, and loses it when that node is off.
     mac = "52:54:03:" + hashlib.sha256(name.encode()).digest()[:3].hex(":")
     run(["ip", "link", "add", name, "address", mac, "type", "bridge"])
@@ -113,21 +129,22 @@ def _name_of(index: int) -> Optional[str]:
         return None
 
 
-def refuse_dropping_firewall(name: str) -> None:
-    """Raise LabError if this machine's FORWARD chain would drop bridged packets."""
+def firewall_shortfalls(name: str) -> list[Shortfall]:
+    """Return a shortfall if this machine's FORWARD chain would drop bridged packets."""
     switch = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
     if (
         not switch.exists()
         or switch.read_text(encoding="utf-8").strip() != "1"
         or not shutil.which("iptables")
     ):
-        return
+        return []
     rules = run(["iptables", "-S", "FORWARD"]).splitlines()
     accepting = " ".join(rule for rule in rules if "ACCEPT" in rule)
     if "-P FORWARD DROP" in rules and name not in accepting and "tb-+" not in accepting:  # + matches any lab
         owner = "Docker" if any("DOCKER" in rule for rule in rules) else "this machine"
-        raise LabError(
+        problem = (
             f"{owner}'s firewall drops forwarded packets, including bridged ones (FORWARD policy DROP, "
-            "net.bridge.bridge-nf-call-iptables=1): nodes could not reach each other. Allow all labs, as a "
-            "search adds some: iptables -I FORWARD -i tb-+ -o tb-+ -j ACCEPT"
+            "net.bridge.bridge-nf-call-iptables=1): nodes could not reach each other"
         )
+        return [Shortfall(problem, "iptables -I FORWARD -i tb-+ -o tb-+ -j ACCEPT")]  # a search adds labs
+    return []

@@ -146,7 +146,7 @@ class NodeGroup:
 
         A killed node leaves groups with controllers enabled, and v2 allows no processes in such groups.
         """
-        left = set(CONTROLLERS)
+        self.require_controllers()
         for hierarchy in self.hierarchies:
             if hierarchy.version == 2:
                 self._delegate(hierarchy)
@@ -154,13 +154,15 @@ class NodeGroup:
             (hierarchy.mount_point / self.below).mkdir(parents=True)
             if hierarchy.version == 1 and "devices" in hierarchy.controllers:
                 _restrict_devices(hierarchy.mount_point / self.below)
-            left -= hierarchy.controllers
-        if left:
-            raise LabError(
-                f"this machine has no cgroup controller for {', '.join(sorted(left))}: nodes would have no "
-                "limits"
-            )
         self.set_limits(limits)
+
+    def require_controllers(self) -> None:
+        """Raise LabError if this machine cannot enforce one of the limits."""
+        if missing := set(CONTROLLERS).difference(*(hierarchy.controllers for hierarchy in self.hierarchies)):
+            raise LabError(
+                f"this machine has no cgroup controller for {', '.join(sorted(missing))}: nodes would have "
+                "no limits"
+            )
 
     def set_limits(self, limits: Limits) -> bool:
         """Write the limits; returns whether anything changed."""

@@ -8,7 +8,6 @@ import contextlib
 import fcntl
 import hashlib
 import json
-import os
 import re
 import shutil
 import tempfile
@@ -16,9 +15,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
-from ..linux.tools import add_system_tools
+from ..linux.tools import missing_packages
+from ..shortfall import joined, package_shortfalls
 from . import apt_sources, nspawn_remains
 from .command import LabError, run
+from .privileges import privilege_shortfalls
 
 # Increase this when the steps below change the resulting file system.
 RECIPE_VERSION = 3
@@ -120,14 +121,8 @@ def recipe_hash(wanted: Recipe) -> str:
 
 def require_tools(tools: Mapping[str, str] = TOOLS) -> None:
     """Raise LabError with what to type if this machine or this user cannot build a lab."""
-    if os.geteuid() != 0:
-        raise LabError('a lab needs root; repeat the command after: sudo env "PATH=$PATH"')
-    add_system_tools()
-    missing = [
-        package for tool, package in tools.items() if not (shutil.which(tool) or Path("/", tool).exists())
-    ]
-    if missing:
-        raise LabError(f"packages are missing; run: apt-get install {' '.join(missing)}")
+    if shortfalls := [*privilege_shortfalls(), *package_shortfalls(missing_packages(tools))]:
+        raise LabError(joined(shortfalls))
 
 
 class ImageStore:

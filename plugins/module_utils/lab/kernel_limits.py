@@ -8,6 +8,7 @@ import contextlib
 from pathlib import Path
 from typing import Optional
 
+from ..shortfall import Shortfall, joined
 from .command import LabError
 
 # Inotify instances of root that a node needs: five for PID 1, one for logind, one to spare.
@@ -19,23 +20,28 @@ NEIGHBOURS = "sys/net/ipv4/neigh/default/gc_thresh3"
 
 def require(hosts: int, more: int, proc: Path = Path("/proc")) -> None:
     """Raise LabError if `more` new nodes could not boot, or `hosts` could not all reach each other."""
-    problem = watches_problem(more, watches_in_use(proc), int((proc / WATCHES).read_text()))
+    if exceeded := shortfalls(hosts, more, proc):
+        raise LabError(joined(exceeded))
+
+
+def shortfalls(hosts: int, more: int, proc: Path = Path("/proc")) -> list[Shortfall]:
+    """Return the limits that are too low for a lab of `hosts`, of which `more` have yet to boot."""
+    problems = [watches_problem(more, watches_in_use(proc), int((proc / WATCHES).read_text()))]
     with contextlib.suppress(FileNotFoundError):  # only the first network namespace shows this limit
-        problem = problem or neighbours_problem(hosts, int((proc / NEIGHBOURS).read_text()))
-    if problem:
-        raise LabError(problem)
+        problems.append(neighbours_problem(hosts, int((proc / NEIGHBOURS).read_text())))
+    return [problem for problem in problems if problem]
 
 
-def watches_problem(more: int, used: int, allowed: int) -> Optional[str]:
+def watches_problem(more: int, used: int, allowed: int) -> Optional[Shortfall]:
     """Return an error if there are too few inotify instances for `more` nodes, else None."""
     needed = used + more * WATCHES_PER_NODE
     if needed <= allowed:
         return None
     most = max(0, allowed - used) // WATCHES_PER_NODE
-    return (
+    return Shortfall(
         f"node_count: given {more} more nodes to boot; allowed: {most}, as root may have {allowed} inotify "
-        f"instances on this machine, and {used} are in use. To raise the limit: sysctl "
-        f"fs.inotify.max_user_instances={needed}"
+        f"instances on this machine, and {used} are in use",
+        f"sysctl fs.inotify.max_user_instances={needed}",
     )
 
 
@@ -44,15 +50,15 @@ def neighbours(hosts: int) -> int:
     return hosts * (hosts + 1)
 
 
-def neighbours_problem(hosts: int, allowed: int) -> Optional[str]:
+def neighbours_problem(hosts: int, allowed: int) -> Optional[Shortfall]:
     """Return an error if the neighbour table is too small for `hosts`, else None."""
     if neighbours(hosts) <= allowed:
         return None
     most = max(count for count in range(hosts) if neighbours(count) <= allowed)
-    return (
+    return Shortfall(
         f"node_count: given {hosts} hosts, including observers; allowed: {most}, as the kernel's neighbour "
-        f"table has room for {allowed} entries across all network namespaces. To raise the limit: sysctl "
-        f"net.ipv4.neigh.default.gc_thresh3={neighbours(hosts)}"
+        f"table has room for {allowed} entries across all network namespaces",
+        f"sysctl net.ipv4.neigh.default.gc_thresh3={neighbours(hosts)}",
     )
 
 

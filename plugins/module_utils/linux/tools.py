@@ -5,6 +5,9 @@
 from __future__ import annotations
 
 import os
+import shutil
+from collections.abc import Mapping
+from pathlib import Path
 
 FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 
@@ -14,3 +17,11 @@ def add_system_tools() -> None:
     present = os.environ.get("PATH", os.defpath).split(os.pathsep)
     missing = [folder for folder in FOLDERS if folder not in present]
     os.environ["PATH"] = os.pathsep.join([*present, *missing])
+
+
+def missing_packages(tools: Mapping[str, str]) -> list[str]:
+    """Return the packages of those programs, or absolute paths, that this machine does not have."""
+    add_system_tools()
+    return [
+        package for tool, package in tools.items() if not (shutil.which(tool) or Path("/", tool).exists())
+    ]

@@ -66,7 +66,8 @@ def admit(answers: Mapping[str, Mapping[str, Any]], provider: str = "baremetal")
                 admission.refuse(
                     f"{host} was not healthy before the run: {reason}", ExitStatus.CLUSTER_NOT_HEALTHY
                 )
-            _check_clock(admission, host, answer["clock"], provider)
+            if problem := clock_problem(host, answer["clock"], provider):
+                admission.refuse(problem, ExitStatus.TESTBED_FAILED)
     return admission
 
 
@@ -81,17 +82,17 @@ def other_settings(answers: Mapping[str, Mapping[str, Any]]) -> list[str]:
     return [f"{listed(hosts)}: {warning}"] if hosts else []
 
 
-def _check_clock(admission: Admission, host: str, clock: Mapping[str, float], provider: str) -> None:
-    """Refuse a clock that may be off by more than the limit."""
+def clock_problem(host: str, clock: Mapping[str, float], provider: str) -> str:
+    """Return the problem with a clock that may be off by more than the limit; empty if it is not."""
     offset_ms, error_ms = clock["offset_ms"], clock["error_ms"]
-    if abs(offset_ms) + error_ms > MAX_CLOCK_OFFSET_MS:
-        synchronize = SYNCHRONIZE_VM if provider == "vm" else SYNCHRONIZE_HOST
-        remedy = synchronize if abs(offset_ms) > error_ms else CLOCK_TOO_SLOW
-        admission.refuse(
-            f"the clock of {host} is {offset_ms:+.0f} ms (± {error_ms:.0f} ms) from this machine's; "
-            f"allowed: {MAX_CLOCK_OFFSET_MS:.0f} ms, error included; {remedy}",
-            ExitStatus.TESTBED_FAILED,
-        )
+    if abs(offset_ms) + error_ms <= MAX_CLOCK_OFFSET_MS:
+        return ""
+    synchronize = SYNCHRONIZE_VM if provider == "vm" else SYNCHRONIZE_HOST
+    remedy = synchronize if abs(offset_ms) > error_ms else CLOCK_TOO_SLOW
+    return (
+        f"the clock of {host} is {offset_ms:+.0f} ms (± {error_ms:.0f} ms) from this machine's; "
+        f"allowed: {MAX_CLOCK_OFFSET_MS:.0f} ms, error included; {remedy}"
+    )
 
 
 def refuse_living(admission: Admission, runs: Sequence[str]) -> None:

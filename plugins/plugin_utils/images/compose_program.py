@@ -82,6 +82,15 @@ def is_first_version() -> bool:
     return _program()[1].startswith(b"1.")
 
 
+def missing_compose() -> list[str]:
+    """Return the package of Compose unless this machine has one that works."""
+    try:
+        _program()
+    except ERRORS:
+        return [_package()]
+    return []
+
+
 @functools.cache
 def _program() -> tuple[Sequence[str], bytes]:
     """Return the command of Compose, and its version; raises OSError."""

@@ -151,6 +151,15 @@ class Containers:
             if not origin.may_be_pulled(member.container):
                 yield f"{missing}; {self._build_advice}"
 
+    def absent(self) -> Iterator[str]:
+        """Yield a problem for each image without `build` that must be on this machine, but is not."""
+        for member in {member.container.image: member for member in self.members.values()}.values():
+            if not (getattr(member.container, "build", None) or origin.may_be_pulled(member.container)):
+                try:
+                    origin.find(member.container, self.folder)
+                except (OSError, ValueError) as error:
+                    yield _unusable(member, error)
+
     def pulled_instead(self) -> Iterator[str]:
         """Yield a warning for each service with `build` that gets its image from a registry."""
         for member, missing in self._missing_builds():
@@ -181,7 +190,7 @@ class Containers:
             if unpack:
                 store.unpack(image)
         except (OSError, ValueError) as error:
-            problem = f"{member.key}.image: given {quoted(container.image)}, which cannot be used: {error}"
+            problem = _unusable(member, error)
             if getattr(container, "build", None):
                 problem += f"; to build it, {self._build_advice}"
             raise self.source.refused(list(self.unbuilt()) or [problem]) from None
@@ -197,3 +206,7 @@ class Containers:
             spec["sends_setup_complete"] = True
         own_part = {"node": node, "hostname": member.hostname or node, "serves": member.serves}
         return image, {**spec, **own_part, "is_awaited": is_awaited}
+
+
+def _unusable(member: Member, error: Exception) -> str:
+    return f"{member.key}.image: given {quoted(member.container.image)}, which cannot be used: {error}"

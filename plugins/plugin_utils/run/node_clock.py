@@ -30,14 +30,14 @@ TIMEOUT_S = 60.0
 MOST_ANSWER_BYTES = 100
 
 
-def measure_clock(action: Any) -> dict[str, float]:
+def measure_clock(action: Any, python: str = PYTHON) -> dict[str, float]:
     """Return `offset_ms` and `error_ms` of the clock of an action plugin's host; raises ValueError."""
     connection = action._connection
     if connection.transport != "ssh" or connection.get_option("password"):
         # Only Ansible can log in to such a host, and Ansible offers one exchange per command.
         return compare_clock(lambda: _parse_ns(_run_date(action)))
     ssh, host = connection.get_option("ssh_executable"), connection.get_option("host")
-    remote = f"{PYTHON} -ISc {shlex.quote(PROGRAM)}"
+    remote = f"{python} -ISc {shlex.quote(PROGRAM)}"
     return measure_clock_through(connection._build_command(ssh, "ssh", "-T", host, remote))
 
 

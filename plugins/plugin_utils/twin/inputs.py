@@ -33,24 +33,23 @@ class Inputs:
 def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask) -> Inputs:
     """Unlock the vault and read the inventory; raises InputError, also if `cluster.yml` contradicts it."""
     twin = lab.site.twin
-    missing = [
-        name
-        for name in twin.playbooks
-        if name.endswith((".yml", ".yaml")) and not (lab.folder / name).is_file()
-    ]
-    if missing:
-        raise InputError(
-            [
-                f"{lab.file}: twin.playbooks: given {name}; allowed: a file, from {lab.folder}"
-                for name in missing
-            ]
-        )
+    if missing := missing_playbooks(lab):
+        raise InputError(missing)
     sources, _others = split_vault_arguments(twin.arguments, ansible.settings)
     passwords = unlock(sources, ansible, ask)
     inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
     if problems := list(_contradictions(lab, inventory)):
         raise InputError([f"{lab.file}: {problem}" for problem in problems])
     return Inputs(inventory, passwords, lab.checksum)
+
+
+def missing_playbooks(lab: TwinLab) -> list[str]:
+    """Return a problem for each playbook of a twin whose file does not exist."""
+    return [
+        f"{lab.file}: twin.playbooks: given {name}; allowed: a file, from {lab.folder}"
+        for name in lab.site.twin.playbooks
+        if name.endswith((".yml", ".yaml")) and not (lab.folder / name).is_file()
+    ]
 
 
 def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:

@@ -35,7 +35,7 @@ def test_installs_upgrades_and_removals_are_told_apart():
 def test_what_could_not_be_put_back_is_refused():
     """Upgrades, removals and the leftover configuration of a removed package cannot be undone."""
     answer = enrol.apt_refusals(parse_simulation(SIMULATED), None, frozenset(["etcd-server", "other"]))
-    assert [line.split(";")[0] for line in answer] == [
+    assert [str(line).split(";")[0] for line in answer] == [
         "apt would upgrade libc6 from 2.36-9 to 2.36-10, which cannot be undone",
         "apt would remove ntp",
         "apt would remove ntpsec",

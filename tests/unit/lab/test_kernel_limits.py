@@ -13,22 +13,22 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.command imp
 
 def test_as_many_as_there_is_room_for():
     assert limits.watches_problem(3, 107, 128) is None
-    assert limits.watches_problem(4, 107, 128) == (
+    assert str(limits.watches_problem(4, 107, 128)) == (
         "node_count: given 4 more nodes to boot; allowed: 3, as root may have 128 inotify instances on this "
-        "machine, and 107 are in use. To raise the limit: sysctl fs.inotify.max_user_instances=135"
+        "machine, and 107 are in use; run: sysctl fs.inotify.max_user_instances=135"
     )
 
 
 def test_none_are_left():
-    assert "allowed: 0," in limits.watches_problem(1, 130, 128)
+    assert "allowed: 0," in str(limits.watches_problem(1, 130, 128))
 
 
 def test_no_more_hosts_than_the_kernel_remembers_neighbours_of_all():
     """Each of 31 hosts has entries for the 30 others and the gateway, which has one for each host."""
     assert limits.neighbours_problem(31, 1024) is None
-    assert limits.neighbours_problem(41, 1024) == (
+    assert str(limits.neighbours_problem(41, 1024)) == (
         "node_count: given 41 hosts, including observers; allowed: 31, as the kernel's neighbour table has "
-        "room for 1024 entries across all network namespaces. To raise the limit: sysctl "
+        "room for 1024 entries across all network namespaces; run: sysctl "
         "net.ipv4.neigh.default.gc_thresh3=1722"
     )
 
