@@ -1,5 +1,5 @@
 ---
-# Three nodes with minikv, the store with planted bugs; see docs/reference/minikv.md.
+# Three nodes with minikv, the store with planted bugs; see roles/minikv/README.md.
 plugin: foundation.testbed.cluster
 testbed_id: minikv
 provider: container

@@ -1,5 +1,5 @@
 ---
-# What the testbed needs to know about etcd before it deploys it. See docs/guides/adding-a-system.md.
+# What the testbed needs to know about etcd before it deploys it. See docs/reference/system.md.
 title: etcd
 packages: [etcd-server, etcd-client]
 client_packages: [python3-httptools, python3-uvloop]

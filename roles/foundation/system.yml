@@ -1,5 +1,5 @@
 ---
-# What the testbed needs to know about foundation before deployment. See docs/guides/adding-a-system.md and docs/reference/foundation.md.
+# What the testbed needs to know about foundation before deployment. See docs/reference/system.md and roles/foundation/README.md.
 title: Foundation
 packages: [python3-aiohttp, python3-jsonschema, python3-prometheus-client, python3-uvloop, python3-yaml]
 client_packages: [python3-httptools, python3-uvloop]

@@ -1,5 +1,5 @@
 ---
-# What the testbed needs to know about mabeam before it deploys it. See docs/guides/adding-a-system.md and docs/reference/mabeam.md.
+# What the testbed needs to know about mabeam before it deploys it. See docs/reference/system.md and roles/mabeam/README.md.
 title: MABEAM
 packages: [python3-aiohttp, python3-jsonschema, python3-prometheus-client, python3-uvloop, python3-yaml]
 client_packages: [python3-httptools, python3-uvloop]

@@ -1,5 +1,5 @@
 ---
-# What the testbed needs to know about minikv. See docs/reference/minikv.md and docs/guides/adding-a-system.md.
+# What the testbed needs to know about minikv. See roles/minikv/README.md and docs/reference/system.md.
 title: minikv
 units: [minikv.service]
 ports: {client: 7400}
