@@ -21,15 +21,21 @@ class Budget:
 
     Two labs that work for a minute spend 120 s. An episode costs the duration of its load, and an overhead
     for resetting, collecting and judging. Each stage works out its own share from these figures.
+
+    A run that fails may take much longer, as it waits for a system that does not come back.
     """
 
     def __init__(self) -> None:
         self.spent_s = 0.0
         self._overheads_s = deque([INITIAL_OVERHEAD_S], maxlen=RECENT_EPISODES)
+        self._waits_s: dict[str, float] = {}
 
     def record(self, episode: Episode) -> None:
         """Count the time of a finished episode."""
-        if episode.took_s:
+        has_full_wait = episode.trial.searches or episode.trial.purpose == "certify"
+        if has_full_wait and episode.trial.purpose != "measure":  # which may also have deployed the system
+            self._waits_s |= dict.fromkeys(episode.outcome.failures, self.overrun_s(episode))
+        if episode.took_s and not episode.outcome.failures:
             overhead_s = episode.took_s - episode.plan.duration_ms / 1000
             self._overheads_s.append(max(overhead_s, 0.0))
         self.spent_s += self.took_s(episode)
@@ -37,6 +43,14 @@ class Budget:
     def cost_s(self, plan: FaultPlan) -> float:
         """Estimate for how long a plan will keep a lab busy."""
         return plan.duration_ms / 1000 + median_low(self._overheads_s)
+
+    def overrun_s(self, episode: Episode) -> float:
+        """Return how much longer a finished episode took than its plan usually does."""
+        return max(self.took_s(episode) - self.cost_s(episode.plan), 0.0)
+
+    def wait_s(self, kind: str) -> float:
+        """Estimate how much longer a run takes if it shows a kind of failure."""
+        return self._waits_s.get(kind, 0.0)
 
     def took_s(self, episode: Episode) -> float:
         """Return for how long a finished episode kept its lab busy; an estimate if it was not timed."""

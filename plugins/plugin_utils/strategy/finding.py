@@ -285,7 +285,7 @@ class Finding:
         """Note that a plan has shown the failure outside a trial; `replays` are those of its chain."""
         if self.shrinker is None:
             self.confirming.witness(plan, replays)
-        elif not self.fresh_run_count:
+        elif not self.fresh_run_count and not has_pinned_series(plan):  # a series only looks like one fault
             self.shrinker.suggest(plan)
             self._note_cause()
             self._certify_if_shrunk()

@@ -72,6 +72,15 @@ def most_useful_trial(
     return None
 
 
+def is_running_out(finding: Finding, budget: Budget, left_s: float) -> bool:
+    """Return whether a confirmed finding can still be certified, but not after one more slow episode."""
+    if finding.shrinker is None or _is_log_error(finding.kind):
+        return False
+    needed_s = _time_to_finish_s(finding, budget)
+    slow_episode_s = budget.cost_s(finding.plan) + budget.wait_s(finding.kind)
+    return needed_s <= left_s < MARGIN * (needed_s + slow_episode_s)
+
+
 def _stop_or_resume_shrinking(finding: Finding, budget: Budget, spare_s: float, is_ending: bool) -> None:
     if finding.phase == Phase.SHRINKING:
         # Removing faults is worth the last of the budget; making them milder is not.
@@ -80,7 +89,7 @@ def _stop_or_resume_shrinking(finding: Finding, budget: Budget, spare_s: float, 
             finding.stop_shrinking()
     elif finding.can_improve:
         # The second margin keeps a finding from switching back and forth.
-        needed_s = _cost_s(finding, _runs_to_shrink_and_certify(finding), budget)
+        needed_s = _time_to_shrink_and_certify_s(finding, budget)
         if spare_s > MARGIN**2 * needed_s:
             finding.shrink()
 
@@ -94,9 +103,12 @@ def _time_to_finish_s(finding: Finding, budget: Budget) -> float:
     """Estimate the time until a finding is certified, if its faults are not made milder."""
     if finding.phase == Phase.CERTIFYING:
         runs = sum(count for _trial, count in finding.wanted())
-    else:
-        runs = _runs_to_shrink_and_certify(finding)
-    return _cost_s(finding, runs, budget)
+        return _cost_s(finding, runs, max(finding.size.runs - finding.certified().runs, 0), budget)
+    return _time_to_shrink_and_certify_s(finding, budget)
+
+
+def _time_to_shrink_and_certify_s(finding: Finding, budget: Budget) -> float:
+    return _cost_s(finding, _runs_to_shrink_and_certify(finding), finding.size.runs, budget)
 
 
 def _runs_to_shrink_and_certify(finding: Finding) -> int:
@@ -108,11 +120,14 @@ def _runs_to_shrink_and_certify(finding: Finding) -> int:
     return RUNS_TO_REMOVE_A_FAULT * fault_count + size.runs + size.without  # one fault usually remains
 
 
-def _cost_s(finding: Finding, runs: int, budget: Budget) -> float:
-    """Estimate the time for some runs of a finding, and for the deployment with the default timers."""
+def _cost_s(finding: Finding, runs: int, of_whole_plan: int, budget: Budget) -> float:
+    """Estimate the time for some runs of a finding, and for the deployment with the default timers.
+
+    Only the runs `of_whole_plan` are expected to fail.
+    """
     if finding.at_default_timers is not None:
         runs += RUNS_PER_DEPLOYMENT
-    return runs * budget.cost_s(finding.plan)
+    return runs * budget.cost_s(finding.plan) + of_whole_plan * finding.rate * budget.wait_s(finding.kind)
 
 
 def _urgency(finding: Finding) -> tuple[bool, bool, float, float]:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from unittest.mock import Mock
 
+import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
@@ -83,3 +84,18 @@ def test_a_failure_that_takes_minutes_to_show_does_not_stop_the_search():
         if campaign.findings:
             since_first_sight.append(episode)
     assert all(episode.trial.searches for episode in since_first_sight)
+
+
+@pytest.mark.parametrize("budget_s", [750, 800, 900])
+def test_time_is_kept_for_the_certificate_of_a_failure_with_long_waits(budget_s):
+    campaign = Campaign(space_of(search={"max_faults": 1}))
+    left_s = budget_s
+    while left_s > 0:
+        episode = campaign.next_episode([], left_s)
+        episode.outcome = STAYS_DOWN(episode)
+        episode.took_s = episode.plan.duration_ms / 1000 + 2
+        if episode.outcome.failures:
+            episode.took_s += episode.short_wait_s or 50
+        left_s -= episode.took_s
+        campaign.record(episode)
+    assert [finding.phase for finding in campaign.findings] == ["certified"]

@@ -11,8 +11,8 @@ from ..budget import Budget
 from ..chains import Chains, replays
 from ..failure_kind import FailureKind, Sighting
 from ..fault_plan import FaultPlan
-from ..finding import Finding
-from ..finding_schedule import SEARCHING_SHARE, most_useful_trial, searching_share
+from ..finding import Finding, Phase
+from ..finding_schedule import SEARCHING_SHARE, is_running_out, most_useful_trial, searching_share
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot
@@ -31,6 +31,7 @@ class WorkOnFindings:
 
     A failure is confirmed, and loses its useless faults, at once. The rest waits until the search has looked
     around: searching takes its share of the budget first, and the findings then get that time back.
+    After that, no debt may cost the campaign its only certificate.
 
     It adds to `failures`, which other stages read. It ignores the kinds that another release has `certified`,
     and a failure that `is_accepted`.
@@ -67,10 +68,7 @@ class WorkOnFindings:
         trial = most_useful_trial(findings, self._budget, slot.running, slot.left_s, credit_s)
         if trial is None:
             return None
-        # Between two runs at the default timers, an episode that searches would cost two deployments.
-        is_new = self._failures[trial.kind].finding_of(trial).is_new
-        is_urgent = trial.purpose == "timers" or (is_new and self._search_debt_s < MAX_URGENT_DEBT_S)
-        if not is_urgent and self._owes_search(slot):
+        if self._owes_search(slot) and not self._is_urgent(trial, slot):
             return None
         return slot.fill(trial)
 
@@ -89,6 +87,16 @@ class WorkOnFindings:
                 self._note_failure(kind, episode)
         self._keep_descriptions(episode)
 
+    def _is_urgent(self, trial: Trial, slot: Slot) -> bool:
+        if trial.purpose == "timers":  # an episode between two such runs would cost two deployments
+            return True
+        finding = self._failures[trial.kind].finding_of(trial)
+        if finding.is_new:
+            return self._search_debt_s < MAX_URGENT_DEBT_S
+        if self._is_looking_around(slot) or any(other.phase == Phase.CERTIFIED for other in self.findings):
+            return False
+        return is_running_out(finding, self._budget, slot.left_s)
+
     def _is_looking_around(self, slot: Slot) -> bool:
         until_s = min(SEARCHING_SHARE * self._budget.total_s(slot.left_s), MAX_LOOKING_AROUND_S)
         return self._budget.spent_s < until_s
@@ -105,7 +113,7 @@ class WorkOnFindings:
         else:
             self._search_debt_s = 0.0
         if episode.trial.searches and episode.outcome.failures:  # waiting for a broken system finds nothing
-            self._search_debt_s += max(self._budget.took_s(episode) - self._budget.cost_s(episode.plan), 0.0)
+            self._search_debt_s += self._budget.overrun_s(episode)
 
     def _debt_s(self, trial: Trial, took_s: float) -> float:
         """Return the time that searching is owed for an episode; it is negative for one that searched."""
