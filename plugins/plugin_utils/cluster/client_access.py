@@ -42,6 +42,8 @@ def _or_variable(given: Any, parse: ValidatorFunctionWrapHandler) -> Any:
 @also_takes("number", "boolean")
 def _password(given: Any) -> Any:
     """Take any value as text, so that no error repeats it."""
+    if given is None:
+        return ""
     return given if is_variable(given) else str(given)
 
 

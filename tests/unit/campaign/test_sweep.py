@@ -318,3 +318,20 @@ def test_an_action_that_was_refused_has_not_been_tried():
 
     simulate(campaign, refusing, 20)
     assert summary_of(campaign).untried == ["do-compact"]
+
+
+def test_a_finding_with_one_point_does_not_go_back_to_a_series_that_fails_too():
+    campaign = Campaign(space_of(cluster=SWEPT, search=MOSTLY))
+    system = server((RARE, 1))
+    failed = []
+    while not any(finding.shrinker for finding in campaign.findings):
+        episode = campaign.next_episode([], 3600)
+        episode.outcome = system(episode)
+        campaign.record(episode)
+        if episode.outcome.failures:
+            failed.append(episode.plan)
+    (finding,) = campaign.findings
+    finding.witness(failed[0].having(filter(is_series, failed[0].faults)), {})
+    shrinking = [episode for episode in simulate(campaign, system, 60) if episode.trial.purpose == "shrink"]
+    assert shrinking
+    assert not any(is_series(fault) for episode in shrinking for fault in episode.plan.faults)

@@ -184,6 +184,11 @@ def test_redis_gets_the_password_and_the_command(invoke, redis):
     assert redis.received == [["AUTH", "p"], ["HGET", "k", "1"]]
 
 
+def test_a_password_that_is_left_empty_is_not_sent(invoke, redis):
+    invoke(REDIS, {"password": None, "operations": {"read": {"command": ["GET", "$key"]}}}, ports=redis.ports)
+    assert redis.received == [["GET", "k"]]
+
+
 @pytest.mark.parametrize(("answer", "refusal"), [(":0", 0), ("+NO", "NO"), ("$-1", None)])
 def test_an_answer_of_redis_can_be_a_refusal(invoke, redis, answer, refusal):
     redis.answer, cas = answer, {"command": ["X"], "refusals": {refusal: "mismatch"}}
