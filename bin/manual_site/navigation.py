@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The site's navigation: a section for each folder, in the order in which docs/README.md links to pages."""
+"""The site's navigation, from the table of contents in docs/README.md."""
 
 from __future__ import annotations
 
@@ -8,28 +8,32 @@ import re
 from pathlib import Path
 from typing import Any
 
-TITLES = {"start": "Getting started", "dev": "Development"}
+from .pages import BrokenSite
+
+CONTENTS = "README.md"
+PAGE = re.compile(r"\[([^]]+)\]\((\w[\w/-]*\.md)\)")
 
 
 def navigation(docs: Path) -> list[Any]:
-    """Return the setting `nav`. A page that the contents do not name comes last in its section."""
-    contents = docs / "README.md"
-    linked = [docs / name for name in re.findall(r"\]\((\w[^)#]*\.md)", contents.read_text(encoding="utf-8"))]
-    existing = sorted(docs.rglob("*.md"))
-    pages = [page for page in dict.fromkeys([contents, *linked, *existing]) if page in existing]
-    return _entries(Path(), [page.relative_to(docs) for page in pages])
+    """Return the setting `nav`: a section for each heading, and within it one for each row of a table.
+
+    Raises BrokenSite if the contents leave out a page.
+    """
+    text = (docs / CONTENTS).read_text(encoding="utf-8")
+    listed = {CONTENTS, *(path for _title, path in PAGE.findall(text))}
+    if unlisted := {str(page.relative_to(docs)) for page in docs.rglob("*.md")} - listed:
+        raise BrokenSite(f"docs/{CONTENTS}: add a link to {', '.join(sorted(unlisted))}")
+    sections: list[Any] = [{"Contents": CONTENTS}]
+    for section in text.split("\n## ")[1:]:
+        heading, *lines = section.splitlines()
+        if entries := [entry for line in lines for entry in _entries(line)]:
+            sections.append({heading: entries})
+    return sections
 
 
-def _entries(folder: Path, pages: list[Path]) -> list[Any]:
-    """Return the entries of a folder. A page such as faults.md opens the section of faults/."""
-    by_name: dict[str, list[Path]] = {}
-    for page in pages:
-        by_name.setdefault(page.relative_to(folder).parts[0].removesuffix(".md"), []).append(page)
-    entries: list[Any] = []
-    for name, group in by_name.items():
-        own = [str(page) for page in group if page.parent == folder]
-        if inner := [page for page in group if page.parent != folder]:
-            entries.append({TITLES.get(name, name.capitalize()): [*own, *_entries(folder / name, inner)]})
-        else:
-            entries += own
-    return entries
+def _entries(line: str) -> list[Any]:
+    pages = [{title: path} for title, path in PAGE.findall(line)]
+    if pages and line.startswith("|"):
+        topic = line.split("|")[1].strip()
+        return [{topic.capitalize(): pages}]
+    return pages

@@ -17,7 +17,7 @@ FILES = {
     "examples/secret.yml": "",
     "docs/guides/a.md": "# A\n\n## `--build` & more\n",
     "docs/guides/b.md": "# B\n",
-    "docs/guides/b/inner.md": "# Inner\n",
+    "docs/README.md": "# Manual\n\n## Guides\n\n- [Second](guides/b.md)\n\n| topic | [First](guides/a.md) |\n",
 }
 
 
@@ -31,24 +31,26 @@ def repository(tmp_path):
 
 
 def site_with(repository, *links):
-    (repository / "docs/README.md").write_text("# Manual\n\n" + " ".join(f"[it]({link})" for link in links))
+    (repository / "docs/guides/b.md").write_text("# B\n\n" + " ".join(f"[it]({link})" for link in links))
     return build(repository, repository / "site").parent
 
 
 def test_githubs_anchors_and_links_out_of_the_manual_work(repository):
-    site = site_with(repository, "guides/a.md#--build--more", "../examples/")
+    site = site_with(repository, "a.md#--build--more", "../../examples/")
     listing = (site / "repository/examples.html").read_text()
     assert "a.yml" in listing and "secret" not in listing
     assert "&lt;b&gt;```" in (site / "repository/examples/dot-kv/a.yml.html").read_text()
 
 
-@pytest.mark.parametrize("link", ["guides/gone.md", "guides/a.md#gone", "#gone", "../examples/secret.yml"])
+@pytest.mark.parametrize("link", ["gone.md", "a.md#gone", "#gone", "../../examples/secret.yml"])
 def test_a_broken_link_stops_the_build(repository, link):
-    with pytest.raises(BrokenSite, match=r"README\.md"):
+    with pytest.raises(BrokenSite, match=r"guides/b\.md"):
         site_with(repository, link)
 
 
-def test_the_navigation_has_every_page_in_the_order_of_the_contents(repository):
-    (repository / "docs/README.md").write_text("[b](guides/b.md#top)")
-    section = [{"B": ["guides/b.md", "guides/b/inner.md"]}, "guides/a.md"]
-    assert navigation(repository / "docs") == ["README.md", {"Guides": section}]
+def test_the_navigation_follows_the_contents_which_must_list_every_page(repository):
+    section = [{"Second": "guides/b.md"}, {"Topic": [{"First": "guides/a.md"}]}]
+    assert navigation(repository / "docs") == [{"Contents": "README.md"}, {"Guides": section}]
+    (repository / "docs/guides/new.md").touch()
+    with pytest.raises(BrokenSite, match="add a link to guides/new"):
+        navigation(repository / "docs")

@@ -10,8 +10,8 @@ from inspect import cleandoc
 
 import click
 
-from .command import SECTIONS
-from .commands.examples import Command
+from ..project.command import SECTIONS
+from ..project.commands.examples import Command
 
 # What a terminal shows as plain text, and a page as code: options, variables, folders and files.
 CODE = re.compile(r"(?<= )(--?[a-z][a-z-]*|[$@][A-Z_]+|\w+/|\w+\.(?:yml|cfg))(?=[ ,.]|$)")
