@@ -24,6 +24,7 @@ from .gallery.page import findings_page
 from .judge.criteria import all_criteria
 from .judge.rules import RULES, rule_name
 from .pipeline.file import pipeline_schema
+from .reference.commands_page import commands_page
 from .reference.excuse_tables import excuse_tables
 from .reference.key_tables import page_with_keys, written_pages
 from .reference.markdown import table_line
@@ -190,6 +191,7 @@ GENERATED: dict[str, Callable[[], str]] = {
     **{f"docs/reference/{page}": partial(page_with_keys, page) for page in written_pages()},
     "meta/runtime.yml": runtime,
     "docs/reference/faults.md": partial(_page, "reference/faults.md", catalogue),
+    "docs/reference/commands.md": partial(_page, "reference/commands.md", commands_page),
     "docs/findings.md": partial(_page, "findings.md", findings_page),
     "docs/reference/providers.md": partial(_page, "reference/providers.md", abilities),
     "docs/reference/search-reference.md": partial(_page, "reference/search-reference.md", variants),
