@@ -17,7 +17,7 @@ FILES = {
     "examples/secret.yml": "",
     "docs/guides/a.md": "# A\n\n## `--build` & more\n",
     "docs/guides/b.md": "# B\n",
-    "docs/README.md": "# Manual\n\n## Guides\n\n- [Second](guides/b.md)\n\n| topic | [First](guides/a.md) |\n",
+    "docs/README.md": "# M\n\n## Guides\n\n- [Second](guides/b.md)\n\n| topic | [First](guides/a.md) |\n",
 }
 
 
