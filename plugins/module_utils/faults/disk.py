@@ -22,7 +22,10 @@ _ELSEWHERE = {"vm": NO_HAND, "baremetal": NO_HAND}
 
 
 class Disk(Fault):
-    """A disk that is slow or fails; `program` holds `action`, and `iops` for a slow disk."""
+    """A disk that is slow or fails; `program` holds `action`, and `iops` for a slow disk.
+
+    Excuses: An exit of any unit, also by SIGBUS, and errors in the log.
+    """
 
     title: ClassVar[str] = "Make a node's own disk slow, or make it fail"
     about: ClassVar[Sequence[str]] = (
@@ -34,10 +37,12 @@ class Disk(Fault):
     on_node: ClassVar[bool] = False
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
-            choice("slow", "fail"), "whether the disk is slow or returns errors", required=True, phrase="{}"
+            choice("slow", "fail"), "Whether the disk is slow or returns errors.", required=True, phrase="{}"
         ),
         "iops": Parameter(
-            whole(*IOPS), "slow: operations per second that the disk performs", phrase="{} operations/s"
+            whole(*IOPS),
+            "The reads per second, and the writes per second, that the disk does. Required for `slow`",
+            phrase="{} operations/s",
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT)

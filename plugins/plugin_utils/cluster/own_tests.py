@@ -15,11 +15,12 @@ from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.checks.sighting import EVENTUALLY, RULES, SOMETIMES
 from ...module_utils.values import flag, quoted, text
 from ..inputs.fields import Duration, RegularExpression, one_of
+from ..inputs.forms import also_takes, durations
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Mistakes, Source, as_duration
 from .accepted_failure import AcceptedFailure
-from .commands import Command, ScriptLine, long_form
+from .commands import Command, ScriptLine, long_form, short_for_command
 from .outage import OutageTerms
 from .url_request import URL_ALONE, Headers, Method, Url, planned_request
 
@@ -35,6 +36,11 @@ OF_URLS = ("rate", "timeout", "method", "headers", "body", "status")
 URL = re.compile(
     r"http://(?P<host>(?P<service>[\w.-]+)(:(?P<port>[0-9]{1,5}))?)(?P<path>[/?][!-~]*)?", re.ASCII
 )
+ONLY_UNDER = {
+    "log": {SOMETIMES},
+    "within": {EVENTUALLY, ACKNOWLEDGED},
+    "violated_status": {*RULES} - {SOMETIMES},
+}
 ONLY_WITH = {
     "database": ("sql",), "user": ("sql",), "violated_status": ("command", "shell", "http"),
     "port": ("sql",),
@@ -55,18 +61,20 @@ def _bounded(seconds: float) -> float:
     return seconds
 
 
+@also_takes("boolean")
 def _services(given: Any) -> Any:
     with contextlib.suppress(ValueError):
         return [] if flag(given) else None
     return as_declared(given, list[str])
 
 
+@also_takes("boolean")
 def _restarted(given: Any) -> Any:
-    """Return what `restarts` names. Only `true` stands for everything; an empty list promises nothing."""
+    """Return what `restarts` names. That is empty for `true`, which is everything, and None for nothing."""
     return None if given == [] else _services(given)
 
 
-Time = Annotated[Duration, AfterValidator(_bounded)]
+Time = Annotated[Duration, AfterValidator(_bounded), durations(0.1, LONGEST_S)]
 CheckName = Annotated[
     str,
     BeforeValidator(text(r"\S[^\x00-\x1f]{0,99}", "a name of at most 100 characters")),
@@ -81,16 +89,42 @@ class Check(Command):
     alternatives: ClassVar[tuple[str, ...]] = ("sql", "http", "log")
 
     command: ScriptLine | None = None
+    """A command. It finds something if it prints anything. A status other than 0, or anything on standard
+    error, is an error.
+    """
     sql: Annotated[str, Field(pattern=r"^[^\x00]*\w[^\x00]*$")] | None = None
+    """Queries for the service's own `psql`, `mariadb` or `mysql`. They find something if any returns a row.
+    It needs `in`.
+    """
     http: Annotated[str, AfterValidator(_url)] | None = None
+    """A URL such as `http://api:8000/unpaid`, which each node of that service requests from itself. It finds
+    something unless the body is empty, `[]`, `{}` or `null`. A status other than 2xx is an error.
+    """
     log: RegularExpression | None = None
+    """Only under `sometimes`: it finds something if a line of a service's output matches."""
     database: str = ""
+    """Only with `sql`: the database.
+    Default: from the service's variables
+    """
     user: str = ""
+    """Only with `sql`: the user.
+    Default: from the service's variables
+    """
     port: Annotated[int, Field(ge=1, lt=2**16)] | None = None
+    """Only with `sql`: the port.
+    Default: from the service's variables; MariaDB and MySQL use their socket
+    """
     violated_status: int = 0
+    """Only under `always` and `eventually`: the status that means a violation, whatever the output. From 1 to
+    123 for a command, and from 300 to 599 for `http`.
+    Default: none
+    """
     every: Time = 1.0
+    """The pause between two runs of the check. Not with `log`."""
     timeout: Time = 5.0
+    """The time limit for each run of the check. Not with `log`."""
     within: Time = 30.0
+    """Only under `eventually` and `acknowledged`: how long the check may take to hold."""
 
     @model_validator(mode="after")
     def _sound(self) -> Check:
@@ -109,14 +143,9 @@ class Check(Command):
 
     def misfits(self, rule: str) -> Iterator[str]:
         """Yield a problem for each key that has no meaning under a rule."""
-        allowed = {
-            "log": {SOMETIMES},
-            "within": {EVENTUALLY, ACKNOWLEDGED},
-            "violated_status": {*RULES} - {SOMETIMES},
-        }
-        for key in sorted(self.model_fields_set & allowed.keys()):
-            if rule not in allowed[key]:
-                yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(allowed[key]))}"
+        for key in sorted(self.model_fields_set & ONLY_UNDER.keys()):
+            if rule not in ONLY_UNDER[key]:
+                yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(ONLY_UNDER[key]))}"
 
 
 class OwnLoad(Command):
@@ -126,15 +155,31 @@ class OwnLoad(Command):
     alternatives: ClassVar[tuple[str, ...]] = ("url",)
 
     command: ScriptLine | None = None
+    """A command that each user runs in a loop. It should exit with status 0 when it has worked."""
     users: Annotated[int, Field(ge=1, le=MOST_COMMANDS)] = 1
+    """Only for a command: how many run it at once on each host."""
     endless: bool = False
+    """Set it for a command that does not exit by itself. It gets SIGTERM soon after the load ends."""
     url: Url | None = None
+    """Instead of a command: an `http` or `https` URL with an IPv4 address or a name, which is requested at a
+    fixed rate.
+    """
     rate: Annotated[float, Field(ge=1, le=MAX_URL_RATE)] = 50.0
-    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S)] | None = None
+    """Only for a URL: the requests per second, of all senders together."""
+    timeout: Annotated[Time, Field(le=MAX_URL_TIMEOUT_S), durations(0.1, MAX_URL_TIMEOUT_S)] | None = None
+    """Only for a URL: the time limit for an answer.
+    Default: `2s`, or twice `outage.slow` if that is longer
+    """
     method: Method = "GET"
+    """Only for a URL: the method of the request."""
     headers: Headers = Field(default={})
+    """Only for a URL: the headers, which `plan.json` stores. `Host` also names the server for TLS."""
     body: Annotated[str, Field(max_length=2**16)] = ""
+    """Only for a URL: the body, which `plan.json` stores."""
     status: list[Annotated[int, Field(ge=200, le=599)]] = Field(default=[])
+    """Only for a URL: the statuses that are a success.
+    Default: any of 2xx
+    """
 
     @model_validator(mode="after")
     def _has_keys_of_its_kind(self) -> OwnLoad:
@@ -153,6 +198,7 @@ class OwnLoad(Command):
         return planned_request(self.url, self.method, self.headers, self.body, self.status)
 
 
+@short_for_command
 def _load_in_long_form(given: Any) -> Any:
     if isinstance(given, str) and URL_ALONE.fullmatch(given):
         return {"url": given}
@@ -182,11 +228,21 @@ class Verify(HandWritten):
     """The user's testinfra tests and playbooks, which run before the faults and after the recovery."""
 
     paths: Annotated[list[Argument], Field(min_length=1, max_length=MOST_CHECKS)]
+    """Your tests, relative to where you run Ansible. A path that ends in `.yml` or `.yaml` is a playbook, and
+    pytest gets any other.
+    """
     arguments: list[Argument] = Field(default=[])
+    """Arguments for pytest, such as `[--sudo, -m, not slow]`. `plan.json` stores them."""
     python: Argument | None = None
+    """A Python with your own pytest (7 or newer), testinfra and libraries, such as `.venv/bin/python`.
+    Default: the testbed's, with testinfra as the only plugin
+    """
     allow_failing: bool = False
+    """Lets a run go on without the tests that fail before the faults."""
     within: Time = 30.0
+    """How long failing tests are repeated; twice as long on a busy controller."""
     timeout: Time = 120.0
+    """The time limit for one path in one attempt."""
 
     @model_validator(mode="after")
     def _has_tests_for_pytest(self) -> Verify:
@@ -196,10 +252,12 @@ class Verify(HandWritten):
         return self
 
 
+@also_takes("string", "array")
 def _verify_in_long_form(given: Any) -> Any:
     return {"paths": given} if isinstance(given, (str, list)) else given
 
 
+KEYS_OF_A_CHECK = {"in", "command", "shell", *Check.alternatives}
 Checks = Annotated[
     dict[CheckName, Annotated[Check, BeforeValidator(long_form)]], Field(max_length=MOST_CHECKS)
 ]
@@ -207,8 +265,7 @@ Checks = Annotated[
 
 def _with_name(given: Any) -> Any:
     """Return checks by name, also for a single check without a name."""
-    keys_of_a_check = {"in", "command", "shell", *Check.alternatives}
-    if isinstance(given, (str, list)) or (isinstance(given, dict) and given.keys() & keys_of_a_check):
+    if isinstance(given, (str, list)) or (isinstance(given, dict) and given.keys() & KEYS_OF_A_CHECK):
         return {EXACTLY_ONCE: given}
     return given
 
@@ -217,18 +274,39 @@ class OwnTests(HandWritten):
     """`antithesis` names the services whose test commands are the load; `true` only judges assertions."""
 
     load: Annotated[OwnLoad, BeforeValidator(_load_in_long_form)] | None = None
+    """A URL or a command that uses the system. A scenario without a `workload` sends it."""
     always: Checks = Field(default={})
+    """Checks, by name, that must find nothing during the load and at the very end."""
     eventually: Checks = Field(default={})
+    """Checks, by name, that must find nothing once the system has recovered."""
     sometimes: Checks = Field(default={})
+    """Checks, by name, that must find something at least once in a search, which is otherwise `unknown`."""
     acknowledged: Annotated[Checks, BeforeValidator(_with_name)] = Field(default={})
+    """A [check](system.md#checks) that lists the stored ids. The load must be a command that sends
+    `$TESTBED_ID` and exits. If it succeeded, its id must be listed exactly once.
+    """
     verify: Annotated[Verify, BeforeValidator(_verify_in_long_form)] | None = None
+    """Your testinfra tests and playbooks, which run before the faults and after the recovery."""
     antithesis: Annotated[list[str] | None, BeforeValidator(_services)] = None
+    """Only for images: the services whose Antithesis test commands are the load. `true` keeps your own load,
+    and only judges the assertions.
+    """
     no_faults_on: list[str] = Field(default=[])
+    """The services, tiers, groups or nodes that a search keeps faults off."""
     accepted_failures: Annotated[list[AcceptedFailure], Field(max_length=MOST_CHECKS)] = Field(default=[])
-    longest_outage: Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S)] | None = None
+    """Known failures that do not fail a search."""
+    longest_outage: (
+        Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S), durations(0, MAX_PROMISED_OUTAGE_S)] | None
+    ) = None
+    """[The longest outage](outages.md#the-promise) that a search accepts for one crash, stop, pause, restart,
+    cut or reboot.
+    """
     outage: OutageTerms = OutageTerms()
+    """What counts as an outage, and where `longest_outage` applies."""
     restarts: Annotated[list[str] | None, BeforeValidator(_restarted)] = None
-    """What must come back by itself after a crash; empty for everything, and None for nothing."""
+    """What must come back by itself after a crash: `true` for all units, or a list such as `[web,
+    lb/haproxy]`.
+    """
 
     _source: Source = PrivateAttr(default_factory=lambda: Source("system.yml"))
     _is_untested: bool = PrivateAttr(default=False)

@@ -12,6 +12,7 @@ from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 from ...module_utils.oci.installed import Spec
 from ...module_utils.oci.runtime_config import CAPABILITIES, MORE_CAPABILITIES
 from ...module_utils.values import choice, not_allowed, quoted, text
+from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 
 ULIMITS = (
@@ -26,6 +27,7 @@ SYSCTLS = (
 LEAST_MEMORY = 6 * 2**20
 
 
+@allows("bytes or size", {"type": ["string", "number"]})
 def parse_docker_size(value: Any) -> int:
     """Parse a size as Docker does, where 1k, 1kb and 1kib are all 1,024 bytes; -1 is 0. Raises ValueError."""
     match = re.fullmatch(r"-1|([0-9]{1,16}(?:\.[0-9]{1,9})?) ?(?:([kmgt])(?:i?b)?|b)?", str(value).lower())
@@ -58,6 +60,7 @@ def _harmless(name: str) -> str:
     return name
 
 
+@allows("mapping or list", {"type": ["object", "array"]})
 def _sysctls(value: Any) -> Any:
     if isinstance(value, list):
         value = dict(str(each).partition("=")[::2] for each in value)
@@ -85,10 +88,13 @@ class Ulimit(HandWritten):
     """One of `ulimits`; -1 is no limit. Compose does not print a zero."""
 
     soft: Annotated[int, Field(ge=-1, lt=2**63)] = 0
+    """The soft limit; -1 is none."""
     hard: Annotated[int, Field(ge=-1, lt=2**63)] = 0
+    """The hard limit; -1 is none."""
 
     @model_validator(mode="before")
     @classmethod
+    @also_takes("integer", "string")
     def _from_short_form(cls, given: Any) -> Any:
         return given if isinstance(given, dict) else {"soft": given, "hard": given}
 
@@ -103,15 +109,29 @@ class Limits(HandWritten):
     """A limit of zero is none."""
 
     mem_limit: Memory = 0
+    """The container's memory, at least `6m`; 0 is no limit."""
     cpus: Cpus = 0
+    """The container's processors, from 0.01 to 1024; 0 is no limit."""
     pids_limit: Pids = 0
+    """The container's processes and threads; 0 and -1 are no limit."""
     shm_size: Size = 0
+    """The size of `/dev/shm`.
+    Default: `64m`
+    """
     ulimits: dict[Annotated[str, BeforeValidator(choice(*ULIMITS))], Ulimit] = Field(default={})
+    """Limits such as `nofile`, up to what the node has. One number sets both the soft and the hard limit."""
     sysctls: Annotated[dict[str, str], BeforeValidator(_sysctls)] = Field(default={})
+    """[Some network settings](images.md#keys-of-a-service) of the kernel. They apply to the whole node, so
+    bare metal refuses them.
+    """
     read_only: bool = False
+    """Whether the image's files are read-only."""
     cap_add: list[Annotated[Capability, AfterValidator(_harmless)]] = Field(default=[])
+    """Capabilities to add, of [those that are allowed](images.md#keys-of-a-service)."""
     cap_drop: list[Capability] = Field(default=[])
+    """Capabilities to remove."""
     security_opt: list[Annotated[str, BeforeValidator(_security_option)]] = Field(default=[])
+    """Docker's security options. A container has no profile anyway."""
 
     @property
     def resources(self) -> dict[str, float]:

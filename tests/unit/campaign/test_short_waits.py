@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from unittest.mock import Mock
 
+import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
@@ -59,6 +60,14 @@ def test_a_system_that_is_merely_slow_gets_no_finding_from_a_short_wait(tmp_path
     assert [wait for _purpose, wait in waits if wait] == ["5s"]
 
 
+def test_the_longer_wait_after_an_outage_is_shortened_too(tmp_path):
+    system = system_with(
+        **{"server down": lambda plan: any(fault.variant == "crash-all" for fault in plan.faults)}
+    )
+    _summary, waits = searched(tmp_path, system, cluster={"allow_outages": True})
+    assert [wait for purpose, wait in waits if purpose == "confirm"] == ["5s", "5s", "90s"]
+
+
 def test_the_wait_of_a_scenario_is_never_shortened(tmp_path):
     _summary, waits = searched(tmp_path, STAYS_DOWN, recovery_wait="20s")
     assert {wait for _purpose, wait in waits} == {"20s"}
@@ -75,3 +84,18 @@ def test_a_failure_that_takes_minutes_to_show_does_not_stop_the_search():
         if campaign.findings:
             since_first_sight.append(episode)
     assert all(episode.trial.searches for episode in since_first_sight)
+
+
+@pytest.mark.parametrize("budget_s", [750, 800, 900])
+def test_time_is_kept_for_the_certificate_of_a_failure_with_long_waits(budget_s):
+    campaign = Campaign(space_of(search={"max_faults": 1}))
+    left_s = budget_s
+    while left_s > 0:
+        episode = campaign.next_episode([], left_s)
+        episode.outcome = STAYS_DOWN(episode)
+        episode.took_s = episode.plan.duration_ms / 1000 + 2
+        if episode.outcome.failures:
+            episode.took_s += episode.short_wait_s or 50
+        left_s -= episode.took_s
+        campaign.record(episode)
+    assert [finding.phase for finding in campaign.findings] == ["certified"]
