@@ -29,7 +29,7 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "tests" / "integration"), str(ROOT / ".collections")]
 
 from ansible_collections.foundation.testbed.tests.support import cpu_time, progress  # noqa: E402
-from support import left_on_machine, traces_on_machine  # noqa: E402
+from support import left_on_machine, measure_pace, traces_on_machine  # noqa: E402
 
 LOGS = ROOT / ".cache" / "tests"
 # Molecule and bench-faults use labs too, but check verdicts and cleanup.
@@ -120,6 +120,7 @@ class Suite:
         self.state, self.resume = state, resume
         self.running: dict[str, subprocess.Popen[bytes]] = {}
         self.began = time.monotonic()
+        self.pace = measure_pace()
         self.interrupted = False
 
     def run_all(self, parts: list[str], jobs: int) -> list[Result]:
@@ -186,10 +187,12 @@ class Suite:
         if self.interrupted:
             return Result(part, False, 0.0, [])
         self._show(f"{part}: started")
+        pace = {"TEST_PACE": str(self.pace)} if part == "nodes" else {}
         with (LOGS / f"{part}.log").open("wb") as log:
             process = subprocess.Popen(
                 ["make", "--no-print-directory", part, f"PYTEST_ARGS={' '.join(COUNT_TESTS + arguments)}"],
                 cwd=ROOT, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
+                env=os.environ | pace,
             )  # fmt: skip
             self.running[part] = process
             cpu_time.set_priority(process.pid, part)

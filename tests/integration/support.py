@@ -54,7 +54,12 @@ def sleep_until(wall_s: float) -> None:
 
 
 def measure_pace() -> int:
-    """Return the factor (1 to 4) by which tests stretch their faults; it grows with the machine's load."""
+    """Return the factor (1 to 4) by which tests stretch their faults; it grows with the machine's load.
+
+    tests/suite.py measures it before it starts its own load, which has a lower priority than the nodes.
+    """
+    if "TEST_PACE" in os.environ:
+        return int(os.environ["TEST_PACE"])
     began_s, used_s = time.monotonic(), time.process_time()
     while time.process_time() < used_s + 0.1:
         pass

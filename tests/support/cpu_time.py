@@ -8,7 +8,7 @@ import contextlib
 import os
 from pathlib import Path
 
-# Node tests stretch their faults if they have to wait for a CPU, so they come first. Linters can wait.
+# Node tests must act while their faults last, so they come first. Linters can wait.
 NICENESS = {"nodes": -7, "lint": 5, "lint-quick": 5, "unit": 0, "unit-all": 0, "browser": 0}
 
 
