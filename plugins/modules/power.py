@@ -34,7 +34,7 @@ options:
     default: false
   sync_first:
     description:
-      - Whether an episode first saves what the servers left unsynced at their start.
+      - Save what the servers left unsynced before this run, even right after a reset.
     type: bool
     default: false
   max_down:

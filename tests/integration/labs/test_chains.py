@@ -103,14 +103,16 @@ def test_the_loss_of_only_old_data_fails_the_episode_and_is_judged_the_same_late
 def test_a_power_cut_loses_what_a_server_left_unsynced_at_its_start_but_only_after_a_reset(project, tmp_path):
     correct = {"defects": "needs_identity"}
     careless = {"defects": "never_syncs_identity"}
-    control, after_reset, _first, chained = run(
+    control, after_reset, _first, chained, synced = run(
         project, tmp_path,
         job(POWER_CUT, chain=1, options=correct), job(POWER_CUT, chain=1, options=careless),
         job(options=careless), job(POWER_CUT, options=careless),
+        job(POWER_CUT | {"sync_first": True}, chain=1, options=careless),
     )  # fmt: skip
     assert (control.failures, control.void) == ({}, "")
     assert "the identity file is empty" in str(after_reset.failures)
     assert (chained.follows, chained.failures, chained.void) == ("e2", {}, "")
+    assert (synced.follows, synced.failures, synced.void) == ("", {}, "")
 
 
 def test_what_happens_to_a_server_between_two_episodes_counts(project, tmp_path):
