@@ -79,8 +79,7 @@ def ensure(testbed_id: str, gateway: str, subnet: str) -> bool:
     require_free(name, gateway, subnet)
     if present(name):
         return False
-    if shortfalls := firewall_shortfalls(name):
-        raise LabError(joined(shortfalls))
+    refuse_dropping_firewall(name)
     prefix = ipaddress.ip_network(subnet).prefixlen
     # Without an address of its own, a bridge takes that of a port, and loses it when that node is off.
     mac = "52:54:03:" + hashlib.sha256(name.encode()).digest()[:3].hex(":")
@@ -127,6 +126,12 @@ def _name_of(index: int) -> Optional[str]:
         return socket.if_indextoname(index)
     except OSError:
         return None
+
+
+def refuse_dropping_firewall(name: str) -> None:
+    """Raise LabError if the nodes on a bridge could not reach each other."""
+    if shortfalls := firewall_shortfalls(name):
+        raise LabError(joined(shortfalls))
 
 
 def firewall_shortfalls(name: str) -> list[Shortfall]:
