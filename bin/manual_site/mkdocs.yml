@@ -5,7 +5,7 @@ docs_dir: pages
 site_dir: html
 theme:
   font: false # or it would come from the network
-  features: [content.code.copy, navigation.footer, search.highlight]
+  features: [navigation.footer, search.highlight, toc.integrate]
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default}
     - {media: "(prefers-color-scheme: dark)", scheme: slate}
