@@ -281,6 +281,7 @@ def main() -> int:
     before = traces_on_machine()
     cpu_before_s = cpu_time.machine_cpu_s()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # or the parts of a background job ignore it
     results = suite.run_all(asked.parts, JOBS) + suite.run_all(asked.then, 1)
     for result in results:
         if not result.passed:
