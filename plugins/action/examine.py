@@ -9,8 +9,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.doctor.controller import examine_controller, examine_files
-from ..plugin_utils.doctor.host import ExaminedHost
+from ..plugin_utils.project.doctor.controller import examine_controller, examine_files
+from ..plugin_utils.project.doctor.host import ExaminedHost
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

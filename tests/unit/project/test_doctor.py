@@ -18,14 +18,14 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab import imag
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.privileges import privilege_shortfalls
 from ansible_collections.foundation.testbed.plugins.module_utils.shortfall import Shortfall
-from ansible_collections.foundation.testbed.plugins.plugin_utils.doctor import needs, visit
-from ansible_collections.foundation.testbed.plugins.plugin_utils.doctor.examination import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.doctor import needs, visit
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.doctor.examination import (
     Examination,
     exit_status,
     report_lines,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.doctor.host_answer import read_answer
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.doctor.host_answer import read_answer
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from hypothesis import given
 

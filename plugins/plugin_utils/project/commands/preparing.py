@@ -43,7 +43,7 @@ def doctor(inventory: Path, extra: Sequence[str]) -> None:
     It shows the command that fixes each problem, and changes nothing. Outside a project, it checks whether
     this machine can run a lab of containers.
     """
-    from ...doctor.visit import examine_project, examine_without_project, show  # slow import
+    from ..doctor.visit import examine_project, examine_without_project, show  # slow import
 
     if inventory is DEMO:
         show(examine_without_project())

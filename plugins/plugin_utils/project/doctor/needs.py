@@ -14,18 +14,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.lab.image import TOOLS
-from ...module_utils.lab.privileges import privilege_shortfalls
-from ...module_utils.lab.site_network import TWIN_TOOLS
-from ...module_utils.linux.tools import missing_packages
-from ...module_utils.shortfall import Shortfall, package_shortfalls
-from ..cluster.service_nodes import named_systems
-from ..cluster.systems import all_systems
-from ..images.compose_program import missing_compose
-from ..images.resolving import is_resolved
-from ..inputs.hand_written import as_declared
-from ..inputs.source_file import read_source
-from ..inputs.validation import InputError
+from ....module_utils.lab.image import TOOLS
+from ....module_utils.lab.privileges import privilege_shortfalls
+from ....module_utils.lab.site_network import TWIN_TOOLS
+from ....module_utils.linux.tools import missing_packages
+from ....module_utils.shortfall import Shortfall, package_shortfalls
+from ...cluster.service_nodes import named_systems
+from ...cluster.systems import all_systems
+from ...images.compose_program import missing_compose
+from ...images.resolving import is_resolved
+from ...inputs.hand_written import as_declared
+from ...inputs.source_file import read_source
+from ...inputs.validation import InputError
 
 SSH_TOOLS = dict.fromkeys(("ssh", "ssh-keygen", "ssh-keyscan"), "openssh-client")
 

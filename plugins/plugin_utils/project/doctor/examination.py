@@ -8,9 +8,9 @@ from collections.abc import Iterator, Sequence
 
 from pydantic import BaseModel
 
-from ...module_utils.shortfall import Shortfall
-from ..inputs.exit_status import ExitStatus
-from ..inputs.printable import printable
+from ....module_utils.shortfall import Shortfall
+from ...inputs.exit_status import ExitStatus
+from ...inputs.printable import printable
 
 THIS_MACHINE = "this machine"
 THE_PROJECT = "the project"

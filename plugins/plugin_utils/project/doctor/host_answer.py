@@ -10,8 +10,8 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
-from ...module_utils.shortfall import INSTALL, Shortfall
-from ..inputs.printable import printable
+from ....module_utils.shortfall import INSTALL, Shortfall
+from ...inputs.printable import printable
 from .examination import CHECKED_LATER, Examination
 
 MAX_ITEMS = 100

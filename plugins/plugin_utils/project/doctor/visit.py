@@ -13,14 +13,14 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NoReturn
 
-from ...module_utils.linux.tools import missing_packages
-from ...module_utils.shortfall import INSTALL
-from ..cluster.folder import NAMES
-from ..images.compose_program import missing_compose
-from ..inputs.exit_status import ExitStatus
-from ..inputs.printable import Terminal
-from ..inputs.validation import InputError
-from ..project.node_access import environment
+from ....module_utils.linux.tools import missing_packages
+from ....module_utils.shortfall import INSTALL
+from ...cluster.folder import NAMES
+from ...images.compose_program import missing_compose
+from ...inputs.exit_status import ExitStatus
+from ...inputs.printable import Terminal
+from ...inputs.validation import InputError
+from ..node_access import environment
 from .examination import (
     CHECKED_LATER,
     THIS_MACHINE,

@@ -14,15 +14,15 @@ from typing import Any
 import yaml
 from ansible.plugins.loader import module_loader
 
-from ...module_utils.lab.privileges import NEEDS_ROOT
-from ...module_utils.lab.readiness import WantedLab, lab_notes, lab_shortfalls
-from ...module_utils.linux.tools import missing_packages
-from ...module_utils.shortfall import Shortfall, package_shortfalls
-from ..cluster.systems import CLUSTER_SYSTEMS, ROLES_DIR
-from ..cluster.twin_hosts import TWIN_LABS
-from ..inputs.validation import InputError
-from ..twin.inputs import missing_playbooks
-from ..twin.users_ansible import find_ansible
+from ....module_utils.lab.privileges import NEEDS_ROOT
+from ....module_utils.lab.readiness import WantedLab, lab_notes, lab_shortfalls
+from ....module_utils.linux.tools import missing_packages
+from ....module_utils.shortfall import Shortfall, package_shortfalls
+from ...cluster.systems import CLUSTER_SYSTEMS, ROLES_DIR
+from ...cluster.twin_hosts import TWIN_LABS
+from ...inputs.validation import InputError
+from ...twin.inputs import missing_playbooks
+from ...twin.users_ansible import find_ansible
 from .examination import THIS_MACHINE, Examination, project_examination
 
 Variables = Mapping[str, Any]
