@@ -12,6 +12,7 @@ from ansible.utils.display import Display
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.project.from_compose import ComposeRequest
+from ..plugin_utils.project.new_files import write_files
 from ..plugin_utils.project.new_system import EXAMPLES_DIR, new_files
 
 COMPOSE_KEYS = ("compose", "profiles", "copy_from")
@@ -43,12 +44,12 @@ class ActionModule(ActionBase):
         )
         try:
             files = new_files(options["name"], Path.cwd(), options["template"], compose)
+            if not self._task.check_mode:
+                write_files(Path.cwd(), files)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
         if not self._task.check_mode:
-            for name, text in files.items():
-                Path(name).parent.mkdir(parents=True, exist_ok=True)
-                Path(name).write_text(text, encoding="utf-8")
+            for name in files:
                 Display().display(f"wrote {name}")
             scenario = next(Path(name).stem for name in files if name.startswith("scenarios/"))
             hint = "change the role" if options["template"] else "search for FILL IN"

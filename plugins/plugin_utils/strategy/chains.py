@@ -7,7 +7,7 @@ from __future__ import annotations
 import random
 
 from .fault_plan import FaultPlan, joined
-from .first_start import risks_first_start
+from .first_start import risks_first_start, without_sync
 from .loads import within_bytes
 from .space import Space
 from .trial import Episode
@@ -64,6 +64,8 @@ def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:
 def _replay(plans: list[FaultPlan], space: Space) -> FaultPlan:
     """Join plans under the last one's workload. A drawn shape of load stays only if it suits all of them."""
     plan = joined(plans, GAP_MS)
+    if risks_first_start(plans[0], space):  # the sync of a later plan would now come before this one
+        plan = without_sync(plan, space)
     rates_differ = len({part.load.rate for part in plans}) > 1
     if plan.load.users or (plan.load.rate and rates_differ):
         plan = plan._replace(load=plan.load._replace(users=0, rate=0, keys=0, operations_per_key=0))

@@ -8,7 +8,7 @@ the cut has lost of the load. So the two are tried apart, and a plan says which 
 
 from __future__ import annotations
 
-from .fault_plan import DrawnFault, FaultPlan
+from .fault_plan import DrawnFault, ExtraParameters, FaultPlan
 from .space import Space
 
 SYNC_FIRST = ("sync_first", True)
@@ -27,7 +27,16 @@ def risks_first_start(plan: FaultPlan, space: Space) -> bool:
 
 def synced_first(plan: FaultPlan, space: Space) -> FaultPlan:
     """Return a plan whose power cuts lose only the writes of its own run, as they do within a chain."""
+    return _with_parameters(plan, (SYNC_FIRST,), space)
+
+
+def without_sync(plan: FaultPlan, space: Space) -> FaultPlan:
+    """Return a plan whose power cuts can also lose what the first start has written."""
+    return _with_parameters(plan, (), space)
+
+
+def _with_parameters(plan: FaultPlan, parameters: ExtraParameters, space: Space) -> FaultPlan:
     return plan.having(
-        fault._replace(extra_parameters=(SYNC_FIRST,)) if is_power_cut(fault, space) else fault
+        fault._replace(extra_parameters=parameters) if is_power_cut(fault, space) else fault
         for fault in plan.faults
     )

@@ -15,7 +15,7 @@ from ...module_utils.fault_variant import OFTEN, RESTART, Variant
 from .choices import weaker_names
 from .draw import CONTENDED_MS
 from .fault_plan import LEADER, USUAL, FaultPlan, Load
-from .first_start import risks_first_start, synced_first
+from .first_start import risks_first_start, synced_first, without_sync
 from .loads import loads_of
 from .space import Space
 from .steps import LEAD_MS
@@ -49,9 +49,7 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
     ]
     yield from common_service_plans(space)
     faults = list(_common_faults_and_outages(space, _harshest_first(space, variants), loads))
-    power_cuts = [plan for plan in faults if risks_first_start(plan, space)]
-    widest_cut = sorted(power_cuts, key=lambda plan: len(plan.faults[0].nodes))[-1:]
-    special_cases = chain(_contention_plans(space, variants[0], loads), widest_cut)
+    special_cases = chain(_contention_plans(space, variants[0], loads), _first_start_plans(space, faults))
     for turn in zip_longest((synced_first(plan, space) for plan in faults), special_cases):
         yield from filter(None, turn)
 
@@ -101,6 +99,15 @@ def _common_faults_and_outages(
         is_common = variant.chance >= OFTEN or space.is_promised(variant.name)
         if variant.is_outage or (is_common and not is_surveyed):
             yield _long_fault(space, variant.name, next(usual_loads))
+
+
+def _first_start_plans(space: Space, plans: list[FaultPlan]) -> Iterator[FaultPlan]:
+    """Yield the widest power cut among some plans, or else that of each service, without a sync."""
+    if cuts := [plan for plan in plans if risks_first_start(plan, space)]:
+        yield max(cuts, key=lambda plan: len(plan.faults[0].nodes))
+    else:
+        unsynced = (without_sync(plan, space) for plan in common_service_plans(space))
+        yield from (plan for plan in unsynced if risks_first_start(plan, space))
 
 
 def _contention_plans(space: Space, variant: Variant, loads: list[Load]) -> Iterator[FaultPlan]:

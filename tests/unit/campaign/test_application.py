@@ -46,6 +46,16 @@ def test_a_scenario_with_its_own_faults_tries_them_on_each_service_instead_of_th
     assert "faults on 4 of 4 services and 2 of 2 connections" in words.progress(summary_of(campaign))
 
 
+def test_without_outages_the_power_of_each_service_is_cut_with_and_without_a_sync():
+    cluster = application()
+    Path("s.yml").write_text("{name: s, system: own, search: {faults: [crash]}}")
+    campaign = Campaign(Space(read_subject("s.yml", cluster, None), cluster))
+    episodes = simulate(campaign, lambda _episode: Outcome(), 8, labs=1)
+    cuts = [campaign.scenario(episode)["conditions"][0] for episode in episodes]
+    assert {episode.trial.purpose for episode in episodes} == {"single"}
+    assert [cut.get("sync_first") for cut in cuts] == [True] * 4 + [None] * 4
+
+
 def test_no_fault_hits_a_spared_service_or_the_load_and_only_used_connections_are_cut():
     _campaign, plans = searched(70, no_faults_on="main_db", load={"in": "tester", "command": "x"})
     faults = [fault for each in plans for fault in each]

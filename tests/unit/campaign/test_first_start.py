@@ -12,6 +12,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredPlan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import replays
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.first_start import (
     risks_first_start,
     synced_first,
@@ -62,3 +63,9 @@ def test_a_power_cut_within_a_chain_is_stored_with_the_sync_that_it_had(
         Mock(about=Episode(number=2, trial=Trial("search", CUT), seed=1)), Outcome(follows=follows), None
     )
     assert risks_first_start(store.call_args.args[2].plan, SPACE) is is_at_risk
+
+
+def test_the_replay_of_a_chain_keeps_the_first_start_at_risk():
+    plans = (CUT, synced_first(CUT, SPACE))
+    (replay,) = replays([Episode(number=1, trial=Trial("search", plan), seed=1) for plan in plans], SPACE)
+    assert risks_first_start(replay, SPACE)
