@@ -10,7 +10,7 @@ import subprocess
 import pytest
 from support import HERE, ROOT, STATE_DIR, Lab, kill_tree, left_on_machine, traces_on_machine, wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.safety]
+pytestmark = [pytest.mark.lab, pytest.mark.safety, pytest.mark.slow]
 
 
 @pytest.fixture
@@ -23,7 +23,6 @@ def unmade(request, tmp_path):
     assert left_on_machine(before, lab.testbed_id) == []
 
 
-@pytest.mark.slow
 def test_a_node_that_dies_is_named_with_its_console(unmade):
     outcome = unmade.playbook("provision")
     assert outcome.status == 2
@@ -34,7 +33,6 @@ def test_a_node_that_dies_is_named_with_its_console(unmade):
 
 
 @pytest.mark.parametrize("unmade", ["inventory_kill"], indirect=True)
-@pytest.mark.slow
 def test_nodes_that_are_late_are_told_apart(unmade):
     outcome = unmade.playbook("provision", "-e", "lab_container_timeout_s=0.05")
     words = " ".join(outcome.output.split())

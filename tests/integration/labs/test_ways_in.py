@@ -47,10 +47,10 @@ def new_project(folder, name, subnet, *options):
     edit(folder / f"inventories/{name}/cluster.yml", testbed_id=name, subnet=subnet)
 
 
-def run(folder, *conditions, status=0):
+def run(folder, *conditions, duration="8s", status=0):
     """Run the scenario that `new` has written, shortened and with these faults; return its results."""
     (scenario,) = folder.glob("scenarios/*.yml")
-    edit(scenario, duration="8s", conditions=list(conditions))
+    edit(scenario, duration=duration, conditions=list(conditions))
     call(folder, "run", scenario.stem, status=status)
     results = record(folder / "runs/latest", "results.json")
     assert [fault["proved"] for fault in results["faults"]] == [True] * len(conditions)
@@ -114,6 +114,6 @@ def test_the_twin_of_a_playbook_recovers_from_an_interface_that_was_down(tmp_pat
     edit(tmp_path / "roles/wtwin/system.yml", units={"web": ["pages.service"]}, longest_outage="10s")
     down = {"type": "interface", "nodes": ["web1"], "at": "2s", "for": "2s"}
     with cluster(tmp_path, "wtwin"):
-        results = run(tmp_path, down)
+        results = run(tmp_path, down, duration="16s")
     assert results["verdict"] == "pass"
     assert 0 < results["load"]["answered"] < results["load"]["operations"]

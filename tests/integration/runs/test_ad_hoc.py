@@ -57,6 +57,7 @@ def test_status_shows_the_health_of_each_node_and_an_active_fault(whole, tmp_pat
 
 
 @pytest.mark.safety
+@pytest.mark.slow
 def test_heal_reverts_ad_hoc_faults_and_finds_strays(whole):
     ad_hoc(whole, "n1", "link", "peers=n2 delay=20ms for=10m")
     whole.on("n2", "nft add table inet foundation_testbed_stray")
@@ -66,6 +67,7 @@ def test_heal_reverts_ad_hoc_faults_and_finds_strays(whole):
     assert whole.playbook("heal").changed() == 0
 
 
+@pytest.mark.slow
 def test_a_reset_wipes_the_data_and_leaves_a_healthy_cluster(whole):
     whole.on("n1", "etcdctl put of_yesterday 1")
     outcome = whole.playbook("reset")

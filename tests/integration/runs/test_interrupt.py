@@ -90,6 +90,7 @@ def test_ctrl_c_in_mid_cut_heals_at_once_judges_and_is_unknown(whole):
     assert whole.playbook("verify").status == 0
 
 
+@pytest.mark.slow
 def test_ctrl_c_before_the_start_begins_nothing(whole):
     hold = whole.ssh_command("n1", f"mkdir -p {CLAIM.parent}; flock {CLAIM} sh -c 'echo; cat'")
     with subprocess.Popen(hold, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as claim:
@@ -147,6 +148,7 @@ def test_a_run_ends_by_its_own_condition(whole):
     nothing_left(whole)
 
 
+@pytest.mark.slow
 def test_a_steady_state_that_does_not_hold_keeps_a_run_from_starting(whole):
     outcome = whole.run("unsteady")
     folder = whole.newest()

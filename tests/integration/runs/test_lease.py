@@ -65,6 +65,7 @@ def test_the_controllers_death_changes_nothing(whole):
     wait_until(lambda: not any(map(whole.tables, NODES)), "the rules removed", 20)
     controller.wait_for(36)
     outcome = whole.playbook("report", "-e", f"run={controller.folder.name}")
+    assert outcome.status == 0, outcome.output[-3000:]
     assert record(controller.folder, "results.json")["verdict"] == "pass", outcome.output[-3000:]
 
 

@@ -94,6 +94,7 @@ def test_stale_reads_are_found(whole):
     assert results["faults"][0]["proved"] is True
 
 
+@pytest.mark.slow
 def test_a_node_that_does_not_exist_is_one_error_before_anything_is_touched(lab):
     runs = sorted(lab.runs_dir.iterdir())
     on_node = lab.on("n1", "ls /var/lib/foundation-testbed/runs")
@@ -154,6 +155,7 @@ def test_a_host_whose_key_is_not_the_labs_is_unreachable(whole):
     assert any("n3 is unreachable" in reason for reason in results["reasons"])
 
 
+@pytest.mark.slow
 def test_a_node_cannot_take_more_than_its_own_memory(whole):
     """A process that asks for more than the node's 512 MiB is killed; the node keeps running."""
     assert "done" not in whole.on("n1", "python3 -c 'bytearray(700 * 2**20); print(\"done\")'", check=False)

@@ -30,6 +30,7 @@ def test_faults_of_all_sorts_overlap_and_are_proved_each(whole):
     assert "1.2s" in times and times[-1] == "1s", "as the scenario says for the run, then as before"
 
 
+@pytest.mark.slow
 def test_what_no_node_can_do_is_refused_with_its_name_and_reason(whole, tmp_path):
     """Containers share the host's clock, so the run ends before any change and names each node."""
     scenario = tmp_path / "clock.yml"

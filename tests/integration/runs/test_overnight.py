@@ -39,6 +39,7 @@ def test_two_runs_that_begin_together_never_share_the_nodes(whole):
             assert (second - first) / 1e9 > record(applied[0], "plan.json")["duration_s"], "two runs at once"
 
 
+@pytest.mark.slow
 def test_a_lock_ends_the_run_and_refuses_every_fault_until_it_is_lifted(whole):
     controller = whole.begin("to_interrupt")
     controller.wait_for(5)

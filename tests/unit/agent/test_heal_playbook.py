@@ -18,6 +18,7 @@ testbed_provider=container
 
 
 @pytest.mark.parametrize("power_fails", [True, False])
+@pytest.mark.slow
 def test_nodes_are_healed_also_where_none_can_be_switched_on(tmp_path, power_fails):
     """A failure to restore power is reported only at the end of the playbook."""
     command = ["ansible-playbook", ROOT / "playbooks/heal.yml"]

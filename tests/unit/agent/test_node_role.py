@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from ansible_collections.foundation.testbed.tests.support.fake_modules import ROOT, run_ansible
 
 PAGE = (ROOT / "docs/reference/faults.md").read_text(encoding="utf-8")
 MODULES = ("baremetal_host", "enrolment", "install_agent", "services")
 
 
+@pytest.mark.slow
 def test_a_plain_inventory_with_a_testbed_id_is_enough(tmp_path):
     """Regression: it needed variables that only a testbed's own inventory has."""
     (inventory,) = re.findall(r"```ini\n(.*?)```", PAGE, re.S)

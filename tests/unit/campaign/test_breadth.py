@@ -63,6 +63,7 @@ def test_a_failure_is_confirmed_at_once_and_shrunk_when_the_search_has_looked_ar
     assert all(trial.searches for trial in later[6:14])
 
 
+@pytest.mark.slow
 def test_a_clear_certificate_stops_after_nine_runs(with_an_easy_bug):
     (finding,) = summary_of(with_an_easy_bug[0]).findings
     (fault,) = finding.faults
@@ -127,6 +128,7 @@ def test_an_action_is_followed_by_a_restart_a_repeat_or_the_loss_of_the_leader()
 
 
 @pytest.mark.parametrize(("with_step", "is_followed"), [([], True), (["etcd"], False)])
+@pytest.mark.slow
 def test_a_fault_follows_an_outage_unless_an_operator_must_help_first(with_step, is_followed):
     space = space_of(cluster={"allow_outages": True, "with_recovery_step": with_step})
     plans = (draw_plan(space, seed) for seed in range(30))

@@ -179,6 +179,7 @@ def test_text_of_users_and_nodes_stays_text_in_every_report(tmp_path):
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.slow
 def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(seed):
     system, resumed = system_with(seed, lost=lambda plan: 0.7 * having("isolate")(plan)), Campaign(SPACE)
     for episode in campaign_after(55, system)[1]:
@@ -191,6 +192,7 @@ def test_a_resumed_campaign_keeps_its_certificate_and_shrinks_on_if_it_has_time(
 
 
 @pytest.mark.parametrize(("kind", "least", "most"), [("lost", 0.33, 0.6), ("log error panic", 0.7, 0.85)])
+@pytest.mark.slow
 def test_searching_keeps_its_share_of_the_time_while_a_finding_is_worked_on(kind, least, most):
     _campaign, episodes = campaign_after(150, system_with(**{kind: having("isolate")}))
     places = [place for place, each in enumerate(episodes) if each.trial.kind]

@@ -126,6 +126,7 @@ def test_the_same_fault_on_two_services_is_two_findings_but_on_two_replicas_one(
 
 
 @pytest.mark.usefixtures("project")
+@pytest.mark.slow
 def test_an_application_that_any_fault_breaks_gets_at_most_six_findings():
     system = system_with(lost=lambda plan: bool(plan.faults))
     campaign, _episodes = searched(system, 80, application_space())
@@ -133,6 +134,7 @@ def test_an_application_that_any_fault_breaks_gets_at_most_six_findings():
     assert len(further) == 5 and first.unexplained
 
 
+@pytest.mark.slow
 def test_a_server_that_any_fault_breaks_gets_three_findings_and_most_time_still_goes_to_searching():
     campaign, episodes = searched(system_with(lost=lambda plan: bool(plan.faults)), 150)
     first, *further = certificates(campaign)

@@ -141,6 +141,7 @@ def test_four_mistakes_are_four_findings_before_any_certificate():
     assert grid_words.cell_words(cell(campaign, "lb", "round")) == "≥ 8.0 s ✗"
 
 
+@pytest.mark.slow
 def test_a_round_shrinks_to_the_earlier_step_that_it_needs():
     campaign = campaign_of(site())
     twice = system(campaign, lambda plan, _episode: "outage" if plan.count("lb1 cut off") == 2 else "")
@@ -257,6 +258,7 @@ def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_
         ({"exempt": ["lb/haproxy"]}, "keepalived on the holder", True),
     ],
 )
+@pytest.mark.slow
 def test_the_promise_is_judged_under_single_failures_unless_they_are_exempt(outage, plan, is_judged):
     campaign = campaign_of(site(outage=outage))
     episodes = simulate(campaign, system(campaign), 50)

@@ -53,6 +53,7 @@ def test_a_variant_that_is_always_void_prevents_a_pass_but_does_not_use_up_the_b
 
 
 @pytest.mark.parametrize("seed", range(3))
+@pytest.mark.slow
 def test_ten_minutes_suffice_for_a_slow_system_with_all_variants_and_many_void_episodes(seed):
     dice, space = random.Random(seed), space_of(5, seed=seed)
     summary = searched(50, lambda _episode: VOID if dice.random() < 0.3 else Outcome(), space=space)

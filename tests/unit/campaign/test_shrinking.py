@@ -69,6 +69,7 @@ def test_seven_faults_shrink_to_the_two_that_matter_and_these_get_short():
 
 
 @pytest.mark.parametrize("seed", range(5))
+@pytest.mark.slow
 def test_a_bug_that_shows_in_half_of_its_runs_shrinks_too(seed):
     finding, episodes = worked_out(system_with(seed, lost=lambda plan: cut_then_kill(plan) / 2))
     fresh = [each for each in episodes if each.trial == episodes[-1].trial._replace(without=0)]

@@ -185,6 +185,7 @@ def test_a_resumed_search_goes_on_where_its_sweep_and_its_bisection_were(runs):
     ]
 
 
+@pytest.mark.slow
 def test_a_bug_at_the_last_occurrence_of_a_rare_point_needs_the_point_and_its_action():
     summary = summary_of(search(server((RARE, 3)), 200, labs=3)[0])
     (finding,) = summary.findings
@@ -196,6 +197,7 @@ def test_a_bug_at_the_last_occurrence_of_a_rare_point_needs_the_point_and_its_ac
 
 @pytest.mark.parametrize("seed", range(2))
 @pytest.mark.parametrize("point", [COMMON, REPAIR])
+@pytest.mark.slow
 def test_a_bug_that_shows_only_in_most_runs_is_still_narrowed_to_its_point(point, seed):
     campaign, _episodes = search(server((point, 1), rate=0.75, seed=seed), 90)
     assert points_of(campaign.findings[0].plan) == [point]

@@ -224,6 +224,7 @@ def test_one_stale_read_in_a_long_history_is_found(shape: Shape) -> None:
     assert len(result.anomalies[0].operations) <= 4
 
 
+@pytest.mark.slow
 def test_a_violation_in_a_long_history_counts_though_it_is_not_narrowed_down() -> None:
     operations = make_stale(synthetic_history(1, Shape(3_000, values=50)), random.Random(2))
     assert search(operations).verdict == "fail"

@@ -11,6 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.session import GREET
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 
@@ -96,6 +97,7 @@ def play(playbook, tmp_path, reads="cat"):
     return done.stdout + done.stderr
 
 
+@pytest.mark.slow
 def test_hostile_nodes_leave_the_controller_as_it_is(tmp_path):
     output, names = play(PLAYBOOK, tmp_path), list(answers(tmp_path))
     for name in names:

@@ -68,6 +68,7 @@ def test_a_system_is_not_restored_if_all_its_nodes_are_down(folder):
     assert hosts_to(folder, "restore") == ["n1", "n2"]
 
 
+@pytest.mark.slow
 def test_a_run_is_judged_again_while_its_only_missing_host_is_down(tmp_path):
     run = tmp_path / "r"
     write_run(run, Shape())

@@ -75,6 +75,7 @@ def seen(one: Operation) -> tuple[Any, ...]:
 
 @pytest.mark.parametrize("model", VALUES)
 @given(data=st.data())
+@pytest.mark.slow
 def test_an_exported_history_is_read_again(tmp_path: Path, model: str, data: st.DataObject) -> None:
     history = data.draw(operations(model))
     path = tmp_path / "history.edn"

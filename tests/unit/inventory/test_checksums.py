@@ -45,6 +45,7 @@ def test_the_checksum_of_a_role_changes_only_with_what_it_deploys(tmp_path, edit
     assert (len(checksums) == 2) == deploys
 
 
+@pytest.mark.slow
 def test_the_variables_of_hosts_are_the_same_in_every_process():
     command = [sys.executable, "-m", "ansible", "inventory", "-i", "examples/inventories/servers", "--list"]
     outputs = {

@@ -71,6 +71,7 @@ def read(folder):
         pytest.param(CONFIG_OF_0_8, KEYS, id="project of 0.8"),
     ],
 )
+@pytest.mark.slow
 def test_ansible_takes_hosts_from_inventories_but_not_from_keys(project, config, files):
     write(project, {"ansible.cfg": config})
     write(project / "lab", {"cluster.yml": CLUSTER + METAL, "more.ini": "jump", **files})
@@ -134,6 +135,7 @@ def test_a_key_is_told_from_an_inventory_that_contains_it(host, kind, blob):
 
 
 @pytest.mark.parametrize("line", ["up", "run etcd_stale_reads --check", "ssh n1", "logs n1"])
+@pytest.mark.slow
 def test_a_syntax_error_ends_a_command_with_one_line_and_bad_input(project, line):
     write(project, {"ansible.cfg": CONFIG_OF_0_8, "lab/cluster.yml": f"{CLUSTER}{METAL}vm:\n\tbridge: b\n"})
     done = start(sys.executable, "-m", command.__name__, *line.split(), "-i", "lab")

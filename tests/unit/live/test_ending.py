@@ -38,6 +38,7 @@ class ActionModule(ActionBase):
         (["check", "h.edn", "--model=register"], "runs/index.html"),
     ],
 )
+@pytest.mark.slow
 def test_a_command_whose_output_is_closed_finishes_its_work(tmp_path, arguments, made):
     (tmp_path / "h.edn").write_text(HISTORY)
     reader, writer = os.pipe()

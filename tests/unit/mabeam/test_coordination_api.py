@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from urllib.parse import quote
 
+import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import ROLES_DIR, read_system
 from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
@@ -59,6 +60,7 @@ OPERATIONS = [
 
 @settings(max_examples=examples(8, 200))
 @given(st.lists(st.tuples(st.sampled_from(OPERATIONS), PART, BODY), max_size=8))
+@pytest.mark.slow
 def test_no_request_causes_a_server_error(requests):
     """Any request gets an answer as described; one that the service did not expect would be a 500."""
 

@@ -21,6 +21,7 @@ TEMPLATE = Path(__file__).parents[3] / "roles/observer/templates/prometheus.yml.
 TEXT = st.text(st.characters().filter(str.isprintable), max_size=8)
 
 
+@pytest.mark.slow
 def test_ansible_writes_a_path_from_a_variable_and_keeps_other_text_as_text(tmp_path):
     metrics = Metrics(port=80, path="/{{ testbed_id ~ '?a=no' }}&b=%7B%7B1%7D%7D&c=: %23\"\N{ROCKET}")
     own = {

@@ -120,6 +120,7 @@ def test_a_playbook_gets_this_environment_and_its_status_is_returned(monkeypatch
     assert made.RunnerConfig.return_value.env == dict(os.environ)
 
 
+@pytest.mark.slow
 def test_ansible_runner_runs_a_playbook(tmp_path, monkeypatch):
     pytest.importorskip("ansible_runner")
     (tmp_path / "ansible.cfg").touch()
@@ -160,6 +161,7 @@ def test_a_failing_required_stage_stops_the_pipeline(pipeline, tmp_path):
     assert (tmp_path / "page.md").read_text().count("## ") == 1
 
 
+@pytest.mark.slow
 def test_a_pipeline_that_is_interrupted_in_an_optional_stage_does_not_pass(pipeline, tmp_path, monkeypatch):
     monkeypatch.setattr(main_process, "interrupted", (tmp_path / "started").exists)
     commands = ["sh -c 'touch started; exec sleep 600'"]
@@ -172,6 +174,7 @@ def test_a_pipeline_that_leaves_a_cluster_does_not_pass():
     assert result.verdict == "unknown" and "could not be removed" in sentence(result)
 
 
+@pytest.mark.slow
 def test_a_result_is_saved_while_a_parallel_stage_still_runs(pipeline):
     """Otherwise a pipeline that is killed now would be resumed with the results of an older run."""
     each = {"time_limit": "2m", "parallel": True}

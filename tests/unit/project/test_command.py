@@ -152,6 +152,7 @@ HISTORY = """{:process 0, :type :invoke, :f :write, :value 1}
         ("try ectd", 12, "did you mean 'etcd'"),
     ],
 )
+@pytest.mark.slow
 def test_check_and_try_start_no_playbook(project, line, status, words):
     for read in (1, 2):
         (project / f"{read}.edn").write_text(HISTORY % read)

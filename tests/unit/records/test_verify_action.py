@@ -47,6 +47,7 @@ def sources(tmp_path):
     return [str(first), str(second)]
 
 
+@pytest.mark.slow
 def test_a_check_sees_the_hosts_of_every_source(health, tmp_path):
     """The system's group is in the second source; a list of hosts on the command line has no groups."""
     result = health(CHECK, [*sources(tmp_path), "n7,n8"])

@@ -11,6 +11,7 @@ import subprocess
 import sys
 from dataclasses import replace
 
+import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._grudges import complete_grudge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.seeds import sub_seed
@@ -63,6 +64,7 @@ def test_the_same_input_gives_the_same_bytes(given_input):
     assert Plan.model_validate_json(first).seed == scenario.seed
 
 
+@pytest.mark.slow
 def test_another_process_gives_the_same_bytes():
     """The plan does not depend on the order of sets or on the hashes of strings."""
     ours = "from ansible_collections.foundation.testbed.plugins"

@@ -141,6 +141,7 @@ def test_the_original_says_everything_and_is_right(tmp_path):
     assert len(compile_plan("mine", load_scenario(path), CLUSTER)["faults"]) == 8
 
 
+@pytest.mark.slow
 def test_every_mutant_is_a_plan_or_clear_errors(tmp_path):
     draw, path, saved = random.Random(20261124), tmp_path / "mine.yml", tmp_path / "plan.json"
     plans = 0

@@ -78,6 +78,7 @@ def test_the_process_that_holds_the_faults_ends_with_its_owner_despite_a_forked_
     assert ended
 
 
+@pytest.mark.slow
 def test_a_lab_in_a_subfolder_uses_the_projects_cluster(tmp_path):
     cluster = tmp_path / "inventories/mine/cluster.yml"
     cluster.parent.mkdir(parents=True)

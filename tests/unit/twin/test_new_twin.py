@@ -74,6 +74,7 @@ def test_the_example_gets_three_new_files_with_their_schemas_and_no_warning(site
     assert cluster["nodes"][0] == first
 
 
+@pytest.mark.slow
 def test_a_twin_hides_from_an_inventory_around_it_and_keeps_the_vaults_secret(site):
     shutil.copytree(site / "inventories/staging", site / "inventories", dirs_exist_ok=True)
     shutil.rmtree(site / "inventories/staging")
@@ -103,6 +104,7 @@ def test_a_twin_hides_from_an_inventory_around_it_and_keeps_the_vaults_secret(si
         ({"arguments": ["--tgas", "a"]}, "unrecognized arguments: --tgas"),
     ],
 )
+@pytest.mark.slow
 def test_wrong_input_gives_one_error_and_writes_nothing(site, options, words):
     before = contents(site)
     with pytest.raises(InputError) as raised:
@@ -111,6 +113,7 @@ def test_wrong_input_gives_one_error_and_writes_nothing(site, options, words):
     assert words in problem and contents(site) == before
 
 
+@pytest.mark.slow
 def test_the_variables_beside_a_playbook_in_a_subfolder_count(site):
     (site / "plays/group_vars").mkdir(parents=True)
     (site / "plays/web.yml").write_text("- hosts: web\n")
@@ -122,6 +125,7 @@ def test_the_variables_beside_a_playbook_in_a_subfolder_count(site):
     assert "users: [beside]" in cluster and "10.66." not in cluster
 
 
+@pytest.mark.slow
 def test_a_vault_without_its_password_names_the_option(site):
     (site / "ansible.cfg").unlink()
     with pytest.raises(InputError, match="-- --vault-password-file FILE"):

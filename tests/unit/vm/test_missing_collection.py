@@ -7,9 +7,12 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[3]
 
 
+@pytest.mark.slow
 def test_a_missing_collection_is_reported_before_anything_changes():
     command = ["ansible-playbook", "-i", "inventories/vm", "playbooks/provision.yml", "--check"]
     command += ["-e", "lab_vm_virt=missing.collection.virt"]
