@@ -29,7 +29,7 @@ MAX_FAULT_S = 6 * 3600.0
 Parser = Callable[[Any], Any]
 Words = Callable[[Any], str]
 Schema = dict[str, Any]
-Described = TypeVar("Described", bound=Parser)
+Described = TypeVar("Described", bound=Callable[..., Any])
 
 
 def described(schema: Schema, words: Words = plain) -> Callable[[Described], Described]:
