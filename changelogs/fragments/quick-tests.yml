@@ -1,6 +1,5 @@
 ---
 minor_changes:
-  - Playbooks and commands start sooner, because the collection's libraries use Python's bytecode cache inside Ansible too.
   - >-
     ``make test`` is shorter, shows its progress and CPU time, and tests a role, a Compose file and a playbook on real nodes.
     Molecule, ``ansible-test sanity`` and more of the slow tests run only in ``make test-all``.

@@ -1,7 +1,3 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The controller's code: it compiles scenarios into plans, and judges the records of runs."""
-
-from . import _bytecode
-
-_bytecode.use_bytecode_cache()
