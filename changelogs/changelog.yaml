@@ -1421,3 +1421,62 @@ releases:
       - files.yml
       - readable-pages.yml
     release_date: '2026-12-31'
+  0.22.0:
+    changes:
+      bugfixes:
+        - In the report of a search, crash points that were not tried are grey, unlike
+          those in a failed episode.
+        - The links of the manual also work in the installed wheel and collection.
+        - The package declares numpy, and the other libraries that it imported only
+          through its dependencies.
+        - '``testbed status`` shows a Compose job that has succeeded as ``finished``.
+          With ``--json``, each node has ``job``.'
+        - clients - a ``password`` without a value is empty, and no longer the text
+          ``None``.
+        - search - a system that loses the files of its first start in a power cut
+          no longer hides its loss of acknowledged writes, and a power cut within
+          a chain is repeated as it ran.
+        - search - the runs that only choose between plans also give up early on a
+          server that stays down after an outage.
+        - search - the time that is kept for a certificate includes the waits of its
+          failing runs.
+      minor_changes:
+        - Editors get schemas for ``cluster.yml`` and ``system.yml``. ``testbed new``
+          copies the schemas into ``.testbed-schemas/``, and links them.
+        - Most pages of ``docs/`` have moved into ``start/``, ``guides/``, ``concepts/``
+          and ``reference/``.
+        - The help of every command has examples. ``docs/reference/commands.md`` is
+          generated from it.
+        - The manual has step-by-step guides, a glossary, and a page that says what
+          to do about each reason for the verdict ``unknown``.
+        - The reference of all keys, of the faults' parameters and of the excuses
+          is generated from the code. ``system.yml`` has its own page.
+        - The systems foundation, mabeam and minikv are described in the READMEs of
+          their roles.
+        - The verdict ``unknown`` names its guide, in the terminal and in the report.
+        - '``make docs`` builds the manual as a searchable site that works without
+          a network.'
+        - '``make test`` is shorter, shows its progress and CPU time, and tests a
+          role, a Compose file and a playbook on real nodes. Molecule, ``ansible-test
+          sanity`` and more of the slow tests run only in ``make test-all``.'
+        - '``make unit`` leaves out slow tests; ``make unit-all`` runs them too. ``make
+          lint-quick`` leaves out ``ansible-test sanity``. ``make test-labs`` runs
+          the slow lab tests that need no virtual machine, and resumes.'
+        - '``testbed doctor`` lists what this machine and the project''s hosts are
+          missing, with the commands that fix it.'
+        - power - ``sync_first`` saves what the servers left unsynced at their start,
+          so that a cut loses only the writes of its run.
+      release_summary: A manual with guides, a generated reference and a site; ``testbed
+        doctor``; and a shorter ``make test``.
+    fragments:
+      - doctor.yml
+      - first-start.yml
+      - key-reference.yml
+      - manual.yml
+      - quick-tests.yml
+      - summary.yml
+    modules:
+      - description: List what a machine is missing, for C(testbed doctor) (internal)
+        name: examine
+        namespace: ''
+    release_date: '2026-12-31'

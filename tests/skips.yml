@@ -9,3 +9,5 @@ tests/integration/labs/test_compose_as_it_is.py: needs Docker, Podman or Buildah
 tests/integration/machines/test_libvirt.py: libvirt is already running
 # The histories belong to other projects, and no package has them.
 tests/unit/checkers/test_checker_public.py: no public histories
+# The tracer supports only some processors.
+tests/unit/faults/test_ptrace.py: needs ptrace

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: examine
 short_description: List what a machine is missing, for C(testbed doctor) (internal)
-version_added: 0.21.0
+version_added: 0.22.0
 author: Foundation Testbed contributors (@foundation)
 description:
   - Makes the checks of C(testbed up) on the controller, a hypervisor or an existing host. Changes nothing.

@@ -30,7 +30,7 @@ class Resuming:
         if report.failed:
             self.awaiting_teardown.discard(report.nodeid)
             self.passed.discard(report.nodeid)
-        elif report.when == "call" or report.skipped:
+        elif report.when == "call" and report.passed:  # the suite has to see each skip again
             self.awaiting_teardown.add(report.nodeid)
         elif report.when == "teardown" and report.nodeid in self.awaiting_teardown:
             self.passed.add(report.nodeid)

@@ -34,7 +34,6 @@ def signal_standing(lab, host, name):
 
 
 @pytest.mark.safety
-@pytest.mark.slow
 def test_a_run_needs_neither_its_sessions_nor_its_standing_agents(whole):
     """One agent is killed and comes back; the others are frozen while the partition has to end."""
     controller = whole.begin("long_partition")

@@ -96,7 +96,7 @@ def stored(folder, episodes, shard=(1, 1), records=None):
     return campaign
 
 
-@pytest.mark.parametrize("runs", [5, 30, 200])
+@pytest.mark.parametrize("runs", [5, 30, 300])
 def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, runs):
     _campaign, episodes = campaign_after(runs, system_with(lost=lambda plan: 0.6 * having("isolate")(plan)))
     before, after = stored(tmp_path, episodes), Campaign(SPACE)
@@ -106,7 +106,7 @@ def test_the_journal_restores_a_killed_campaign_and_keeps_few_records(tmp_path, 
     assert summary_of(after) == summary_of(before) and after.next_episode([], 99) == before.next_episode(
         [], 99
     )
-    assert len(list(tmp_path.glob("records/*"))) <= (2 if runs == 200 else 8)
+    assert len(list(tmp_path.glob("records/*"))) <= (2 if runs == 300 else 8)
 
 
 def test_a_journal_with_a_damaged_load_is_refused(tmp_path):

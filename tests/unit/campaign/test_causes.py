@@ -11,6 +11,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.mergin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary, certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.failure_kind import HEAD_START_RUNS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
     FaultPlan,
@@ -102,7 +103,7 @@ def test_each_finding_gets_a_file_of_its_own_and_keeps_it(two_bugs, tmp_path):
 
 @pytest.mark.parametrize("seed", range(3))
 def test_the_journal_restores_the_same_findings(seed):
-    campaign, episodes = searched(system_with(seed, lost=lambda plan: 0.7 * bool(plan.faults)), 90)
+    campaign, episodes = searched(system_with(seed, lost=lambda plan: 0.7 * bool(plan.faults)), 130)
     resumed = Campaign(SPACE)
     for episode in episodes:
         line = StoredEpisode.of(episode, campaign.space).model_dump_json(exclude_defaults=True)
@@ -173,7 +174,11 @@ def test_a_second_cause_that_does_not_come_back_is_only_counted():
 
 
 def test_a_second_cause_waits_until_a_server_has_its_first_certificate():
-    campaign, _episodes = searched(broken_by("isolate", "kill"), 30)
+    _whole, episodes = searched(broken_by("isolate", "kill"), 40)
+    certifying = [episode for episode in episodes if episode.trial.purpose == "certify"]
+    campaign = Campaign(SPACE)
+    for episode in episodes[: episodes.index(certifying[HEAD_START_RUNS - 1])]:
+        campaign.record(episode)
     (finding,) = certificates(campaign)
     assert len(campaign.findings) == 1
     assert finding.needs(finding.faults[0]) and finding.unexplained

@@ -149,7 +149,9 @@ def test_a_fault_outlasts_the_timeout_that_the_cluster_gives_to_users():
 
 def test_each_outage_and_contention_for_each_workload_are_among_the_opening_plans():
     plans = list(opening_plans(SPACE))
-    assert all(map(compiled, plans)) and sum(map(SPACE.is_outage, plans)) == 4
+    assert all(map(compiled, plans))
+    outages = sorted(plan.faults[0].variant for plan in plans if SPACE.is_outage(plan))
+    assert outages == ["crash-all", "crash-all", "crash-majority", "kill-all", "kill-majority"]
     assert (
         len({plan.load.type for plan in plans if plan.load.users}) == len(SPACE.subject.workloads) - 2
     )  # not ycsb and stream, which choose their own keys

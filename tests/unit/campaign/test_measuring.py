@@ -93,7 +93,7 @@ def test_the_common_faults_then_hit_the_leader_alone_for_longer_than_a_failover(
         running.append(campaign.next_episode(running, 1200))
     singles = [each.plan.faults for each in running if each.trial.purpose == "single"]
     assert [(each.variant, each.nodes) for (each,) in singles] == [
-        ("crash", ("n1",)), ("isolate", LEADER), ("pause", LEADER), ("kill", LEADER)
+        ("crash", ("n1",)), ("crash", ("n1",)), ("isolate", LEADER), ("pause", LEADER), ("kill", LEADER)
     ]  # fmt: skip
     assert all(each.for_ms > 12_000 for (each,) in singles)
 
