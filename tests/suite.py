@@ -269,6 +269,20 @@ def fingerprint() -> str:
     return hashlib.sha256(b"".join(output)).hexdigest()
 
 
+def leftovers(before: dict[str, list[str]], is_resumed: bool) -> list[str]:
+    """Return what the tests have left on this machine, also before the run was resumed."""
+    if not is_resumed:
+        return left_on_machine(before)
+    record = LOGS / "leftovers.json"
+    earlier = json.loads(record.read_bytes()) if record.exists() else []
+    unrelated = {
+        kind: [line for line in lines if f"{kind}: {line}" not in earlier] for kind, lines in before.items()
+    }
+    left = left_on_machine(unrelated)
+    record.write_text(json.dumps(left), encoding="utf-8")
+    return left
+
+
 def main() -> int:
     """Run the parts given on the command line."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -287,7 +301,7 @@ def main() -> int:
         if not result.passed:
             lines = end_of_log(result.part, LINES_OF_FAILED)
             print(f"\n==== {result.part}: the end of its log in {LOGS}", *lines, sep="\n")
-    left = left_on_machine(before)
+    left = leftovers(before, is_resumed=asked.resume or "PASSED_LAB_TESTS" in os.environ)
     if left:
         results.append(Result("cleanup", False, 0.0, []))
         print("\nleft on this machine:", *left, sep="\n  ")

@@ -52,7 +52,7 @@ class Power(Fault):
             flag, "Only for `crash` and `off`: data that was not fsynced must be lost.", False
         ),
         "sync_first": Parameter(
-            flag, "Save what the servers left unsynced before this run, even right after a reset.", False
+            flag, "Sync the disk before the run even right after a reset; other runs always do.", False
         ),
     }
     disables: ClassVar[Collection[str]] = (NETWORK, NODE, UNIT, POWER)

@@ -113,3 +113,19 @@ def test_the_cpu_time_of_a_part_includes_its_children(tmp_path, monkeypatch):
     monkeypatch.setattr(suite, "LOGS", tmp_path)
     ended = suite.Suite("", resume=False).run("spin")
     assert ended.cpu_s >= 0.2 and not ended.passed
+
+
+def test_what_an_earlier_run_has_left_fails_each_resumed_run_until_it_is_gone(tmp_path, monkeypatch):
+    links = ["eth0"]
+
+    def left_on_machine(before):
+        return [f"links: {link}" for link in links if link not in before["links"]]
+
+    monkeypatch.setattr(suite, "LOGS", tmp_path)
+    monkeypatch.setattr(suite, "left_on_machine", left_on_machine)
+    links.append("tb-lab")
+    assert suite.leftovers({"links": ["eth0"]}, is_resumed=True) == ["links: tb-lab"]
+    assert suite.leftovers({"links": ["eth0", "tb-lab"]}, is_resumed=True) == ["links: tb-lab"]
+    assert suite.leftovers({"links": ["eth0", "tb-lab"]}, is_resumed=False) == []
+    links.remove("tb-lab")
+    assert suite.leftovers({"links": ["eth0"]}, is_resumed=True) == []
