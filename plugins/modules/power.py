@@ -34,7 +34,7 @@ options:
     default: false
   sync_first:
     description:
-      - Save what the servers left unsynced before this run, even right after a reset.
+      - Sync the disk before the run even right after a reset; other runs always do.
     type: bool
     default: false
   max_down:
