@@ -48,11 +48,11 @@ def cost_of(
     fault: JudgedFault, plan: Plan, columns: Columns, faults: Sequence[JudgedFault], outages: Sequence[Outage]
 ) -> FaultCost:
     """Return the longest outages and the failed requests, during a fault and until the next one."""
-    from_s, to_s = fault.window(plan.fault(fault.id))
-    starts_s = [other.applied_s for other in faults if other.applied_s is not None]
-    next_s = min((start_s for start_s in starts_s if start_s >= to_s), default=math.inf)
+    to_s = fault.window(plan.fault(fault.id))[1]
+    later = [other for other in faults if other.applied_s is not None and other.applied_s >= to_s]
+    next_s = min((_earliest_effect_s(other, plan) for other in later), default=math.inf)
     failed = _counted(plan, columns, faults) & ~columns.answered
-    had_ended = columns.complete_s < from_s
+    had_ended = columns.complete_s < _earliest_effect_s(fault, plan)
     due_s = columns.intended_s
     return FaultCost(
         during=longest([outage for outage in outages if fault.id in outage.during]),
@@ -71,13 +71,23 @@ def requests_of(plan: Plan, columns: Columns, chosen: Bools) -> Requests:
     return Requests(due_s, end_s, columns.answered[chosen], np.maximum(end_s + think_s, due_s + period_s))
 
 
+def _earliest_effect_s(fault: JudgedFault, plan: Plan) -> float:
+    """Return when a fault may first have failed a request; nodes observe a fault only once it is applied."""
+    planned = plan.fault(fault.id)
+    starts_s = [fault.window(planned)[0]]
+    for node in fault.evidence.nodes.values():
+        if node.applied_s is not None and node.apply_resolution_ms is not None:
+            starts_s.append(max(planned.start_s, node.applied_s - node.apply_resolution_ms / 1000))
+    return min(starts_s)
+
+
 def _counted(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) -> Bools:
     """Choose all operations, except those of clients that are pinned to a node which a fault has hit."""
     counted = np.full(len(columns), True)
     pinned = plan.clients(pinned=True) & set(columns.clients)
     for fault in faults:
         planned = plan.fault(fault.id)
-        had_ended = columns.complete_s < fault.window(planned)[0]
+        had_ended = columns.complete_s < _earliest_effect_s(fault, plan)
         took_part = list(fault.evidence.nodes)
         # Both sides take part in a partition, but it hits only a side without a majority, if there is one.
         hit = without_majority(planned, plan.served_by, took_part) or took_part

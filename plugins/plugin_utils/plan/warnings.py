@@ -9,13 +9,14 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.words import listed
-from ..inputs.validation import word
+from ..inputs.validation import as_duration, word
 from ..records.anomaly_kinds import KINDS
+from ..records.plan import LONGEST_OUTAGE
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .holders import with_all_holders
 from .load import generator_hosts
-from .own_tests import system_caveats
+from .own_tests import system_caveats, tests_of
 from .unused import unused_parts
 
 
@@ -33,6 +34,13 @@ def plan_warnings(plan: dict[str, Any], cluster: ClusterView) -> Iterator[str]:
     """Yield the warnings about a plan's system, and about client options that may have no effect."""
     system = plan["scenario"]["system"]
     yield from dict.fromkeys([*cluster.warnings.get(system, ()), *system_caveats(cluster)])
+    allowed_s = tests_of(system, cluster).longest_outage
+    is_judged = any(criterion["name"] == LONGEST_OUTAGE for criterion in plan["criteria"])
+    if allowed_s is not None and plan["faults"] and not is_judged:
+        yield (
+            "The longest_outage of system.yml is for searches. To judge the outages of this run, "
+            f"add `longest_outage: {as_duration(allowed_s)}` to its success_criteria."
+        )
     options = {name for part in plan["load"] for client in part["clients"] for name in client["options"]}
     if options and not cluster.checks_client_options(system):
         yield (
