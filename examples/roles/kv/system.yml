@@ -5,7 +5,7 @@ packages: [] # FILL IN: Debian packages of your system; the nodes have no networ
 units: [kv.service] # FILL IN: the systemd units that faults kill or pause, and whose logs are collected
 ports: {client: 7000}
 data_paths: [/var/lib/kv]
-config_paths: [/opt/kv.py, /etc/systemd/system/kv.service]
+config_paths: [/opt/kv.py, /etc/systemd/system/kv.service] # FILL IN: what the role creates; restored on bare metal
 # self_contained: true # if the role reads nothing outside its folder, `testbed up` may skip it
 reset: # FILL IN: how to start again without any data
   - kill

@@ -30,7 +30,8 @@ def _of_node(look: Look, promised: list[str], fault: str) -> Iterator[Judgement]
     if broken := [unit for unit in look.down if unit in promised]:
         yield Judgement(
             verdict="fail",
-            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until the heal.",
+            summary=f"{words(broken)} stayed down after the crash of fault {fault}, until the heal. "
+            "That breaks `restarts` of system.yml.",
             title=f"restart of {words(broken)}",
             subject=broken[0],
             nodes=[look.node],

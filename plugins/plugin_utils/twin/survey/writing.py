@@ -40,7 +40,8 @@ SYSTEM = """---
 title: {name}
 units: {{}} # the first `testbed up` fills in what the playbooks have started
 {load}
-longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost
+longest_outage: 5s # FILL IN: what one crash, cut or reboot may cost in a search
+# restarts: true # a crashed service must come back by itself
 # FILL IN: each check lists what it finds
 # eventually:
 #   no job is left over: {{http: "http://{address}/jobs/open"}}
