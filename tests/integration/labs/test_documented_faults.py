@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import shutil
 
+import calling
+import leases
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
@@ -48,7 +50,18 @@ def scenarios():
             yield pytest.param(conditions, id=kind)
 
 
-@pytest.mark.parametrize("conditions", list(scenarios()))
+@pytest.fixture(params=list(scenarios()))
+def conditions(request, five):
+    """The examples of one fault type. Those that name an application's call get one that n1 makes to n2."""
+    examples = request.param
+    callers = ("n2", "n1") if examples[0]["type"] == "call" else ()
+    for node in callers:
+        leases.prepare(five, node)
+    yield [example | {"call": calling.CALL} if "call" in example else example for example in examples]
+    for node in callers:
+        leases.tidy(five, node)
+
+
 def test_the_examples_of_a_fault_type_are_proved(five, conditions):
     for node in {node for each in conditions if "pattern" in each for node in each["nodes"]}:
         five.on(
