@@ -53,6 +53,8 @@ def test_a_run_needs_neither_its_sessions_nor_its_standing_agents(whole):
 
 @pytest.mark.slow
 def test_a_playbook_can_still_take_the_steps_one_by_one(whole):
+    # Tests of faults leave another agent on the nodes. A whole run replaces it; the single steps do not.
+    assert whole.playbook("run", "-e", f"scenario={BRIEF}").status == 0
     outcome = whole.playbook(HERE / "runs/steps.yml", "-e", f"scenario={BRIEF}")
     assert outcome.status == 0, outcome.output[-3000:]
     assert [each["held"] for each in record(whole.newest(), "results.json")["steady_state"]["after"]] == [
