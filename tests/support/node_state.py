@@ -16,7 +16,8 @@ RESTLESS_SYSCTLS = re.compile(
     r"|\.(stable_secret|flush)|net\.ipv4\.tcp_fastopen_key|user\.|vm\.drop_caches"
 )
 RESTLESS_FILES = {"/etc/.updated", "/etc/.pwd.lock"}
-CLAIM = "/run/foundation-testbed/claim.lock"  # every run takes this lock, and a boot removes it
+# Every run takes the lock, and every search leaves the time stamp. A boot removes both.
+MARKS = {"/run/foundation-testbed/claim.lock", "/run/foundation-testbed/monitoring.resumed"}
 PASSING_PROCESSES = {
     "sshd",
     "python3",
@@ -89,7 +90,7 @@ def disk() -> list[str]:
         )
         for path in Path(folder).rglob("*")
         if path.is_file()
-        and str(path) != CLAIM
+        and str(path) not in MARKS
         and not str(path).startswith("/var/lib/foundation-testbed/runs")
         and "ansible" not in str(path)
     )
