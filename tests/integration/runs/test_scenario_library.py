@@ -15,8 +15,9 @@ SUITE = HERE / "scenarios" / "suite"
 @pytest.mark.slow
 @pytest.mark.safety
 def test_a_suite_goes_on_after_an_unknown_verdict_and_ends_with_the_worst(whole):
+    before = set(whole.runs_dir.glob("*-suite"))
     outcome = whole.playbook("run", "-e", "scenario=all", "-e", f"scenarios_dir={SUITE}")
-    (folder,) = whole.runs_dir.glob("*-suite")
+    (folder,) = set(whole.runs_dir.glob("*-suite")) - before
     suite = record(folder, "suite.json")
     assert (outcome.status, suite["verdict"]) == (11, "unknown"), outcome.output[-3000:]
     runs = {run["scenario"]: run for run in suite["runs"]}
