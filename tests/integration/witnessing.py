@@ -56,6 +56,10 @@ FAULTS = {
     "wrong names": ({"type": "name_service", "action": "wrong"}, "wrong address"),
     "partition": ({"type": "partition", "shape": "alone"}, "TimeoutError"),
     "delay": ({"type": "link", "delay": "1s"}, "delay"),
+    "late reply": (
+        {"type": "call", "action": "delay_reply", "call": "GET /peer", "delay": "2s"},
+        "late reply",
+    ),
     "kill": ({"type": "process", "action": "kill"}, "restart"),
     "pause": ({"type": "process", "action": "pause"}, "pause"),
     "descriptors": ({"type": "pressure", "resource": "descriptors"}, "few descriptors"),

@@ -37,11 +37,19 @@ def connect():
     socket.create_connection((sys.argv[2], 80), 2).close()
 
 
+def is_reply_late():
+    with contextlib.suppress(OSError), socket.create_connection((sys.argv[2], 80), 4) as connection:
+        connection.sendall(b"GET /peer HTTP/1.0\r\n\r\n")
+        return seconds(connection.makefile("rb").read) > 1.8
+    return False
+
+
 SENSES = {
     "slow disk": lambda: seconds(write) > 0.5,
     "full disk": lambda: os.statvfs(DATA).f_bavail < 0.1 * os.statvfs(DATA).f_blocks,
     "damage": lambda: (DATA / "kept").read_bytes() != CONTENT,
     "delay": lambda: seconds(connect) > 0.9,
+    "late reply": is_reply_late,
     "wrong address": lambda: socket.gethostbyname(sys.argv[1]) != sys.argv[2],
     "pause": lambda: seconds(lambda: time.sleep(0.3)) > 3,
     "few descriptors": lambda: resource.getrlimit(resource.RLIMIT_NOFILE)[0] < 1000,
