@@ -51,7 +51,6 @@ SENSES = {
     "delay": lambda: seconds(connect) > 0.9,
     "late reply": is_reply_late,
     "wrong address": lambda: socket.gethostbyname(sys.argv[1]) != sys.argv[2],
-    "pause": lambda: seconds(lambda: time.sleep(0.3)) > 3,
     "few descriptors": lambda: resource.getrlimit(resource.RLIMIT_NOFILE)[0] < 1000,
     "no thread": lambda: not can_start_threads(),
     "clock": lambda: abs(time.time() - time.monotonic() - offset_s) > 30,
@@ -71,7 +70,18 @@ def watch(name):
             felt.update([name] * SENSES[name]())
         except OSError as error:
             felt.add(errno.errorcode.get(error.errno, type(error).__name__))
-        time.sleep(0.3 * (name != "pause"))
+        time.sleep(0.3)
+
+
+def watch_for_pauses():
+    """Compare each reading of the clock with the last one, so that no pause falls between two looks."""
+    last_s = time.monotonic()
+    while True:
+        time.sleep(0.3)
+        now_s = time.monotonic()
+        if now_s - last_s > 3:
+            felt.add("pause")
+        last_s = now_s
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -91,4 +101,5 @@ with contextlib.suppress(OSError):
 Path("/dev/stdout").write_text(f"witness {os.getpid()} of user {os.getuid()} says {os.environ['GREETING']}\n")
 for sense in SENSES:
     threading.Thread(target=watch, args=[sense], daemon=True).start()
+threading.Thread(target=watch_for_pauses, daemon=True).start()
 ThreadingHTTPServer(("", 80), Handler).serve_forever()
