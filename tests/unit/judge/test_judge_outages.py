@@ -195,6 +195,20 @@ def test_only_the_clients_that_are_pinned_to_the_hit_node_do_not_count(failing, 
     assert len(find_outages(plan, columns, [fault]).found) == outages
 
 
+def test_a_pinned_client_does_not_count_while_the_fault_of_its_node_is_applied():
+    plan = Plan.model_validate(Shape().plan())
+    start_s = plan.faults[0].start_s
+    columns = at_rate(down((start_s + 0.1, start_s + 2)), 60)
+    client = np.arange(len(columns)) % 2
+    answered = columns.answered | (client == 0)
+    columns = replace(columns, answered=answered, client=client, clients=("failover", "n4"))
+    node = NodeEvidence(applied_s=start_s + 2, apply_resolution_ms=2000, proved=True)
+    fault = applied(plan, "n4")[0].model_copy(
+        update={"applied_s": node.applied_s, "evidence": FaultEvidence(nodes={"n4": node})}
+    )
+    assert cost_of(fault, plan, columns, [fault], []).failed == 0
+
+
 def periods_of(answered):
     due_s = np.arange(len(answered)) / 50
     return sent_outages(Requests(due_s, due_s, np.array(answered), due_s), 0.1, 1.0, at_rate=True)
