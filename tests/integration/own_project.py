@@ -9,6 +9,7 @@ import os
 import subprocess
 import sys
 
+import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from support import PLAYBOOK_TIMEOUT_S, ROOT, left_on_machine, traces_on_machine
 
@@ -26,9 +27,12 @@ def call(folder, *arguments, status=0, timeout_s=PLAYBOOK_TIMEOUT_S):
 
 @contextlib.contextmanager
 def cluster(folder, name):
-    before = traces_on_machine(name)
+    described = (folder / "inventories" / name / "cluster.yml").read_bytes()
+    testbed_id = yaml.safe_load(described)["testbed_id"]
+    before = traces_on_machine(testbed_id)
     try:
         yield call(folder, "up", "-i", name)
     finally:
         call(folder, "down", "-i", name)
-    assert left_on_machine(before, name) == []
+    left = left_on_machine(before, testbed_id)
+    assert not left, left
