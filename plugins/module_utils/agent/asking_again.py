@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import asyncio
-import ctypes
 import math
 import os
 import signal
@@ -16,14 +15,13 @@ from typing import Any
 from ..checks.command_load import SavedCommands
 from ..checks.system import client_module, warm_up
 from ..checks.url_load import generator_class
+from ..linux.parent_death import die_with_parent
 from ..load.main import resume_run
 from ..load.saved_state import read_state
 from .checking import Notes
 from .helpers import fork
 from .recover import ledger_of, read_program
 from .unit import SLACK_S, plan_end_s
-
-PR_SET_PDEATHSIG = 1
 
 
 def longest_resume_s(program: dict[str, Any]) -> float:
@@ -63,7 +61,7 @@ def resume_loads(folder: Path) -> list[str]:
         raise RuntimeError(f"the run {folder.name} has not ended on this node")
     program = read_program(folder)
     names = [part["generator"] for part in program["load"] if _open_state(folder, part) is not None]
-    _die_with_parent()
+    die_with_parent()
     limit_s = longest_resume_s(program)
     pids = {name: fork(partial(_be_generator, folder, name, limit_s)) for name in names}
     statuses = {name: os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]) for name, pid in pids.items()}
@@ -91,14 +89,10 @@ def _resume_commands(
 
 
 def _be_generator(folder: Path, generator: str, limit_s: float) -> int:
-    _die_with_parent()
+    die_with_parent()
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
     signal.alarm(math.ceil(limit_s))
     os.dup2(2, 1)  # a client's output must not pass for the task's answer
     os.chdir(folder)
     resume_load(folder, generator)
     return 0
-
-
-def _die_with_parent() -> None:
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)

@@ -9,7 +9,6 @@ closed, when the agent dies, when its lease expires, or by any signal. Its child
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import json
 import mmap
 import os
@@ -26,6 +25,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 from ..linux import own_limits, processes
+from ..linux.parent_death import die_with_parent
 
 # Environment variable of every load process, with the name of the fault.
 MARK = "FOUNDATION_TESTBED_PRESSURE"
@@ -38,7 +38,6 @@ PIECE, PIECES_AT_ONCE = 2**20, 32
 # Size of the file that a disk worker keeps overwriting, and of one write.
 FILE_BYTES, WRITE_BYTES = 16 * 2**20, 64 * 2**10
 READY_S = 5.0
-PR_SET_PDEATHSIG = 1
 NORMAL_PRIORITY = 0
 
 
@@ -187,7 +186,7 @@ def load_disk(job: Mapping[str, Any], lease: Lease) -> None:
     os.setpriority(os.PRIO_PROCESS, 0, NORMAL_PRIORITY)
     for number in range(1, job["workers"]):
         if os.fork() == 0:
-            _die_with_parent()
+            die_with_parent()
             _write_and_sync(number, job, lease)
             os._exit(0)
     _write_and_sync(0, job, lease)
@@ -226,11 +225,7 @@ def _set_own(name: str, value: str) -> None:
 
 def _run_as_everybody() -> None:
     os.setpriority(os.PRIO_PROCESS, 0, NORMAL_PRIORITY)
-    _die_with_parent()
-
-
-def _die_with_parent() -> None:
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    die_with_parent()
 
 
 JOBS: Mapping[str, Callable[[Mapping[str, Any], Lease], None]] = {

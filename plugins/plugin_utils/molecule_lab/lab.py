@@ -13,6 +13,7 @@ import signal
 import subprocess
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,7 @@ from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_network import SiteNetwork
 from ...module_utils.linux.files import write_json
+from ...module_utils.linux.parent_death import die_with_parent
 from ..cluster.description import Cluster, parse_cluster
 from ..cluster.hosts import STATE_DIR, expand
 from ..cluster.site import lay_out_site
@@ -198,6 +200,7 @@ class MoleculeLab:
                 env=environment(cluster_file) | own,
                 stdin=subprocess.DEVNULL,
                 start_new_session=not heeds_interrupt,
+                preexec_fn=partial(die_with_parent, signal.SIGINT) if heeds_interrupt else None,
             )
         finally:
             signal.signal(signal.SIGINT, usual)

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ...module_utils.lab.command import LabError
+from ...module_utils.linux.parent_death import die_with_parent
 from ..inputs.arguments import split_option
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
@@ -85,6 +86,8 @@ def _show(line: str) -> None:
 
 def main(action: str, *command: str) -> int:
     """Take a step, and turn its errors into a message and an exit status."""
+    if action != "destroy":
+        die_with_parent()
     Terminal.install()
     os.environ.pop("SUDO_UID", None)  # Molecule's files belong to root, so nothing can run as sudo's caller
     try:

@@ -4,9 +4,7 @@
 
 from __future__ import annotations
 
-import ctypes
 import os
-import signal
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
@@ -17,6 +15,7 @@ from ansible.utils.display import Display
 
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
+from ...module_utils.linux.parent_death import die_with_parent
 from ..cluster.twin_hosts import TWIN_LABS, TwinLab
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
@@ -24,7 +23,6 @@ from ..twin.inputs import Inputs, read_inputs, store
 from ..twin.users_ansible import UsersAnsible
 
 ANSWER_S = 600
-PR_SET_PDEATHSIG = 1
 
 
 class TwinAction(ActionBase):  # type: ignore[misc]
@@ -38,7 +36,7 @@ class TwinAction(ActionBase):  # type: ignore[misc]
         _validation, self.options = self.validate_argument_spec(dict(self.ARGUMENTS))
         self.variables = task_vars
         # If Ansible is killed, this worker must not keep a playbook running and the proxy open.
-        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+        die_with_parent()
         try:
             if task_vars.get("testbed_id") not in TWIN_LABS:
                 raise InputError(["inventory: given none with a twin; allowed: a cluster.yml with `twin`"])

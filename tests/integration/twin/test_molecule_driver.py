@@ -47,11 +47,18 @@ class Project:
     folder: Path
     environment: dict
 
+    @contextlib.contextmanager
     def start(self, *command):
-        return subprocess.Popen(
+        with subprocess.Popen(
             command, cwd=self.folder, env=self.environment, text=True, start_new_session=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-        )  # fmt: skip
+        ) as child:  # fmt: skip
+            try:
+                yield child
+            except BaseException:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(child.pid, signal.SIGKILL)
+                raise
 
     def run(self, *command, status=0):
         with self.start(*command) as child:
@@ -174,17 +181,43 @@ def small(project):
     return project
 
 
+def output_until(child, moment):
+    output = ""
+    while moment not in output and (line := child.stdout.readline()):
+        output += line
+    assert moment in output
+    return output
+
+
 @pytest.mark.parametrize("moment", ["nodes of mo", "operations/s, "], ids=["create", "side_effect"])
 def test_ctrl_c_leaves_nothing(small, moment):
-    output = ""
     with small.start("env", "PYTHONUNBUFFERED=1", "molecule", "test") as child:
-        while moment not in output and (line := child.stdout.readline()):
-            output += line
+        output = output_until(child, moment)
         wait_until(LabPaths(STATE_DIR, lab_id(output)).node_names, "the first node", 300)
         os.killpg(child.pid, signal.SIGINT)
         output += child.stdout.read()
     print(output)
     assert child.returncode == 130
+    assert_nothing_is_left(output)
+
+
+def has_ended(session):
+    listed = subprocess.run(["ps", "-o", "state=", "--sid", str(session)], capture_output=True, check=False)
+    return set(listed.stdout.split()) <= {b"Z"}
+
+
+@pytest.mark.parametrize(
+    ("step", "moment"), [("verify", "TASK [Wait in silence]"), ("side-effect", "operations/s, ")]
+)
+def test_a_step_ends_when_molecule_is_killed(small, step, moment):
+    waiting = "- {hosts: all, gather_facts: false, tasks: [{name: Wait in silence, raw: sleep 600}]}"
+    kiosk.write_files(small.folder, {"molecule/default/verify.yml": waiting})
+    output = small.run("molecule", "converge")
+    with small.start("env", "PYTHONUNBUFFERED=1", "molecule", step) as child:
+        output_until(child, moment)
+        child.kill()
+        wait_until(lambda: has_ended(child.pid), "the end of the step", 60)
+    small.run("molecule", "destroy")
     assert_nothing_is_left(output)
 
 
