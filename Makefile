@@ -24,6 +24,8 @@ export TESTBED_COMMAND := $(strip make $(MAKECMDGOALS) $(MAKEOVERRIDES))
 TESTBED = TESTBED_INVENTORY=$(INVENTORY) PYTHONPATH="$(CURDIR)/.collections" python -m ansible_collections.foundation.testbed.plugins.plugin_utils.project.command
 PYTEST = mkdir -p .cache/tmp && PYTHONPATH=.collections pytest -p no:pytest-ansible -o cache_dir=.cache/tests/$@ --basetemp=.cache/tmp/$@ --report-log=.cache/tests/$@.jsonl $(PYTEST_ARGS)
 LABS := --timeout=900 --ignore tests/integration/machines --ignore tests/integration/hosts tests/integration
+# Beside another lab, the outages that these tests expect count as unknown: the machine may be the cause.
+ALONE := tests/integration/labs tests/integration/twin
 MACHINES = $(PYTEST) --timeout=1800
 # One worker more than CPUs, as many tests wait.
 UNIT = $(PYTEST) --timeout=900 --numprocesses $$(($$(nproc) + 1)) --dist worksteal tests/unit
@@ -107,10 +109,10 @@ nodes: setup-dev ## Tests on real nodes, in several labs at once; needs root
 	$(PYTEST) -m "not slow" --numprocesses 3 $(LABS)
 
 slow: setup-dev ## The slow tests on real nodes
-	$(PYTEST) -m slow --numprocesses 2 --ignore tests/integration/labs $(LABS)
+	$(PYTEST) -m slow --numprocesses 2 $(addprefix --ignore=,$(ALONE)) $(LABS)
 
 labs: setup-dev ## The slow tests that need a large lab of their own, one lab at a time
-	$(PYTEST) -m slow --timeout=900 tests/integration/labs
+	$(PYTEST) -m slow --timeout=900 $(ALONE)
 
 machines: setup-dev setup-vm ## Tests on virtual machines (emulated without KVM) and bare metal; needs root
 	$(MACHINES) tests/integration/machines
