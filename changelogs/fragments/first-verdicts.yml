@@ -4,3 +4,4 @@ minor_changes:
 bugfixes:
   - The cost of a fault includes the requests that failed while it was being applied.
   - A step of the Molecule driver ends when Molecule is killed.
+  - A ``kill`` spares the ``ExecStopPost`` command that systemd starts in response. It was sometimes killed too, which could change the verdict.

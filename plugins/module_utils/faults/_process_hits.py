@@ -45,24 +45,31 @@ class Hits:
         while len(self._hit) > REMEMBERED:
             del self._hit[next(iter(self._hit))]
 
-    def signal_all(self, number: int) -> list[Process]:
-        """Signal every process once; returns those that received the signal."""
-        reached = [process for process in self.targets() if processes.send(process, number)]
+    def send(self, number: int, chosen: list[Process]) -> list[Process]:
+        """Signal each chosen process once; returns the processes that received the signal."""
+        reached = [process for process in chosen if processes.send(process, number)]
         for process in reached:
             self.note(process)
         return reached
 
     def kill_all(self) -> None:
-        """Kill every process and those started meanwhile, but not those that systemd starts afterwards."""
+        """Kill every process and the children forked meanwhile, but nothing that starts in response.
+
+        systemd may start `ExecStopPost` or a new server within the same clock tick, but in a new session.
+        """
+        doomed = self.targets()
+        sessions = {processes.session_of(process.pid) for process in doomed}
         latest = time.clock_gettime(time.CLOCK_BOOTTIME) * processes.TICKS_PER_S + 1
         for _ in range(KILL_ROUNDS):
-            doomed = [process for process in self.targets() if process.start <= latest]
-            for process in doomed:
-                if processes.send(process, signal.SIGKILL):
-                    self.note(process)
             if not doomed:
                 break
+            self.send(signal.SIGKILL, doomed)
             time.sleep(0.005)
+            doomed = [
+                process
+                for process in self.targets()
+                if process.start <= latest and processes.session_of(process.pid) in sessions
+            ]
         self.rounds += 1
         self.last_round_s = time.monotonic()
 

@@ -300,6 +300,14 @@ class ProcessFault(Fault):
             return processes.matching(self.pattern)
         return processes.of_units(self.before or self.program["units"])
 
+    def _still_at_work(self) -> list[Process]:
+        """Return the targets, except for the `ExecStopPost` commands that clean up after a dead server."""
+        targets = self._targets()
+        states = service_units.show(sorted({process.unit for process in targets}))
+        cleaning_up = {state.name for state in states if state.sub == "stop-post"}
+        hit = {process.key for process in self.hits.latest()}
+        return [process for process in targets if process.key in hit or process.unit not in cleaning_up]
+
     def apply(self) -> None:
         """Apply the fault, then start whatever must keep running until its end."""
         undo = self.undo()
@@ -311,7 +319,7 @@ class ProcessFault(Fault):
         elif self.action == "restart":
             self._restart()
         elif self.action == "terminate":
-            self.hits.signal_all(signal.SIGTERM)
+            self.hits.send(signal.SIGTERM, self._targets())
         else:
             self.hits.kill_all()
         if self.action == "crash_loop":
@@ -344,7 +352,7 @@ class ProcessFault(Fault):
             if self.bans:
                 _start_ban.ban(self.name, self.before, self.marker)
             # Kill what systemd restarted before it was told to stop the units.
-            if self.action == "kill" and self.hits.signal_all(signal.SIGKILL):
+            if self.action == "kill" and self.hits.send(signal.SIGKILL, self._still_at_work()):
                 service_units.systemctl("stop", "--no-block", "--", *self.before)
 
     def evidence(self) -> dict[str, Any]:
@@ -383,7 +391,7 @@ class ProcessFault(Fault):
 
     def _held_down(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         guarded = _start_ban.is_banned(self.name, now)
-        dead = not self._targets()  # a busy systemd may not have begun the job that stops a unit
+        dead = not self._still_at_work()  # a busy systemd may not have begun the job that stops a unit
         down = all(not state.wanted or (state.job and dead) for state in now.values())
         present = down and (guarded or not self.bans)
         return {"present": present, "effective": dead, "guarded": guarded}

@@ -135,6 +135,14 @@ def parent_of(pid: int) -> int:
         return 0
 
 
+def session_of(pid: int) -> Optional[int]:
+    """Return the id of a process's session; None if the process has ended."""
+    try:
+        return os.getsid(pid)
+    except OSError:
+        return None
+
+
 def of_units(units: Iterable[str]) -> list[Process]:
     """Return the processes in these units."""
     wanted = set(units)

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import pytest
 from fault_lab import differences, install_agent, stage, state_of
 from support import wait_until
@@ -140,3 +142,29 @@ def test_the_agents_death_brings_everything_back(node):
     node.on(NODE, f"systemctl kill --signal=SIGKILL {staged.unit}")
     wait_until(lambda: (active(node), state(node, child)) == ("active", "S"), "all as before")
     node.on(NODE, f"kill {child}")
+
+
+@pytest.fixture
+def tidy_unit(node):
+    """A unit that takes a moment to clean up after its server, and then notes how the server ended."""
+    file = "/run/systemd/system/tidy.service"
+    lines = [
+        "[Unit]", "StartLimitIntervalSec=0", "[Service]", "ExecStart=sleep infinity", "Restart=always",
+        "ExecStopPost=sh -c 'sleep 0.3; echo $EXIT_STATUS >> /run/tidied'",
+    ]  # fmt: skip
+    node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > {file}; touch /run/tidied; systemctl start tidy")
+    yield "tidy.service"
+    node.on(NODE, f"systemctl stop tidy; rm {file} /run/tidied; systemctl daemon-reload")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("hold", [False, True])
+def test_a_kill_spares_the_command_that_cleans_up_after_it(node, tidy_unit, hold):
+    kills = [
+        process(at_s, at_s + 1.5, action="kill", hold=hold, units=[tidy_unit]) for at_s in range(1, 24, 3)
+    ]
+    ledger = stage(node, NODE, kills).finish()
+    assert node.on(NODE, "cat /run/tidied").split() == ["KILL"] * len(kills)
+    for number in range(1, len(kills) + 1):
+        killed = proof(ledger, f"process-{number}")
+        assert (killed["hit"], killed["effective"]) == (1, True)

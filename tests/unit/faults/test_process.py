@@ -350,3 +350,13 @@ def test_a_pause_that_is_prepared_while_another_ends_resumes_the_process(sleeper
 
         monkeypatch.setattr(second, "_targets", targets)
         assert second.undo()["stopped_before"] == []
+
+
+@pytest.mark.parametrize(("has_own_session", "killed"), [(False, 2), (True, 1)], ids=["forked", "by systemd"])
+def test_a_kill_hits_a_newcomer_only_in_the_session_of_a_victim(sleeper, has_own_session, killed):
+    with subprocess.Popen(["sleep", "60"], start_new_session=has_own_session) as newcomer:
+        looks = iter([[processes.read_process(child.pid)] for child in (sleeper, newcomer)])
+        hits = process.Hits(lambda: next(looks, []))
+        hits.kill_all()
+        newcomer.kill()
+    assert hits.count == killed
