@@ -1480,3 +1480,18 @@ releases:
         name: examine
         namespace: ''
     release_date: '2026-12-31'
+  0.22.1:
+    changes:
+      bugfixes:
+        - A ``kill`` spares the ``ExecStopPost`` command that systemd starts in response.
+          It was sometimes killed too, which could change the verdict.
+        - A run with faults warns if ``system.yml`` has a ``longest_outage`` and the
+          scenario does not judge it.
+        - A step of the Molecule driver ends when Molecule is killed.
+        - The cost of a fault includes the requests that failed while it was being
+          applied.
+      release_summary: Corrections to kills, to the cost of a fault, and to the Molecule
+        driver.
+    fragments:
+      - first-verdicts.yml
+    release_date: '2027-01-01'
