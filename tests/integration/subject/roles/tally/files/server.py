@@ -165,9 +165,8 @@ def lead():
 
 def repeat_when_idle():
     while True:
-        count = len(log)
-        time.sleep(1.5)
-        if count and count == len(log) and fires_once("repeats"):
+        time.sleep(0.05)
+        if log and time.time() - log[-1][2] > 1.5 and fires_once("repeats"):
             store(*log[0][:2])
 
 
