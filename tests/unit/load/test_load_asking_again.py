@@ -27,7 +27,7 @@ def episode(tmp_path, monkeypatch, after_the_faults):
     """A function that runs an episode on a store, and leaves its folder as the agent does."""
     monkeypatch.setattr(convergence, "QUIET_S", 0.01)
     monkeypatch.setattr(asking_again, "warm_up", lambda *_: None)
-    monkeypatch.setattr(asking_again, "_die_with_parent", lambda: None)
+    monkeypatch.setattr(asking_again, "die_with_parent", lambda: None)
 
     def call(store, **changes):
         records = store.load([ANY], **{"final_read_timeout_s": 0.5, **changes})
