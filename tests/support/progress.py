@@ -6,8 +6,11 @@ from __future__ import annotations
 
 import re
 
-_COUNT = re.compile(r"\[ *(\d+)/(\d+)\]")
-_FAILURE = re.compile(r"\d\] (?:FAILED|ERROR) | (?:FAILED|ERROR) +\[ *\d")
+# A result starts a worker's line, and ends any other line. The test's name between may hold any text.
+_COUNT = re.compile(r"^\[gw\d+\] \[ *(\d+/\d+)\]|\[ *(\d+/\d+)\]$", re.MULTILINE)
+_FAILURE = re.compile(
+    r"^\[gw\d+\] \[[ \d/]+\] (?:FAILED|ERROR) | (?:FAILED|ERROR) +\[[ \d/]+\]$", re.MULTILINE
+)
 
 
 def progress_of(log: str) -> str:
@@ -15,6 +18,6 @@ def progress_of(log: str) -> str:
     counts = _COUNT.findall(log)
     if not counts:
         return "running"
-    done, total = counts[-1]
+    done, total = "".join(counts[-1]).split("/")
     failed = len(_FAILURE.findall(log))
     return f"{done} of {total}" + (f" ({failed} failed)" if failed else "")

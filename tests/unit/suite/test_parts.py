@@ -100,6 +100,7 @@ def test_a_skip_fails_unless_its_file_is_listed_with_its_reason(kind, file, reas
         ("[gw0] [ 1/12] PASSED a\n[gw1] [ 2/12] PASSED b\nc", "2 of 12"),
         ("[gw0] [ 1/12] FAILED a\nFAILED a - assert", "1 of 12 (1 failed)"),
         ("a ERROR   [1/2]\nb PASSED [2/2]", "2 of 2 (1 failed)"),
+        ("[gw0] [ 3/12] PASSED a[[gw0] [1/2] FAILED b]\nc[d ERROR [1/2]] ", "3 of 12"),
     ],
 )
 def test_progress_counts_finished_and_failed_tests(log, progress):
