@@ -86,7 +86,7 @@ def _show(line: str) -> None:
 
 def main(action: str, *command: str) -> int:
     """Take a step, and turn its errors into a message and an exit status."""
-    if action != "destroy":
+    if action != "destroy":  # a removal that has begun must finish
         die_with_parent()
     Terminal.install()
     os.environ.pop("SUDO_UID", None)  # Molecule's files belong to root, so nothing can run as sudo's caller
