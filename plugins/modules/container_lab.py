@@ -109,6 +109,7 @@ from ..module_utils.lab.command import LabError
 from ..module_utils.lab.copies import remove_copies
 from ..module_utils.lab.lab import Lab, NodesNotStarted
 from ..module_utils.lab.lab_record import LabRecord, wanted_nodes
+from ..module_utils.lab.lock import locked
 from ..module_utils.lab.node import Node
 from ..module_utils.lab.paths import LabPaths
 
@@ -166,7 +167,7 @@ def main() -> None:
     act = make_present if module.params["state"] == "present" else make_absent
     try:
         lab = Lab(LabPaths(Path(module.params["state_dir"]), module.params["testbed_id"]))
-        with lab.locked():
+        with locked(lab.paths):
             owner.require(lab.paths, "container")
             result = act(module, lab, LabRecord(lab.paths))
     except NodesNotStarted as error:

@@ -172,8 +172,8 @@ from ..module_utils.lab import bridge, libvirt, owner
 from ..module_utils.lab.boot_image import ImageBoot, OwnImage
 from ..module_utils.lab.command import LabError
 from ..module_utils.lab.guest_speed import overload_warning
-from ..module_utils.lab.lab import Lab
 from ..module_utils.lab.lab_record import wanted_nodes
+from ..module_utils.lab.lock import locked
 from ..module_utils.lab.paths import LabPaths
 from ..module_utils.lab.vm import VmLab, as_answer, plan
 
@@ -286,7 +286,7 @@ def main() -> None:
     )
     try:
         paths = LabPaths(Path(module.params["state_dir"]), module.params["testbed_id"])
-        with Lab(paths).locked():
+        with locked(paths):
             owner.require(paths, "vm")
             lab = VmLab(
                 paths, module.params["bridge"], how_to_boot(module.params), module.params["authorized_keys"]

@@ -16,7 +16,8 @@ from ..module_utils.fault import Row, fault_class, fault_kinds
 from ..module_utils.fault_variant import Variant
 from ..module_utils.faults._switches import SWITCHES, why_not
 from ..module_utils.workload import Workload, all_workloads
-from .cluster.schema import cluster_schema, system_schema
+from .cluster.schema import cluster_schema
+from .cluster.system_schema import system_schema
 from .cluster.systems import all_systems, read_system
 from .contracts.schema import contract_schema
 from .fault_modules import fault_module, runtime

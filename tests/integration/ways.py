@@ -8,8 +8,8 @@ import contextlib
 import subprocess
 from collections.abc import Callable, Iterator
 
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.lab import Lab as ProviderLab
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import answers_ssh
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.lock import locked
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.ssh_greeting import answers_ssh
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
 from fault_lab import Staged
 from power_lab import StagedProvider, await_boot, paths_of
@@ -63,7 +63,7 @@ def power_cycle(lab: Lab, name: str) -> None:
     paths = paths_of(lab, name)
     switch = ContainerSwitch(paths, name)
     limits = switch.note()
-    with ProviderLab(paths).locked():
+    with locked(paths):
         switch.cut()
         switch.on(limits)
     await_boot(lab, name)

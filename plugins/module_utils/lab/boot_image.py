@@ -15,7 +15,7 @@ from .boot_kernel import DISK
 from .command import LabError, run
 from .domain import domain_name, mac_address
 from .image import BASE_PACKAGES, MASKED_UNITS, NODE_FILES
-from .node import NodeSpec, identity_files
+from .node_spec import NodeSpec, identity_files
 
 SEED = "seed.iso"
 FORMATS = ("qcow2", "raw")

@@ -12,7 +12,7 @@ from typing import Any, Optional
 
 from . import kernel, module_cache
 from .command import run
-from .node import NodeSpec, identity_files
+from .node_spec import NodeSpec, identity_files
 from .vm_image import DEFAULT_BYTES, VmImages
 
 DISK, INITRD = "disk.qcow2", "initrd.cpio"

@@ -12,6 +12,7 @@ from typing import Any
 from . import bridge
 from .command import LabError, run
 from .lab import Lab
+from .lock import locked
 from .paths import LabPaths
 
 MOST_LABS = 16
@@ -56,7 +57,7 @@ def free_subnet(lab: LabPaths, number: int, near: str = "") -> str:
 def remove_copy(lab: LabPaths, number: int) -> bool:
     """Remove a copy; returns whether there was one."""
     copy = Lab(copy_of(lab, number))
-    with copy.locked():
+    with locked(copy.paths):
         return copy.destroy()
 
 

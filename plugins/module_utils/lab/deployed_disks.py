@@ -12,9 +12,11 @@ from .command import LabError, wait_until
 from .deployed_disk import DeployedDisk
 from .freezer import frozen
 from .lab import Lab
-from .node import Node, answers_ssh
+from .lock import locked
+from .node import Node
 from .paths import LabPaths
 from .site_network import SiteNetwork
+from .ssh_greeting import answers_ssh
 
 BOOT_S = 120.0
 
@@ -32,7 +34,7 @@ class DeployedDisks:
 
     def discard(self) -> None:
         """Remove the copies; raises LabError or OSError."""
-        with self._lab.locked():
+        with locked(self._lab.paths):
             self._on_all(lambda node: DeployedDisk(node.paths).discard())
 
     def keep(self) -> None:
@@ -41,17 +43,17 @@ class DeployedDisks:
         groups = [group for node in self._nodes if (group := node.v2_group())]
         if len(groups) < len(self._nodes):
             raise LabError("this machine has no cgroup v2, which holds the hosts still meanwhile")
-        with self._lab.locked(), frozen(groups):
+        with locked(self._lab.paths), frozen(groups):
             self._on_all(lambda node: DeployedDisk(node.paths).keep())
 
     def thaw(self) -> None:
         """Let hosts go on that a kill has left frozen."""
-        with self._lab.locked():
+        with locked(self._lab.paths):
             self._on_all(Node.thaw)
 
     def restore(self, limits: Mapping[str, Limits]) -> None:
         """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
-        with self._lab.locked():
+        with locked(self._lab.paths):
             if not (self.exist() and SiteNetwork(self._lab.paths).exists()):
                 raise LabError("the lab is not up; run `testbed up`")
             made_from = {node.name: node.made_from() or {} for node in self._nodes}

@@ -14,7 +14,7 @@ from typing import Any, Optional
 
 from ..words import listed
 from .command import LabError
-from .node import NodeSpec
+from .node_spec import NodeSpec
 
 Declared = Mapping[str, Any]
 """The user's settings that determine a node's images, by key; those with a default value are left out."""

@@ -12,7 +12,7 @@ from typing import Optional
 
 from . import owner
 from .keys import ensure_key, write_known_hosts
-from .lab import Lab
+from .lock import locked
 from .paths import LabPaths
 
 
@@ -28,7 +28,7 @@ class KeysElsewhere:
 
         Raises LabError if the lab has nodes on another machine.
         """
-        with Lab(self.paths).locked():
+        with locked(self.paths):
             owner.require(self.paths, self.owner)
             changed = not self.key.exists() or self._differs(known_hosts)
             if check_mode:
@@ -42,7 +42,7 @@ class KeysElsewhere:
 
     def remove(self, check_mode: bool) -> bool:
         """Remove the lab's files from this machine; returns whether there were any. Raises LabError."""
-        with Lab(self.paths).locked():
+        with locked(self.paths):
             owner.require(self.paths, self.owner)
             there = self.paths.home.exists()
             if there and not check_mode:

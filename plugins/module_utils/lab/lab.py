@@ -5,22 +5,22 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
-import os
 import shutil
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from typing import Any, Optional, TextIO
+from typing import Any, Optional
 
 from . import bridge, kernel_limits, shared_mount
 from .command import LabError
 from .keys import ensure_key, known_hosts_line, write_known_hosts
-from .node import Node, NodeSpec, answers_ssh
+from .node import Node
+from .node_spec import NodeSpec
 from .paths import LabPaths
 from .shared_disk import SharedDisk
 from .site_network import SiteNetwork
+from .ssh_greeting import answers_ssh
 
 
 @dataclass(eq=False)
@@ -75,27 +75,6 @@ class Lab:
 
     def __init__(self, paths: LabPaths):
         self.paths = paths
-
-    @contextlib.contextmanager
-    def locked(self, how: int = fcntl.LOCK_EX) -> Iterator[None]:
-        """Hold the lab's lock, so that another provision or destroy of the lab waits."""
-        self.paths.state_dir.mkdir(parents=True, exist_ok=True)
-        with self._lock(how):
-            try:
-                yield
-            finally:
-                if not self.paths.home.exists():
-                    self.paths.lock.unlink(missing_ok=True)
-
-    def _lock(self, how: int) -> TextIO:
-        """Acquire the lock and return its file; a file that its last holder removed does not count."""
-        while True:
-            lock = self.paths.lock.open("w")
-            fcntl.flock(lock, how)
-            with contextlib.suppress(FileNotFoundError):
-                if os.path.samestat(os.fstat(lock.fileno()), self.paths.lock.stat()):
-                    return lock
-            lock.close()
 
     def identities(self) -> dict[str, Optional[dict[str, Any]]]:
         """Return what each node was made from; None for an incomplete one."""

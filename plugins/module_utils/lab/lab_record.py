@@ -15,7 +15,7 @@ from ..record_format import FORMAT, require_known_format
 from .command import LabError
 from .image import SUITE, file_source
 from .keeping import Content, Decision, Declared, Existing, Wanted, decide
-from .node import node_specs
+from .node_spec import node_specs
 from .paths import LabPaths
 
 

@@ -8,91 +8,29 @@ import contextlib
 import json
 import os
 import shutil
-import socket
 import subprocess
 from collections.abc import Iterator, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any, Optional
 
-from ..node_names import is_address, kernel_host_name, node_label
+from ..node_names import node_label
 from ..paths import CONTAINER, CONTAINER_IMAGES, SHARED_VOLUMES
 from . import bridge, disk, freezer, nspawn_remains, site_server
-from .cgroup import CPU_WEIGHT, Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
+from .cgroup import Limits, NodeGroup, systemd_is_init, unit_group, unit_pids
 from .command import LabError, run, wait_until
 from .deployed_disk import DeployedDisk
 from .disk_limit import DiskLimit, can_limit
 from .keys import ensure_key
+from .node_spec import NodeSpec, identity_files
 from .paths import LabPaths, unpacked_images
 from .shared_disk import SharedDisk
 from .site_network import ContainerLinks
-from .site_node import SiteNode, site_files
+from .site_node import SiteNode
 from .systemd_limits import limit_properties, systemd_view
 
 REBOOTED = 133
 """Exit status of systemd-nspawn when the node reboots and must be started again."""
-AS_IN_DOCKER = (
-    "etc/systemd/system/systemd-networkd.service.d/eth0.conf",
-    '[Service]\nExecStartPre=-+/bin/sh -c "ip link set host0 name eth0 && '
-    'ip link property add dev eth0 altname host0"\n',
-)
-"""The file that names a node's interface eth0, as images expect; host0 remains its second name."""
-
-
-@dataclass(frozen=True)
-class NodeSpec:
-    """What a node is made from; `images` are folders of root file systems, the topmost first.
-
-    Without `disk_bytes` the node writes to this machine's own file system, without a limit.
-    A node of a twin has a part in the `site`; its `address` is then only that in the lab's network.
-    """
-
-    name: str
-    address: str
-    prefix_length: int
-    gateway: str
-    limits: Limits
-    images: tuple[str, ...]
-    disk_bytes: Optional[int] = None
-    site: Optional[SiteNode] = None
-
-    @property
-    def runs_images(self) -> bool:
-        """Whether the node has the programs with which the testbed runs a container."""
-        return self.site is None and all(
-            any(Path(each, "usr/bin", name).exists() for each in self.images) for name in ("crun", "umoci")
-        )
-
-    def identity(self) -> dict[str, Any]:
-        """Return everything that cannot change without recreating the node; limits can."""
-        record = asdict(self)
-        del record["limits"]
-        if self.site is None:
-            del record["site"]
-        return dict(json.loads(json.dumps(record)))
-
-
-def node_specs(params: dict[str, Any]) -> list[NodeSpec]:
-    """Return the nodes in a module's options; virtual machines have no limit on processes."""
-    prefix_length = int(params["subnet"].split("/")[1])
-    return [
-        NodeSpec(
-            name=node["name"],
-            address=node["address"],
-            prefix_length=prefix_length,
-            gateway=params["gateway"],
-            limits=Limits(
-                int(node["memory_bytes"]),
-                float(node["cpus"]),
-                int(node["pids"] or 0),
-                int(node.get("cpu_weight") or CPU_WEIGHT),
-            ),
-            images=tuple(node["images"]),
-            disk_bytes=int(node["disk_bytes"]) if node.get("disk_bytes") else None,
-            site=SiteNode.of(node["site"]) if node.get("site") else None,
-        )
-        for node in params["nodes"]
-    ]
 
 
 class Node:
@@ -387,46 +325,6 @@ class Node:
             return self.paths.console.read_text(encoding="utf-8", errors="replace")
         except OSError:
             return ""
-
-
-def answers_ssh(
-    address: str, timeout_s: float = 1.0, greeting_timeout_s: float = 5.0, port: int = 22
-) -> bool:
-    """Return whether an ssh server greets; a slow machine accepts the connection long before that."""
-    try:
-        with socket.create_connection((address, port), timeout=timeout_s) as connection:
-            connection.settimeout(greeting_timeout_s)
-            return connection.recv(8).startswith(b"SSH-2.0")
-    except OSError:
-        return False
-
-
-def identity_files(spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -> dict[str, tuple[str, int]]:
-    """Return the text and mode of the files with the node's identity, by path below its root."""
-    root_key = {"root/.ssh/authorized_keys": (f"{authorized_key}\n", 0o600)}
-    if spec.site:
-        lab_address = f"{spec.address}/{spec.prefix_length}"
-        return {**site_files(spec.name, spec.site, lab_address, authorized_key), **root_key}
-    host_lines = "".join(_host_line(name, address, spec.name) for name, address in sorted(hosts.items()))
-    network = (
-        f"[Match]\nName=host0\n\n[Network]\nAddress={spec.address}/{spec.prefix_length}\n"
-        f"Gateway={spec.gateway}\nLinkLocalAddressing=no\nLLDP=no\nIPv6AcceptRA=no\n"
-    )
-    return {
-        **({AS_IN_DOCKER[0]: (AS_IN_DOCKER[1], 0o644)} if spec.runs_images else {}),
-        "etc/hostname": (f"{kernel_host_name(spec.name)}\n", 0o644),
-        "etc/hosts": (f"127.0.0.1 localhost\n{host_lines}", 0o644),
-        "etc/systemd/network/10-testbed.network": (network, 0o644),
-        **root_key,
-    }
-
-
-def _host_line(name: str, address: str, reader: str) -> str:
-    """Return a host's line in the /etc/hosts of `reader`, which must also resolve its own `hostname`."""
-    names = [] if is_address(name) else [name]
-    if name == reader and kernel_host_name(name) != name:
-        names.append(kernel_host_name(name))
-    return f"{address} {' '.join(names)}\n" if names else ""
 
 
 def unit_properties(limits: Limits, console: Path) -> list[str]:

@@ -34,7 +34,7 @@ from ..record_format import FORMAT, UnknownFormat, require_known_format
 from .cgroup import systemd_is_init
 from .command import LabError, run, wait_until
 from .disk_fault import DiskFault
-from .lab import Lab
+from .lock import locked
 from .paths import LabPaths
 from .power_fault import PowerFault
 from .provider_fault import (
@@ -183,7 +183,7 @@ def heal(lab: LabPaths, name: str = "*") -> Record:
     stopped = stop(lab, name)
     healed: list[tuple[Record, Path, Switch]] = []
     refused: list[str] = []
-    with Lab(lab).locked():
+    with locked(lab):
         for path, entry in cut_entries(lab, name):
             try:
                 switch = _ailing(lab, path, entry)

@@ -17,9 +17,10 @@ from typing import Any, Callable, ClassVar, Optional
 from . import bridge, disk
 from .cgroup import Hierarchy, Limits, parse_hierarchies
 from .command import LabError, run
-from .lab import Lab
-from .node import Node, answers_ssh
+from .lock import locked
+from .node import Node
 from .paths import LabPaths
+from .ssh_greeting import answers_ssh
 from .switch import NoSuchNode, Record, Switch
 from .witness import DiskWitness
 
@@ -97,13 +98,13 @@ class ContainerSwitch(Switch):
     @contextlib.contextmanager
     def exclusively(self) -> Iterator[None]:
         """Make a provision or destroy of the lab wait, as these start and stop nodes too."""
-        with Lab(self.lab).locked():
+        with locked(self.lab):
             yield
 
     @contextlib.contextmanager
     def cutting(self) -> Iterator[None]:
         """Share the lab's lock with the cuts of other nodes."""
-        with Lab(self.lab).locked(fcntl.LOCK_SH), (self.node.paths.home / "cut.lock").open("w") as own:
+        with locked(self.lab, fcntl.LOCK_SH), (self.node.paths.home / "cut.lock").open("w") as own:
             fcntl.flock(own, fcntl.LOCK_EX)
             yield
 

@@ -12,8 +12,8 @@ from typing import ClassVar, Optional
 from ..agent.lock import LOCK
 from ..remote_shell import ON_TERMINAL, framed, never_started, unframed
 from .command import LabError
-from .node import answers_ssh
 from .paths import LabPaths
+from .ssh_greeting import answers_ssh
 from .switch import Record, Switch
 from .witness import Witness
 

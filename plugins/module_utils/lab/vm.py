@@ -21,9 +21,10 @@ from .guest_speed import measure_start_s
 from .keeping import Decision, Wanted
 from .keys import ensure_key, known_hosts_line, write_known_hosts
 from .lab_record import LabRecord
-from .node import NodeSpec, answers_ssh
+from .node_spec import NodeSpec
 from .paths import LabPaths
 from .site_network import SiteNetwork
+from .ssh_greeting import answers_ssh
 
 
 @dataclass(frozen=True)

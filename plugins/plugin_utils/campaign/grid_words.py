@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ...module_utils.words import counted, duration, listed
 from ..strategy.grid_results import CellResult, CellState, GridResults
-from ..strategy.redeploying import change_lines
+from ..strategy.task_changes import change_lines
 from .summary import Summary
 
 HEADS = {

@@ -12,10 +12,10 @@ from ...module_utils.values import quoted
 from ..inputs.fields import AS_IT_IS, Duration
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
+from ..inputs.playbook_fields import FilePath, with_split_arguments
 from ..inputs.validation import Mistakes, as_duration, problems_of
 from ..playbook_io.limiting import ONE_PATTERN, split_limits
 from .commands import Command, WordsLine, long_form
-from .twin import FilePath, with_split_arguments
 
 SHORTEST_S, LONGEST_S = 0.5, 600.0
 PLAYBOOK_TIMEOUT_S = 1800.0

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterator
 from typing import Annotated, Any
 
@@ -13,6 +12,7 @@ from pydantic import BeforeValidator, Field, field_validator, model_validator
 
 from ...module_utils.values import quoted, text
 from ..inputs.hand_written import HandWritten
+from ..inputs.playbook_fields import FilePath, with_split_arguments
 from .baremetal import Address
 from .subnet import Subnet
 
@@ -45,18 +45,6 @@ DownloadHost = Annotated[
         )
     ),
 ]
-FilePath = Annotated[str, Field(pattern=r"^[^\x00]+$")]
-
-
-def with_split_arguments(given: Any) -> Any:
-    """Take `arguments` also as one line, which is split as a shell would split it."""
-    line = given.get("arguments") if isinstance(given, dict) else None
-    if not isinstance(line, str):
-        return given
-    try:
-        return {**given, "arguments": shlex.split(line)}
-    except ValueError:
-        raise ValueError(f"arguments: given {quoted(line)}; allowed: closed quotes") from None
 
 
 class Network(HandWritten):

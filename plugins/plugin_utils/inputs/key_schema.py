@@ -109,3 +109,15 @@ def _with_notes(schema: Schema, validator: Any) -> Schema:
         items = {"items": {"type": ["string", "number"]}} if "array" in further else {}
         schema = {"anyOf": [schema, {"type": list(further), **items}]}
     return schema | noted
+
+
+def allow_form(key: Schema, form: Schema) -> None:
+    """Add a form to a key, which is converted before its field sees it."""
+    usual = {word: key.pop(word) for word in list(key) if word not in ("description", "default")}
+    key["anyOf"] = [usual, form]
+
+
+def allow_durations(keys: Schema, *names: str) -> None:
+    """Let the named keys also take a duration with its unit."""
+    for name in names:
+        allow_form(keys[name], schema_of(parse_duration))

@@ -17,7 +17,8 @@ from pathlib import Path
 
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.values import Schema
-from ..cluster.schema import cluster_keys, system_keys
+from ..cluster.schema import cluster_keys
+from ..cluster.system_schema import system_keys
 from ..inputs.key_descriptions import split_default
 from ..inputs.key_schema import key_schema
 from ..scenario.conditions import REPETITION_SCHEMA

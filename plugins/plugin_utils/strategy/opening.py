@@ -17,8 +17,8 @@ from .draw import CONTENDED_MS
 from .fault_plan import LEADER, USUAL, FaultPlan, Load
 from .first_start import risks_first_start, synced_first, without_sync
 from .loads import loads_of
+from .pace import LEAD_MS
 from .space import Space
-from .steps import LEAD_MS
 
 
 class OpeningKey(NamedTuple):

@@ -25,6 +25,8 @@ MAX_BEYOND_FAILOVER_MS = 30_000
 PATIENCE_S = 30
 """The shortest time that the final read and the servers get after the end."""
 MAX_PATIENCE_S = 600
+LEAD_MS = 1500
+"""The load that is kept between the first answers and the first fault."""
 
 
 class RelativeBand(NamedTuple):

@@ -11,6 +11,7 @@ from .bisection import narrower
 from .choices import weaker_names
 from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from .first_start import is_power_cut
+from .pace import LEAD_MS
 from .space import SHORT_MS, Space
 
 Steps = Iterator[tuple[Hashable, FaultPlan]]
@@ -19,8 +20,6 @@ NEAR_MS = 200
 """Faults with a smaller gap may act as one."""
 FEW_FAULTS = 7
 """A plan with more faults loses half of them at a time."""
-LEAD_MS = 1500
-"""The load that is kept between the first answers and the first fault."""
 TAIL_MS = 1000
 """The load that is kept after the last fault."""
 EARLY_SHORTENING = 0.7

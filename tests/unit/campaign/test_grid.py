@@ -30,9 +30,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid_r
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import promised_variants
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.redeploying import change_lines
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.task_changes import change_lines
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.cgroup import Limits
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.keeping import Existing, Wanted, decide
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import NodeSpec
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.node_spec import NodeSpec
 
 
 def wanted(given=None, default=None):

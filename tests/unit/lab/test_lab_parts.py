@@ -30,6 +30,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.keys import
     known_hosts_line,
     write_known_hosts,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.lock import locked
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from hypothesis import given
 from hypothesis import strategies as st
@@ -220,7 +221,7 @@ def test_a_lock_that_is_removed_has_one_holder_all_the_same(tmp_path, monkeypatc
     waits, holds, done = threading.Event(), threading.Event(), threading.Event()
 
     def hold():
-        with one.locked():
+        with locked(one.paths):
             holds.set()
             done.wait(10)
 
@@ -229,7 +230,7 @@ def test_a_lock_that_is_removed_has_one_holder_all_the_same(tmp_path, monkeypatc
         fcntl.flock(*arguments)
 
     with ThreadPoolExecutor() as pool:
-        with one.locked():
+        with locked(one.paths):
             monkeypatch.setattr(lab, "fcntl", SimpleNamespace(flock=flock, LOCK_EX=fcntl.LOCK_EX))
             pool.submit(hold)
             assert waits.wait(10)

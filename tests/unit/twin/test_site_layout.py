@@ -8,7 +8,7 @@ import copy
 from ipaddress import IPv4Network
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import node_specs
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.node_spec import node_specs
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.site_node import SiteNode, site_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts import expand

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.cgroup import Limits
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import NodeSpec
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.node_spec import NodeSpec
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.vm import Present, plan, size_of
 from hypothesis import given
 from hypothesis import strategies as st
