@@ -103,14 +103,14 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.ansible_module import testbed_module
+from ..module_utils.containers.copies import remove_copies
+from ..module_utils.containers.lab import Lab, NodesNotStarted
+from ..module_utils.containers.node import Node
 from ..module_utils.lab import owner
 from ..module_utils.lab.bridge import bridge_name, present
 from ..module_utils.lab.command import LabError
-from ..module_utils.lab.copies import remove_copies
-from ..module_utils.lab.lab import Lab, NodesNotStarted
 from ..module_utils.lab.lab_record import LabRecord, wanted_nodes
 from ..module_utils.lab.lock import locked
-from ..module_utils.lab.node import Node
 from ..module_utils.lab.paths import LabPaths
 
 

@@ -31,12 +31,12 @@ EXAMPLES = r"""
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.enrolment import IS_ATTACHED, attached_with
+from ..module_utils.doctor.readiness import WantedLab, lab_notes, lab_shortfalls
 from ..module_utils.host import attaching, enrol
 from ..module_utils.host.command import HostError
 from ..module_utils.host.record import Record
 from ..module_utils.lab.command import LabError
 from ..module_utils.lab.privileges import privilege_shortfalls
-from ..module_utils.lab.readiness import WantedLab, lab_notes, lab_shortfalls
 from ..module_utils.linux.tools import add_system_tools
 from ..module_utils.record_format import UnknownFormat
 from ..module_utils.shortfall import Shortfall

@@ -57,9 +57,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.lab import libvirt
 from ..module_utils.lab.command import LabError
-from ..module_utils.lab.vm_image import VmImages
+from ..module_utils.vms import libvirt
+from ..module_utils.vms.vm_image import VmImages
 
 
 def make_present(check_mode: bool) -> bool:

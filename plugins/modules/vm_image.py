@@ -58,7 +58,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.lab.command import LabError
-from ..module_utils.lab.vm_image import DEFAULT_BYTES, VmImages
+from ..module_utils.vms.vm_image import DEFAULT_BYTES, VmImages
 
 
 def main() -> None:

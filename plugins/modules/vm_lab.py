@@ -168,14 +168,15 @@ from pathlib import Path
 from typing import Optional
 
 from ..module_utils.agent.ansible_module import testbed_module
-from ..module_utils.lab import bridge, libvirt, owner
-from ..module_utils.lab.boot_image import ImageBoot, OwnImage
+from ..module_utils.lab import bridge, owner
 from ..module_utils.lab.command import LabError
-from ..module_utils.lab.guest_speed import overload_warning
 from ..module_utils.lab.lab_record import wanted_nodes
 from ..module_utils.lab.lock import locked
 from ..module_utils.lab.paths import LabPaths
-from ..module_utils.lab.vm import VmLab, as_answer, plan
+from ..module_utils.vms import libvirt
+from ..module_utils.vms.boot_image import ImageBoot, OwnImage
+from ..module_utils.vms.guest_speed import overload_warning
+from ..module_utils.vms.vm import VmLab, as_answer, plan
 
 
 def planned(lab: VmLab, params: dict, check_mode: bool) -> dict:

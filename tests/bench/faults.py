@@ -22,7 +22,7 @@ import fault_examples as examples
 import leases
 import ways
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from power_lab import await_boot, paths_of
 from support import Lab
 

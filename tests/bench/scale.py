@@ -13,7 +13,7 @@ from pathlib import Path
 
 import numpy as np
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import kernel_limits
+from ansible_collections.foundation.testbed.plugins.module_utils.containers import kernel_limits
 from ansible_collections.foundation.testbed.tests.bench.lab import boot_seconds, must
 from ansible_collections.foundation.testbed.tests.integration.support import ROOT, Lab, record
 from ansible_collections.foundation.testbed.tests.support.chromium import chromium

@@ -22,8 +22,8 @@ import calling
 import fault_examples as examples
 import power_lab
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import power
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import cut_entries
+from ansible_collections.foundation.testbed.plugins.module_utils.power import power
+from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import cut_entries
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.faults import fault_results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedFault

@@ -14,15 +14,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import power
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import power_dir
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.processes import (
     command_line,
     everyone,
     parent_of,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.power import power
+from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import power_dir
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import power_archive
 from fault_lab import paced
 from support import STATE_DIR, Lab, Timeline, sleep_until, wait_until

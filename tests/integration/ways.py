@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.lock import locked
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.ssh_greeting import answers_ssh
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from fault_lab import Staged
 from power_lab import StagedProvider, await_boot, paths_of
 from support import Lab, sleep_until

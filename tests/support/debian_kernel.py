@@ -18,7 +18,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import kernel
+from ansible_collections.foundation.testbed.plugins.module_utils.vms import kernel
 
 ROOT = Path(__file__).resolve().parents[2]
 INIT = Path(__file__).with_name("debian_kernel_init.sh")

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.domain import EMULATED
+from ansible_collections.foundation.testbed.plugins.module_utils.vms.domain import EMULATED
 from cloud_image import run
 from debian13 import ENVIRONMENT
 

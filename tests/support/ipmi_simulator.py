@@ -18,9 +18,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.ipmi import Ipmi
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.ipmi import Ipmi
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 
 ROOT = Path(__file__).resolve().parents[2]
 CONFIGURATION = """name "sim"

@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 
 
 def main(state_dir: str, lab: str, node: str, note: str, verb: str, what: str, *value: str) -> int:

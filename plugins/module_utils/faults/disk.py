@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Disk: make a node's own disk slow, or make it fail. The node's provider applies the fault.
 
-For containers, `module_utils/lab/disk_fault.py` does this on the machine that runs them.
+For containers, `module_utils/power/disk_fault.py` does this on the machine that runs them.
 """
 
 from __future__ import annotations

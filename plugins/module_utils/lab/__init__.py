@@ -1,3 +1,3 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Providers: create containers and virtual machines, and apply power and disk faults to nodes."""
+"""What every lab has, whichever provider creates its nodes: paths, keys, networks and root file systems."""

@@ -12,7 +12,7 @@ from typing import Annotated, Any, Literal
 import netaddr
 from pydantic import BeforeValidator, Field, model_validator
 
-from ...module_utils.lab.redfish_tls import parse_fingerprint
+from ...module_utils.power.redfish_tls import parse_fingerprint
 from ...module_utils.values import quoted
 from ..inputs.forms import allows
 from ..inputs.hand_written import HandWritten

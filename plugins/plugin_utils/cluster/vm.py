@@ -10,8 +10,8 @@ from typing import Annotated, Any
 
 from pydantic import Field
 
-from ...module_utils.lab.domain import domain_name
-from ...module_utils.lab.libvirt import URI
+from ...module_utils.vms.domain import domain_name
+from ...module_utils.vms.libvirt import URI
 from ..inputs.hand_written import HandWritten
 from ..inputs.validation import Mistakes
 from . import hypervisor as cluster_hypervisor

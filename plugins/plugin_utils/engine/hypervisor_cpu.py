@@ -8,10 +8,10 @@ import contextlib
 import os
 from pathlib import Path
 
-from ...module_utils.lab.domain import domain_name
 from ...module_utils.linux.cpu_time import machine_cpu
 from ...module_utils.linux.files import Lines
 from ...module_utils.record_format import FORMAT
+from ...module_utils.vms.domain import domain_name
 from ..judge.machine import HYPERVISOR
 
 

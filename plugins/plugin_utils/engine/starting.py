@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 
 from ...module_utils.lab.command import LabError
-from ...module_utils.lab.switch_baremetal import LOGINS_AHEAD_S
+from ...module_utils.power.switch_baremetal import LOGINS_AHEAD_S
 from ..inputs.printable import printable
 from ..plan.programs import after_outage, as_episode, program_of, provider_faults
 from ..records.plan import Plan

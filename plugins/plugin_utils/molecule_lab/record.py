@@ -19,8 +19,8 @@ from ipaddress import IPv4Network
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.containers.copies import MOST_LABS, NETWORKS
 from ...module_utils.lab.command import LabError, run
-from ...module_utils.lab.copies import MOST_LABS, NETWORKS
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.linux.files import read_json, write_json
 

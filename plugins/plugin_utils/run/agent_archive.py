@@ -42,7 +42,7 @@ INSTALL = (
 )
 IMPORTS_CONTROLLER = re.compile(rb"^(?:from|import) \S*\.plugin_utils\b", re.MULTILINE)
 NAMES_ROLE = re.compile(rb"\.(\w+)\.(?:files|workloads)\b")
-POWER_PACKAGES = ("agent", "lab", "linux", "oci")
+POWER_PACKAGES = ("agent", "containers", "lab", "linux", "oci", "power", "vms")
 
 _MAIN = """import sys
 from ansible_collections.foundation.testbed.plugins.module_utils.{module} import main
@@ -146,4 +146,4 @@ def rescue_archive() -> bytes:
 
 def power_archive() -> bytes:
     """Return the bytes of the power program's archive."""
-    return packed(_program(_sources(POWER_PACKAGES), "lab.power_requests"))
+    return packed(_program(_sources(POWER_PACKAGES), "power.power_requests"))

@@ -18,9 +18,9 @@ from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
+from ...module_utils.containers.controller_group import beside_labs
+from ...module_utils.containers.copies import MOST_LABS
 from ...module_utils.lab.command import wait_until
-from ...module_utils.lab.controller_group import beside_labs
-from ...module_utils.lab.copies import MOST_LABS
 from ...module_utils.values import whole
 from ..campaign.activity import RUNNING
 from ..campaign.episode import LabUnusable, ScenarioData

@@ -13,12 +13,12 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.clock_reading import MAX_CLOCK_OFFSET_MS
-from ...module_utils.lab import power_requests
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
-from ...module_utils.lab.provider_fault import BOOT_S
-from ...module_utils.lab.switch_host import HostShell
-from ...module_utils.lab.switches import SWITCHES
+from ...module_utils.power import power_requests
+from ...module_utils.power.provider_fault import BOOT_S
+from ...module_utils.power.switch_host import HostShell
+from ...module_utils.power.switches import SWITCHES
 from ..cluster.hypervisor import GROUP
 from ..cluster.power_switches import ssh_settings
 from .agent_archive import power_archive

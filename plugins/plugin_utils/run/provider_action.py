@@ -8,9 +8,9 @@ import time
 from typing import Any
 
 from ...module_utils.lab.command import LabError
-from ...module_utils.lab.switch import Switch
-from ...module_utils.lab.switches import switch_of
 from ...module_utils.node_names import node_label
+from ...module_utils.power.switch import Switch
+from ...module_utils.power.switches import switch_of
 from ...module_utils.run_clock import iso
 from ..cluster.power_switches import switch_settings, unreadable_settings
 from ..inputs.exit_status import ExitStatus

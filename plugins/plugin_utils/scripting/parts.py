@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.lab.command import LabError
-from ...module_utils.lab.switches import switch_of
+from ...module_utils.power.switches import switch_of
 from ..cluster.power_switches import switch_settings, unreadable_settings
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import ANSWER_S, Host

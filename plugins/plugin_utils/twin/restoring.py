@@ -13,9 +13,9 @@ from pathlib import Path
 
 from pydantic import ValidationError
 
+from ...module_utils.containers.deployed_disks import DeployedDisks
 from ...module_utils.lab.cgroup import Limits
 from ...module_utils.lab.command import LabError, wait_until
-from ...module_utils.lab.deployed_disks import DeployedDisks
 from ...module_utils.paths import EXPORTER_PORT
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts

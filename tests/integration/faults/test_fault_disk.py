@@ -8,8 +8,8 @@ import statistics
 
 import power_lab
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import power
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power import power
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from power_lab import END_S
 from support import NODES, wait_until
 from test_fault_power import UNIT, begin, entries, paths, programs, proof, soon

@@ -9,9 +9,9 @@ import time
 
 import power_lab
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import power
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import cut_entries
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power import power
+from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import cut_entries
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from fault_lab import install_agent, put, stage, state_of
 from leases import left_of
 from power_lab import END_S, begin_faults

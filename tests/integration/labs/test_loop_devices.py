@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import disk
+from ansible_collections.foundation.testbed.plugins.module_utils.containers import disk
 from support import ROOT
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]

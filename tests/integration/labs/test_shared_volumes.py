@@ -15,9 +15,9 @@ import tarfile
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import copy_of
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.copies import copy_of
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.shared_disk import SharedDisk
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.shared_disk import SharedDisk
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.installed import CRUN
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import STATE
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.topology.measure import close
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster

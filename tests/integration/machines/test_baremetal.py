@@ -9,8 +9,8 @@ import subprocess
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import run
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import CONTAINER, CONTAINER_IMAGES
 from campaigning import Campaigns

@@ -8,8 +8,8 @@ import contextlib
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import libvirt
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import run
+from ansible_collections.foundation.testbed.plugins.module_utils.vms import libvirt
 
 pytestmark = [pytest.mark.lab, pytest.mark.safety]
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import (
+from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import (
     cut_entries,
     power_dir,
 )

@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import libvirt
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_vm import VmSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_vm import VmSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.vms import libvirt
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import switch_settings
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_clock
 from fault_lab import differences, stage, state_of

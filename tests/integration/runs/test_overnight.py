@@ -8,7 +8,7 @@ import subprocess
 from itertools import pairwise
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_container import ContainerSwitch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from power_lab import paths_of
 from support import HERE, PLAYBOOK_TIMEOUT_S, ROOT, ad_hoc, record, wait_until
 

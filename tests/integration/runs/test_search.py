@@ -9,7 +9,7 @@ from dataclasses import astuple
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import monitoring
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import copy_of
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.copies import copy_of
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT
 from ansible_collections.foundation.testbed.tests.support.terminal import answer_at_terminal
 from own_project import call

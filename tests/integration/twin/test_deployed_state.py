@@ -12,8 +12,8 @@ import sys
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import copies
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.containers import copies
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.units_key import UNTOUCHED

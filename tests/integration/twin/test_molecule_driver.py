@@ -21,7 +21,7 @@ from pathlib import Path
 import kiosk
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from support import ROOT, STATE_DIR, Lab, left_on_machine, nothing_left_of, traces_on_machine, wait_until
 

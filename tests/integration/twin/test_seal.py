@@ -25,7 +25,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from own_project import call, cluster
 from support import STATE_DIR, Lab, nothing_left_of, wait_until

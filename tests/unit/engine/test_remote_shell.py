@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils import remote_shell
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch_host import HostShell
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_host import HostShell
 from ansible_collections.foundation.testbed.plugins.module_utils.remote_shell import framed, unframed
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import default_environment
 from hypothesis import given

@@ -11,12 +11,14 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.systemd_limits import (
+    limit_properties,
+    systemd_view,
+)
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import power as power_faults
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._switches import SWITCHES
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.power import FAULT
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import power, provider_fault
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import switch_container as switch
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.cgroup import (
     Hierarchy,
     Limits,
@@ -24,16 +26,14 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.cgroup impo
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import (
+from ansible_collections.foundation.testbed.plugins.module_utils.linux.files import write_json
+from ansible_collections.foundation.testbed.plugins.module_utils.power import power, provider_fault
+from ansible_collections.foundation.testbed.plugins.module_utils.power import switch_container as switch
+from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import (
     cut_entries,
     power_dir,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.switch import Switch
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.systemd_limits import (
-    limit_properties,
-    systemd_view,
-)
-from ansible_collections.foundation.testbed.plugins.module_utils.linux.files import write_json
+from ansible_collections.foundation.testbed.plugins.module_utils.power.switch import Switch
 from ansible_collections.foundation.testbed.plugins.module_utils.values import read_parameters
 from hypothesis import given
 from hypothesis import strategies as st

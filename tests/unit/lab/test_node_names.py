@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.node import Node
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.node_names import (
     kernel_host_name,

@@ -7,12 +7,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import (
-    cgroup,
-    image,
-    node,
-    nspawn_remains,
-)
+from ansible_collections.foundation.testbed.plugins.module_utils.containers import node
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup, image, nspawn_remains
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 
 

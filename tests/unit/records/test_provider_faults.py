@@ -9,7 +9,7 @@ import json
 import time
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.provider_fault import (
+from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import (
     KEEPERS,
     active_faults,
     living_runs,

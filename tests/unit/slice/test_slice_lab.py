@@ -15,7 +15,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import bridge, cgroup, image, lab, node
+from ansible_collections.foundation.testbed.plugins.module_utils.containers import lab, node
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import bridge, cgroup, image
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import run_folder
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_archive

@@ -14,8 +14,8 @@ from typing import Any
 import yaml
 from ansible.plugins.loader import module_loader
 
+from ....module_utils.doctor.readiness import WantedLab, lab_notes, lab_shortfalls
 from ....module_utils.lab.privileges import NEEDS_ROOT
-from ....module_utils.lab.readiness import WantedLab, lab_notes, lab_shortfalls
 from ....module_utils.linux.tools import missing_packages
 from ....module_utils.shortfall import Shortfall, package_shortfalls
 from ...cluster.systems import CLUSTER_SYSTEMS, ROLES_DIR

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.foundation.testbed.plugins.callback import live
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.copies import MOST_LABS, copy_of
+from ansible_collections.foundation.testbed.plugins.module_utils.containers.copies import MOST_LABS, copy_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils import campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.campaign_action import CampaignAction

@@ -1,0 +1,76 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Keep the disks of some containers as they are at one instant, and return all of them to that instant."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+
+from ..lab.cgroup import Limits
+from ..lab.command import LabError, wait_until
+from ..lab.lock import locked
+from ..lab.paths import LabPaths
+from ..lab.site_network import SiteNetwork
+from ..lab.ssh_greeting import answers_ssh
+from .deployed_disk import DeployedDisk
+from .freezer import frozen
+from .lab import Lab
+from .node import Node
+
+BOOT_S = 120.0
+
+
+class DeployedDisks:
+    """The copies of a twin's hosts. To the hosts, a restore is a power cut at the end of their deployment."""
+
+    def __init__(self, lab: LabPaths, names: Iterable[str]):
+        self._lab = Lab(lab)
+        self._nodes = [Node(lab, name) for name in names]
+
+    def exist(self) -> bool:
+        """Return whether every host has a copy; one that was created again has none."""
+        return all(DeployedDisk(node.paths).exists() for node in self._nodes)
+
+    def discard(self) -> None:
+        """Remove the copies; raises LabError or OSError."""
+        with locked(self._lab.paths):
+            self._on_all(lambda node: DeployedDisk(node.paths).discard())
+
+    def keep(self) -> None:
+        """Replace the copies, while all hosts stand still; raises LabError or OSError."""
+        self.discard()
+        groups = [group for node in self._nodes if (group := node.v2_group())]
+        if len(groups) < len(self._nodes):
+            raise LabError("this machine has no cgroup v2, which holds the hosts still meanwhile")
+        with locked(self._lab.paths), frozen(groups):
+            self._on_all(lambda node: DeployedDisk(node.paths).keep())
+
+    def thaw(self) -> None:
+        """Let hosts go on that a kill has left frozen."""
+        with locked(self._lab.paths):
+            self._on_all(Node.thaw)
+
+    def restore(self, limits: Mapping[str, Limits]) -> None:
+        """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
+        with locked(self._lab.paths):
+            if not (self.exist() and SiteNetwork(self._lab.paths).exists()):
+                raise LabError("the lab is not up; run `testbed up`")
+            made_from = {node.name: node.made_from() or {} for node in self._nodes}
+            self._on_all(Node.kill)
+            for node in self._nodes:
+                DeployedDisk(node.paths).mark()
+            self._on_all(lambda node: node.mount(made_from[node.name]["images"]))
+            for node in self._nodes:
+                node.start(limits[node.name])
+            self._on_all(lambda node: _await_ssh(node, made_from[node.name]["address"]))
+
+    def _on_all(self, work: Callable[[Node], None]) -> None:
+        with ThreadPoolExecutor(max_workers=8) as pool:
+            list(pool.map(work, self._nodes))
+
+
+def _await_ssh(node: Node, address: str) -> None:
+    wait_until(lambda: answers_ssh(address, 0.2) or not node.running(), BOOT_S, 0.1)
+    if not answers_ssh(address):
+        raise LabError(f"{node.name} has not booted from its restored disk; see {node.paths.console}")
