@@ -10,7 +10,7 @@ import os
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils import workload
 from ansible_collections.foundation.testbed.plugins.module_utils.load import client_variables
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import systems
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system import systems
 from hypothesis import HealthCheck, settings
 
 COMMON = settings(

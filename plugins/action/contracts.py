@@ -10,12 +10,12 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.contracts.check import broken, chosen, kept, places
 from ..plugin_utils.contracts.reading import contract_files, load_contract
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records.run_records import write_json
+from ..plugin_utils.system.systems import read_system
 
 
 class ActionModule(ActionBase):

@@ -10,12 +10,12 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..plugin_utils.cluster.service_nodes import remember_services
-from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems
 from ..plugin_utils.images.apparmor import profile_warnings
 from ..plugin_utils.images.building import NOTHING_TO_BUILD, build_images
 from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.system.systems import CLUSTER_SYSTEMS, all_systems
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

@@ -15,7 +15,6 @@ from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 
 from ..plugin_utils.cluster.description import parse_cluster
-from ..plugin_utils.cluster.systems import all_systems
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.source_file import read_source
@@ -31,6 +30,7 @@ from ..plugin_utils.records import run_folder
 from ..plugin_utils.run import main_process
 from ..plugin_utils.run.conclude import STATUS_OF_VERDICT, write_summary
 from ..plugin_utils.run.provider_faults import lab_of
+from ..plugin_utils.system.systems import all_systems
 
 
 class ActionModule(ActionBase):

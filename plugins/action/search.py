@@ -11,7 +11,6 @@ from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.episode import scenario_text
 from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
 from ..plugin_utils.campaign.summary import Summary
-from ..plugin_utils.cluster.systems import read_system
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
 from ..plugin_utils.run.agent_archive import role_checksums
 from ..plugin_utils.run.campaign_action import CampaignAction
@@ -20,6 +19,7 @@ from ..plugin_utils.strategy.draw import draw_plan
 from ..plugin_utils.strategy.fault_plan import FaultPlan
 from ..plugin_utils.strategy.space import Space
 from ..plugin_utils.strategy.subject import read_subject
+from ..plugin_utils.system.systems import read_system
 
 
 class ActionModule(CampaignAction):

@@ -11,10 +11,10 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ..plugin_utils.cluster.systems import all_systems
-from ..plugin_utils.cluster.tiers import tier_places
 from ..plugin_utils.run.connections import connected
 from ..plugin_utils.run.twin_action import TwinAction
+from ..plugin_utils.system.systems import all_systems
+from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
 from ..plugin_utils.twin.running import survey_hosts
 from ..plugin_utils.twin.tier_proposal import propose_tiers

@@ -13,9 +13,9 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..plugin_utils.cluster.systems import all_systems, roles_path
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.run.main_process import is_quiet
+from ..plugin_utils.system.systems import all_systems, roles_path
 from ..plugin_utils.twin.role_tests import run_sealed
 
 TIMEOUT_S = 600

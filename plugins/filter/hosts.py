@@ -12,7 +12,7 @@ from ansible.plugins.loader import module_loader
 from ansible.template import accept_args_markers
 
 from ..plugin_utils.cluster.enrolment_plan import enrolment_plan
-from ..plugin_utils.cluster.metrics_path import scrape_target
+from ..plugin_utils.system.metrics_path import scrape_target
 
 
 def lab_nodes(names: Iterable[str], hostvars: Mapping[str, Any]) -> list[dict[str, Any]]:

@@ -224,17 +224,12 @@ from ..plugin_utils.cluster.hosts import (
     provider_lab_vars,
     provider_vars,
 )
-from ..plugin_utils.cluster.monitoring import monitoring_vars
-from ..plugin_utils.cluster.placed_commands import PlacedCommands
 from ..plugin_utils.cluster.service_nodes import (
     container_problems,
     named_systems,
     service_addresses,
     with_services,
 )
-from ..plugin_utils.cluster.system_model import System
-from ..plugin_utils.cluster.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
-from ..plugin_utils.cluster.tiers import tier_problems
 from ..plugin_utils.cluster.twin_hosts import TWIN_LABS, twin_lab
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
@@ -244,6 +239,11 @@ from ..plugin_utils.inputs.fields import short_name
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.project.settings import HOSTS_ONLY, PLUGIN
+from ..plugin_utils.system.monitoring import monitoring_vars
+from ..plugin_utils.system.placed_commands import PlacedCommands
+from ..plugin_utils.system.system_model import System
+from ..plugin_utils.system.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
+from ..plugin_utils.system.tiers import tier_problems
 
 
 class InventoryModule(BaseInventoryPlugin):

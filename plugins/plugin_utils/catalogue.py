@@ -17,8 +17,6 @@ from ..module_utils.fault_variant import Variant
 from ..module_utils.faults._switches import SWITCHES, why_not
 from ..module_utils.workload import Workload, all_workloads
 from .cluster.schema import cluster_schema
-from .cluster.system_schema import system_schema
-from .cluster.systems import all_systems, read_system
 from .contracts.schema import contract_schema
 from .fault_modules import fault_module, runtime
 from .gallery.page import findings_page
@@ -30,6 +28,8 @@ from .reference.excuse_tables import excuse_tables
 from .reference.key_tables import page_with_keys, written_pages
 from .reference.markdown import table_line
 from .scenario.schema import scenario_schema
+from .system.system_schema import system_schema
+from .system.systems import all_systems, read_system
 
 ROOT = Path(__file__).resolve().parents[2]
 BEGIN, END = "<!-- begin: written by make docs -->", "<!-- end -->"

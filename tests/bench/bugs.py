@@ -22,11 +22,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
     Certificate,
     Summary,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import GALLERY_DIR
 from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.running import started
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.fields import Strict
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import write_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import title_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import GALLERY_DIR
 from pydantic import Field
 
 from . import operators

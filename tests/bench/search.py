@@ -20,8 +20,8 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.journal import EPISODES
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.integration.support import ROOT, Lab, deployed
 
 FOLDER = ROOT / ".cache/bench-search"

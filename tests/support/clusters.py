@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
-    all_systems,
-    read_system,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import (
+    all_systems,
+    read_system,
+)
 
 
 def with_every_system(count: int = 5) -> ClusterView:

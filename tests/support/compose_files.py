@@ -8,9 +8,9 @@ import json
 from pathlib import Path
 
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.from_compose import ComposeRequest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.own_files import compile_scenario
 
 SHOP = {

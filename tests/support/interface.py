@@ -13,12 +13,7 @@ from pathlib import Path
 import click
 import yaml
 from ansible_collections.foundation.testbed.plugins.filter.hosts import FilterModule
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import (
-    clients,
-    hosts,
-    system_model,
-    systems,
-)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import hosts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import (
     Cluster,
     parse_cluster,
@@ -29,6 +24,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.source_f
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.file import pipeline_schema
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.command import testbed
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.schema import scenario_schema
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system import clients, system_model, systems
 from pydantic.json_schema import GenerateJsonSchema
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -21,7 +21,6 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.client_source import described_module
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import (
     Compiled,
@@ -30,6 +29,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing 
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.client_source import described_module
 
 SYSTEM = "own"
 

@@ -16,8 +16,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
     certificates,
     open_hangs,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.placed_commands import PlacedCommands
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
     FaultPlan,
@@ -26,6 +24,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcom
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.placed_commands import PlacedCommands
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 
 SCENARIO = {"name": "s", "system": "etcd", "workload": {"rate": 150}}

@@ -13,8 +13,8 @@ from ..cluster.attach import Attach
 from ..cluster.attached_terms import ATTACHED_TERMS, Terms, terms_of
 from ..cluster.baremetal import Power
 from ..cluster.description import Cluster
-from ..cluster.system_model import System
 from ..inputs.validation import Source
+from ..system.system_model import System
 from ..twin.users_ansible import find_ansible
 from .logins import UsersInventory, login_variables
 

@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from ...module_utils.fault import ClusterView
 from ...module_utils.values import parse_duration, quoted
 from ...module_utils.words import duration, listed
-from ..cluster.systems import read_system
 from ..inputs.validation import InputError
 from ..strategy.coverage import MIN_EPISODES
 from ..strategy.space import Space
+from ..system.systems import read_system
 from ..version import VERSION
 from .summary import MOST_SHARDS, Summary, checksum, slug
 

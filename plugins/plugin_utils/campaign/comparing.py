@@ -9,12 +9,12 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.values import not_allowed, quoted
-from ..cluster.system_options import Option, role_variables, wrong_options
 from ..inputs.validation import InputError, parse_model
 from ..plan.compiler import compile_plan
 from ..scenario.scenario import Scenario
 from ..strategy.comparison import MOST_RUNS, USUAL_RUNS, Comparison
 from ..strategy.regression import Regression, Version
+from ..system.system_options import Option, role_variables, wrong_options
 
 
 def comparison_of(

@@ -16,12 +16,12 @@ from typing import Any
 from pydantic import BaseModel, ValidationError
 
 from ...module_utils.record_format import CAMPAIGN_FORMAT
-from ..cluster.systems import read_system
 from ..inputs.printable import printable
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, problems_of
 from ..records.run_records import write_text
 from ..strategy.outcome import title_of
+from ..system.systems import read_system
 from . import words
 from .episode import scenario_text
 from .finding_secrets import with_secret_variables

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.load.client_variables import SECRET_PREFIX, is_variable
-from ..cluster.clients import TYPES
 from ..inputs.hand_written import as_declared
 from ..inputs.secrets import is_certain_secret, is_secret
 from ..inputs.validation import key_text
+from ..system.clients import TYPES
 
 Keys = tuple[Any, ...]
 _READY_MADE = {key for client in TYPES.values() for key in client.model_fields}

@@ -1,3 +1,3 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster as its inventory describes it: hosts, providers, topology, systems."""
+"""A cluster as its `cluster.yml` describes it: hosts, providers and topology."""

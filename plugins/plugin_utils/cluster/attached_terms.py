@@ -14,10 +14,10 @@ from ...module_utils.services import Layout, short_name
 from ...module_utils.words import counted, listed
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
+from ..system.system_model import System
+from ..system.tiers import layout_of
 from .attach import Attach
 from .description import Cluster
-from .system_model import System
-from .tiers import layout_of
 
 DEFAULT_FAULTS = "crashes, stops and pauses of single units, and cuts"
 

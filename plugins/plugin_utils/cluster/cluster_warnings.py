@@ -9,8 +9,8 @@ from pathlib import Path
 
 from ..inputs.fields import short_name
 from ..inputs.validation import no_effect, word
+from ..system.role_files import never_reads
 from .description import Cluster
-from .role_files import never_reads
 
 
 def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[str]:

@@ -10,15 +10,15 @@ from typing import Any
 from ...module_utils.services import Layout
 from ...module_utils.workload import ADDED_ROLES
 from ..inputs.fields import short_name
+from ..system.client_values import NAMES
+from ..system.placed_commands import PlacedCommands
+from ..system.system_model import System
+from ..system.tiers import layout_of, own_part
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
-from .client_values import NAMES
 from .description import Cluster, ResourceLimits
 from .kept_addresses import existing_addresses, keep_addresses
-from .placed_commands import PlacedCommands
 from .service_nodes import Addresses, add_container_vars, with_room
-from .system_model import System
-from .tiers import layout_of, own_part
 from .topology_inventory import group_names, host_vars, kind_group, shared_vars
 from .twin_hosts import add_twin_vars
 

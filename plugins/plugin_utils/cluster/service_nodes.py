@@ -17,9 +17,9 @@ from ..images.shared_volumes import provider_problems
 from ..images.store import user_cache
 from ..inputs.hand_written import as_declared
 from ..inputs.validation import Source
+from ..system.system_model import System
 from .description import Cluster, ResourceLimits
 from .service_names import name_vars
-from .system_model import System
 
 Addresses = Mapping[str, str]
 """The node of each service, with its fixed address or an empty one."""

@@ -14,14 +14,14 @@ from typing import Any
 from ...module_utils.fault import ClusterView
 from ...module_utils.lab.paths import LabPaths
 from ..inputs.validation import InputError
+from ..system.client_values import scenario_secrets
+from ..system.monitoring import system_series
+from ..system.placed_commands import PlacedCommands
+from ..system.system_model import System
+from ..system.systems import read_system
+from ..system.tiers import layout_of, serving_nodes
 from .attached_terms import ATTACHED_TERMS
-from .client_values import scenario_secrets
-from .monitoring import system_series
-from .placed_commands import PlacedCommands
 from .power_switches import switch_name
-from .system_model import System
-from .systems import read_system
-from .tiers import layout_of, serving_nodes
 from .twin_hosts import TWIN_LABS
 
 

@@ -8,12 +8,12 @@ import json
 from hashlib import sha256
 from pathlib import Path
 
-from ..cluster.systems import GALLERY_DIR
 from ..inputs.fields import Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import parse_model
 from ..records.results import Verdict
 from ..strategy.statistics import Tally
+from ..system.systems import GALLERY_DIR
 
 
 class Finding(Strict):

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ..cluster.systems import read_system
+from ..system.systems import read_system
 from .findings import Certificate, Finding, all_findings
 
 PICTURES = "images/findings"

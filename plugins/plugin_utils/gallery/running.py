@@ -17,13 +17,13 @@ from rich.console import Console
 from rich.table import Table
 
 from ..checkers.totals import total_of
-from ..cluster.systems import GALLERY_DIR
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..project import command, node_access
 from ..records.results import Results
 from ..records.run_records import write_text
 from ..records.run_state import RunState
+from ..system.systems import GALLERY_DIR
 from .findings import Certificate, CertifiedRun, Finding, all_findings
 from .page import PICTURES, picture
 

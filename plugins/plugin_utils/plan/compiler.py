@@ -12,14 +12,14 @@ from ...module_utils.agent.comeback import time_for_step_s
 from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_allowed
-from ..cluster.monitoring import at_interval, missing_metrics, monitor_program
-from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.validation import word
 from ..judge.criteria import GENERAL, all_criteria
 from ..records.plan import RECOVERY_WINDOW_S, PlannedOutage
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup
+from ..system.monitoring import at_interval, missing_metrics, monitor_program
+from ..system.system_options import role_variables, wrong_options
 from .attached_limits import plan_problems
 from .client_options import operations_of, planned_options, wrong_client_options
 from .faults import compile_faults

@@ -11,14 +11,14 @@ from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks.sighting import EVENTUALLY
 from ...module_utils.checks.templates import LONGEST_S
 from ...module_utils.fault import ClusterView
-from ..cluster.outage import planned_outage
-from ..cluster.own_tests import ACKNOWLEDGED, MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests
-from ..cluster.system_model import System
 from ..images.shared_volumes import sharing_notes
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
 from ..records.plan import PlannedOutage
 from ..scenario.scenario import Scenario
+from ..system.outage import planned_outage
+from ..system.own_tests import ACKNOWLEDGED, MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests
+from ..system.system_model import System
 
 PARALLEL_DRIVERS = 3
 

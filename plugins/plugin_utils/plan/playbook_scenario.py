@@ -12,11 +12,11 @@ from typing import Any, NamedTuple
 import yaml
 
 from ...module_utils.fault import ClusterView
-from ..cluster.actions import PlaybookAction
 from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.text import read_text
 from ..inputs.validation import InputError
 from ..scenario.scenario import find_scenario
+from ..system.actions import PlaybookAction
 from .own_tests import tests_of
 
 BEFORE_S = 3

@@ -15,14 +15,14 @@ from ...module_utils.fault import ClusterView, fault_kinds
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_allowed, quoted
 from ...module_utils.workload import all_workloads
-from ..cluster.monitoring import missing_metrics
-from ..cluster.system_options import role_variables, wrong_options
 from ..inputs.text import read_text
 from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
 from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
 from ..records.plan import Plan, PlannedChecks, PlannedLoad, PlannedState
 from ..scenario.promises import AbortCondition, SteadyState, threshold
+from ..system.monitoring import missing_metrics
+from ..system.system_options import role_variables, wrong_options
 from .attached_limits import plan_problems
 from .client_options import wrong_client_options
 from .compiler import plan_text

@@ -11,13 +11,13 @@ from typing import Any
 from ...module_utils.fault import ClusterView
 from ...module_utils.words import listed
 from ...module_utils.workload import workload_class
-from ..cluster.client_warnings import client_warnings
-from ..cluster.system_warnings import template_warnings
 from ..inputs.validation import no_effect
 from ..judge.criteria import GENERAL, all_criteria
 from ..scenario.locustfile import load_shapes
 from ..scenario.promises import is_built_in, threshold
 from ..scenario.scenario import Scenario
+from ..system.client_warnings import client_warnings
+from ..system.system_warnings import template_warnings
 
 
 def unused_parts(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:

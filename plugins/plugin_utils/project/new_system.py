@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ...module_utils.values import not_allowed
-from ..cluster.systems import GALLERY_DIR
 from ..inputs.validation import InputError
+from ..system.systems import GALLERY_DIR
 from .from_compose import ComposeRequest, from_compose
 from .naming import check_name, lab_identity
 from .schema_links import with_schemas

@@ -11,9 +11,9 @@ import ssl
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
-from ..cluster.clients import Driver, Sql
-from ..cluster.system_model import System
 from ..inputs.validation import InputError
+from ..system.clients import Driver, Sql
+from ..system.system_model import System
 
 PORTS = {
     "http": 80, "https": 443, "redis": 6379, "rediss": 6379, "amqp": 5672, "amqps": 5671, "postgres": 5432,

@@ -23,16 +23,16 @@ from ...module_utils.load.leader import CLAIMS
 from ...module_utils.load.main import run_load
 from ...module_utils.words import listed
 from ...module_utils.workload import Workload, workload_class
-from ..cluster.client_source import described_module
-from ..cluster.client_values import required_values
-from ..cluster.clients import Sql
-from ..cluster.systems import read_system
 from ..inputs.exit_status import ExitStatus
 from ..inputs.fields import short_name
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..judge.checks import checkers_of
 from ..records.history import read_with_parts
+from ..system.client_source import described_module
+from ..system.client_values import required_values
+from ..system.clients import Sql
+from ..system.systems import read_system
 from .server_address import find_server
 
 CONVERGING_S = 30.0

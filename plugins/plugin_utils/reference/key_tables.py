@@ -18,7 +18,6 @@ from pathlib import Path
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.values import Schema
 from ..cluster.schema import cluster_keys
-from ..cluster.system_schema import system_keys
 from ..inputs.key_descriptions import split_default
 from ..inputs.key_schema import key_schema
 from ..scenario.conditions import REPETITION_SCHEMA
@@ -27,6 +26,7 @@ from ..scenario.scenario import Scenario
 from ..scenario.schema import parameter_keys
 from ..scenario.selection import SELECTION_SCHEMA
 from ..scenario.short_forms import SHORT_FORMS
+from ..system.system_schema import system_keys
 from .markdown import last_anchor, table
 from .value_words import literal, value_words
 

@@ -16,8 +16,8 @@ from ...module_utils.paths import CORE_CHECKSUM
 from ...module_utils.remote_shell import PYTHON
 from ...module_utils.workload import ADDED_ROLES, role_folders, workload_class
 from ..cluster.checksums import role_checksum
-from ..cluster.client_source import client_source
-from ..cluster.systems import CLUSTER_SYSTEMS
+from ..system.client_source import client_source
+from ..system.systems import CLUSTER_SYSTEMS
 from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -27,11 +27,11 @@ from ..campaign.episode import LabUnusable, ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
 from ..campaign.room import labs_in_memory, labs_on_processors
-from ..cluster.client_values import hide_client_values, require_client_values
 from ..cluster.view import cluster_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..records import run_folder
+from ..system.client_values import hide_client_values, require_client_values
 from . import main_process
 from .campaign_lab import opened_lab
 from .erasing import confirm_erasing

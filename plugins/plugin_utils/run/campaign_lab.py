@@ -32,9 +32,6 @@ from ..campaign.episode import Lab, LabUnusable, ScenarioData
 from ..campaign.recovery_guard import RecoveryGuard
 from ..campaign.twin_reset import TwinReset
 from ..cluster.hosts import LAB_COPY
-from ..cluster.placed_commands import PlacedCommands
-from ..cluster.system_options import role_variables
-from ..cluster.systems import read_system
 from ..cluster.view import cluster_view
 from ..engine.resetting import ResetStep
 from ..engine.session import EXIT_S
@@ -42,6 +39,9 @@ from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import parse_model
 from ..scenario.scenario import Scenario
+from ..system.placed_commands import PlacedCommands
+from ..system.system_options import role_variables
+from ..system.systems import read_system
 from . import main_process
 from .compiling import shared_state
 from .connections import connected

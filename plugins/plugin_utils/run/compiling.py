@@ -16,7 +16,6 @@ from typing import Any
 from ansible.release import __version__ as ansible_version
 
 from ...module_utils.fault import ClusterView
-from ..cluster.client_values import require_client_values
 from ..cluster.power_switches import unreadable_settings
 from ..cluster.view import cluster_view
 from ..engine.hosts import Hosts
@@ -31,6 +30,7 @@ from ..records import run_folder
 from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
 from ..report.timeline import overview, timeline
+from ..system.client_values import require_client_values
 from ..twin.holders import with_present_holders
 from ..version import VERSION
 from .agent_archive import agent_archive, core_checksum, role_checksums

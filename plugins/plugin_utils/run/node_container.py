@@ -12,13 +12,13 @@ from ansible.template import trust_as_template
 
 from ...module_utils.checks.assertions import FOLDER_VARIABLE, SHARED, VARIABLE
 from ...module_utils.oci.installed import ASSERTIONS_INSIDE, Spec
-from ..cluster.image_system import TEMPLATED, read_compose
-from ..cluster.systems import all_systems, read_system
 from ..images.containers import Containers
 from ..images.reading import of_container
 from ..images.service import Container
 from ..inputs.source_file import read_source
 from ..inputs.validation import parse_model
+from ..system.image_system import TEMPLATED, read_compose
+from ..system.systems import all_systems, read_system
 
 
 def containers_for(name: str, task_vars: Mapping[str, Any], templar: Any, loader: Any) -> Containers:

@@ -13,12 +13,12 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.record_format import FORMAT
-from ..cluster.systems import all_systems
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..plan.importing import Importing, compiled
 from ..plan.playbook_scenario import find_runnable
 from ..scenario.scenario import ALL, Scenario, load_scenario, own_scenarios
+from ..system.systems import all_systems
 from .outcome import Run, report_path, worst
 
 # Seconds that a run may take to prepare, collect and judge, in addition to its scenario; then it has hung.

@@ -11,13 +11,13 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ..cluster.client_values import hide_client_values
 from ..engine.life import carry_out
 from ..engine.run import Run
 from ..engine.user import Output, User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..plan.importing import Importing
+from ..system.client_values import hide_client_values
 from . import main_process
 from .compiling import create_run
 from .conclude import conclude_run

@@ -13,12 +13,12 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, ValidationInfo, model_validator
 
 from ...module_utils.values import not_allowed
-from ..cluster.outage import OutageDefinition
 from ..inputs.fields import Duration, Instant, Scalar, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
 from ..records.plan import RECOVERY_WINDOW_S
+from ..system.outage import OutageDefinition
 from .conditions import Broken, Condition
 from .expectation import expected_kind
 from .locustfile import read_locustfile

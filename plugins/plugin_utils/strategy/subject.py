@@ -14,7 +14,6 @@ from ...module_utils.values import quoted
 from ...module_utils.words import listed
 from ...module_utils.workload import all_workloads
 from ..chaos_toolkit.experiment import is_experiment
-from ..cluster.own_tests import OwnTests
 from ..inputs.fields import short_name
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError, Source, no_effect, parse_model
@@ -26,6 +25,7 @@ from ..records.plan import LONGEST_OUTAGE
 from ..scenario.promises import is_built_in, threshold
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search
+from ..system.own_tests import OwnTests
 from .pace import OUTLASTING_MS, PATIENCE_S
 
 RATE = 150

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.services import EVERY_NODE
-from ..cluster.tiers import tier_places
+from ..system.tiers import tier_places
 
 # Words in the names of groups that say where or what a host is, but not what it does.
 VAGUE_WORDS = frozenset({

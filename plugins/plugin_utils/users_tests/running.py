@@ -18,13 +18,13 @@ from typing import Any
 
 from ...module_utils.lab.command import LabError
 from ...module_utils.values import quoted
-from ..cluster.own_tests import is_playbook
-from ..cluster.systems import CLUSTER_SYSTEMS
 from ..inputs.arguments import INVENTORY_OPTIONS, split_option
 from ..inputs.validation import InputError, Source
 from ..playbook_io.outcome import Playbook, PlaybookRunner
 from ..records.plan import Plan, PlannedVerify
 from ..records.verifications import Suite
+from ..system.own_tests import is_playbook
+from ..system.systems import CLUSTER_SYSTEMS
 from ..twin.playbooks import Deployment
 from ..twin.sealed_pytest import sealed_pytest
 from ..users_playbooks.plain import PlainLauncher

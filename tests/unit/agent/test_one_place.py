@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_kinds
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import all_systems
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import all_systems
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 DEFAULTS = {"scenario/workload.py": "register"}
 # Here the name is a protocol of the sql client.
 PROTOCOLS = dict.fromkeys(
-    ("cluster/clients.py", "project/server_address.py", "project/trial.py"), "postgresql"
+    ("system/clients.py", "project/server_address.py", "project/trial.py"), "postgresql"
 )
 # Names that are also common words.
 OTHER_MEANINGS = {

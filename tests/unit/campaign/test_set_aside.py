@@ -12,7 +12,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.own_tests import OwnTests
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
@@ -23,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,

@@ -18,9 +18,9 @@ from ansible_collections.foundation.testbed.plugins.module_utils.checks.http_req
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.url_load import UrlLoad
 from ansible_collections.foundation.testbed.plugins.module_utils.packets.addresses import announced_addresses
 from ansible_collections.foundation.testbed.plugins.module_utils.run_clock import RunClock
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.own_tests import OwnTests
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
 from hypothesis import given
 from hypothesis import strategies as st

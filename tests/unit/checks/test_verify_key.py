@@ -11,7 +11,6 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.own_tests import OwnTests
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import verifying
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.user import User
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
@@ -32,6 +31,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verific
     Suite,
     parse_attempts,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.results import (
     TIMED_OUT,
     suite_of_playbook,

@@ -17,7 +17,6 @@ from ansible_collections.foundation.testbed.plugins.module_utils.contracts.subst
     variables,
     without,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import ROLES_DIR
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.check import broken, chosen, places
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.file import Contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import (
@@ -29,6 +28,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
     parse_model,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import ROLES_DIR
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from hypothesis import given
 from hypothesis import strategies as st

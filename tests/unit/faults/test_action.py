@@ -8,13 +8,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import _action_commands as commands
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.actions import Action
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.faults import compile_faults
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.actions import Action
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SCENARIO,
     SWEPT,

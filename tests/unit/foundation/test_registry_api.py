@@ -8,7 +8,7 @@ import time
 from urllib.parse import quote
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import ROLES_DIR, read_system
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import ROLES_DIR, read_system
 from ansible_collections.foundation.testbed.tests.support.effort import examples
 from ansible_collections.foundation.testbed.tests.support.json_values import JSON
 from ansible_collections.foundation.testbed.tests.support.served import ask_while, kind, wait_for_status

@@ -15,11 +15,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.descrip
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.service_nodes import (
     remember_services,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.compose import node_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.start_order import start_order
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.settings import HOSTS_ONLY
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.compose_files import convert, planned, write_compose
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from hypothesis import given

@@ -11,7 +11,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.groups import unit_settings
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.life import is_same_container
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.compose import Project
 from ansible_collections.foundation.testbed.plugins.plugin_utils.images.compose_service import (
     Service,
@@ -23,6 +22,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
     parse_model,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.compose_files import (
     convert,
     members,

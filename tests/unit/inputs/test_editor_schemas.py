@@ -9,10 +9,10 @@ from typing import get_args
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.clients import TYPES, Client
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import Cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.hand_written import HandWritten
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.clients import TYPES, Client
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_model import System
 from ansible_collections.foundation.testbed.tests.support.editors import ROOT, as_json, fits, validator
 from pydantic import ValidationError
 

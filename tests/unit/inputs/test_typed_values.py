@@ -12,12 +12,12 @@ import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils import values
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import Cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import SCENARIOS_DIR
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_model import System
 from hypothesis import given
 from hypothesis import strategies as st
 from typed_support import LINK, compile_text, scenario

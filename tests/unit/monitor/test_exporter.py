@@ -16,7 +16,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.monitor.exporte
     figures,
 )
 from ansible_collections.foundation.testbed.plugins.modules.services import outdated, write
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import STANDARD
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.monitoring import STANDARD
 
 
 def test_what_is_not_known_is_left_out():

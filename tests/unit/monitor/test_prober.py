@@ -23,7 +23,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.monitor.prober 
     schedule,
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.run_clock import RunClock
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import probe_every_s
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.monitoring import probe_every_s
 from ansible_collections.foundation.testbed.tests.support.waiting import eventually
 from hypothesis import given
 from hypothesis import strategies as st

@@ -13,20 +13,20 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.monitor import prometheus
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import admit
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import queries_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.monitoring import (
     STANDARD,
     at_interval,
     monitor_program,
     monitoring_vars,
     system_series,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import (
     all_systems,
     read_system,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import admit
-from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
-from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import queries_of
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st

@@ -11,9 +11,9 @@ from urllib.parse import quote, urlencode
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.metrics_path import scrape_target
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.monitoring import monitoring_vars
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import Metrics, System
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.metrics_path import scrape_target
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.monitoring import monitoring_vars
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_model import Metrics, System
 from hypothesis import given
 from hypothesis import strategies as st
 

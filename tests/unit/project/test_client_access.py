@@ -16,13 +16,13 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.client_var
     VALUES,
     with_values,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.client_values import (
-    require_client_values,
-)
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.server_address import find_server
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.client_values import (
+    require_client_values,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.certificates import NAME, write_certificates
 from ansible_collections.foundation.testbed.tests.support.own_files import (
     client_module,

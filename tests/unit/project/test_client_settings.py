@@ -11,7 +11,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.secrets import (
     scenario_without_secrets,
 )
@@ -21,6 +20,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import write_report
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.own_files import (
     SYSTEM,
     client_module,

@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import GALLERY_DIR
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery import running
 from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.findings import (
@@ -18,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.finding
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import GALLERY_DIR
 from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from click.testing import CliRunner

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.roles.observer.files.client_http import error_in
 from ansible_collections.foundation.testbed.tests.support.own_files import SYSTEM, send, write_system
 from hypothesis import given

@@ -13,10 +13,6 @@ import sys
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.load.placeholders import filled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
-    all_systems,
-    read_system,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.source_file import read_source
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import (
@@ -27,6 +23,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.project.trial i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     find_scenario,
     load_scenario,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import (
+    all_systems,
+    read_system,
 )
 from ansible_collections.foundation.testbed.roles.observer.files.client_described import arguments_of
 from hypothesis import given

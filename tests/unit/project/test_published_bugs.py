@@ -9,13 +9,13 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import all_workloads
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.anomaly_kinds import KINDS
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import (
     LOG_ERROR,
     OUTAGE,
     SERVER_DOWN,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.bench import operators
 from ansible_collections.foundation.testbed.tests.bench.bugs import Result, Row, all_rows, cells
 

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.load.filler import filler
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved import load_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.roles.etcd.files.client_steps import PUT, RANGE, TXN, with_filler
 from ansible_collections.foundation.testbed.tests.support.own_files import (
     SYSTEM,

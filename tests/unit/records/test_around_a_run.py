@@ -17,7 +17,6 @@ from ansible_collections.foundation.testbed.plugins.module_utils.clock_reading i
     PRECISE_MS,
     compare_clock,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import admit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.progress import (
@@ -29,6 +28,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import combined
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.conclude import conclude
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run
 from hypothesis import given

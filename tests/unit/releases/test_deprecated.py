@@ -14,7 +14,6 @@ import pytest
 import yaml
 from ansible.errors import AnsibleActionFail
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import load_contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -26,6 +25,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page imp
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_archive
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.step import Step
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.interface import COLLECTION, ROOT
 
 SYSTEM = (

@@ -15,9 +15,9 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths impor
 from ansible_collections.foundation.testbed.plugins.module_utils.linux.dpkg import STATUS, installed_packages
 from ansible_collections.foundation.testbed.plugins.module_utils.record_format import FORMAT
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster import hosts
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.clients import Sql
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.clients import Sql
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_model import System
 from hypothesis import given
 from hypothesis import strategies as st
 

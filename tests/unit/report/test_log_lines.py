@@ -10,9 +10,6 @@ from unittest.mock import patch
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.load.client_variables import VALUES
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.client_values import (
-    hide_client_values,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs import secrets
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.secrets import text_without_secrets
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import (
@@ -26,6 +23,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_mes
     message_first,
     template_of,
     without_time,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.client_values import (
+    hide_client_values,
 )
 from hypothesis import given
 from hypothesis import strategies as st

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_options import Option
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_options import Option
 
 SNAPSHOT_COUNT = Option(
     about="x", variable="etcd_snapshot_count", type="number", default=7, minimum=5, maximum=9

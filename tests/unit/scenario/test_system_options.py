@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_options import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_options import (
     Option,
     role_variables,
     wrong_options,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import (
     all_systems,
     read_system,
 )

@@ -18,9 +18,9 @@ from ....module_utils.doctor.readiness import WantedLab, lab_notes, lab_shortfal
 from ....module_utils.lab.privileges import NEEDS_ROOT
 from ....module_utils.linux.tools import missing_packages
 from ....module_utils.shortfall import Shortfall, package_shortfalls
-from ...cluster.systems import CLUSTER_SYSTEMS, ROLES_DIR
 from ...cluster.twin_hosts import TWIN_LABS
 from ...inputs.validation import InputError
+from ...system.systems import CLUSTER_SYSTEMS, ROLES_DIR
 from ...twin.inputs import missing_playbooks
 from ...twin.users_ansible import find_ansible
 from .examination import THIS_MACHINE, Examination, project_examination

@@ -20,12 +20,12 @@ from ....module_utils.lab.site_network import TWIN_TOOLS
 from ....module_utils.linux.tools import missing_packages
 from ....module_utils.shortfall import Shortfall, package_shortfalls
 from ...cluster.service_nodes import named_systems
-from ...cluster.systems import all_systems
 from ...images.compose_program import missing_compose
 from ...images.resolving import is_resolved
 from ...inputs.hand_written import as_declared
 from ...inputs.source_file import read_source
 from ...inputs.validation import InputError
+from ...system.systems import all_systems
 
 SSH_TOOLS = dict.fromkeys(("ssh", "ssh-keygen", "ssh-keyscan"), "openssh-client")
 

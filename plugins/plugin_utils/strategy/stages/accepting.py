@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ...cluster.accepted_failure import AcceptedFailure
 from ...plan.own_tests import tests_of
+from ...system.accepted_failure import AcceptedFailure
 from ..fault_plan import FaultPlan
 from ..outcome import as_failure, finding_name
 from ..set_aside import Accepted

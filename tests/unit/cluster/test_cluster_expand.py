@@ -10,12 +10,12 @@ import json
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import Cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts import expand, lab_vars
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.system_model import System
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.system_model import System
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import (
     all_systems,
     read_system,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from hypothesis import example, given
 from hypothesis import strategies as st
 

@@ -15,8 +15,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts i
     lab_vars,
     provider_vars,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from hypothesis import given
 from hypothesis import strategies as st
 

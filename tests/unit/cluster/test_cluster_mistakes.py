@@ -14,8 +14,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.hosts i
     expand,
     lab_vars,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.mutations import mutated
 from hypothesis import given
 

@@ -13,7 +13,6 @@ from pathlib import Path
 import pytest
 from ansible import constants, context
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import is_stopping, system_of
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import read_system, role_name
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import contract_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import (
@@ -24,6 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenar
     find_scenario,
     load_scenario,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system, role_name
 
 ROOT = Path(__file__).parents[3]
 IN_A_COLLECTION = "installed/ansible_collections/acme/db/roles/kv"

@@ -13,15 +13,15 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.cluster
     cluster_warnings,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.systems import (
-    all_systems,
-    read_system,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import load_contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.source_file import read_source
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline import file as pipeline_file
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.unused import unused_parts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import load_scenario
+from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import (
+    all_systems,
+    read_system,
+)
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 from ansible_collections.foundation.testbed.tests.support.own_files import (
     SYSTEM,
