@@ -14,8 +14,8 @@ from ..plugin_utils.campaign.episode import LabUnusable
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.run.campaign_action import CampaignAction
 from ..plugin_utils.run.outcome import VERDICTS
-from ..plugin_utils.strategy.comparison import FEWEST_RUNS, MOST_RUNS
-from ..plugin_utils.strategy.regression import Regression
+from ..plugin_utils.strategy.findings.comparison import FEWEST_RUNS, MOST_RUNS
+from ..plugin_utils.strategy.findings.regression import Regression
 
 
 class ActionModule(CampaignAction):

@@ -18,7 +18,7 @@ from ..records.run_records import write_text
 from ..records.tracebacks import fold_tracebacks
 from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
-from ..strategy.leads import Leads, Templates, leads_of, templates_of
+from ..strategy.findings.leads import Leads, Templates, leads_of, templates_of
 from ..strategy.trial import Episode
 from .summary import Certificate, records_name
 

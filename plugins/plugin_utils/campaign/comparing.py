@@ -12,8 +12,8 @@ from ...module_utils.values import not_allowed, quoted
 from ..inputs.validation import InputError, parse_model
 from ..plan.compiler import compile_plan
 from ..scenario.scenario import Scenario
-from ..strategy.comparison import MOST_RUNS, USUAL_RUNS, Comparison
-from ..strategy.regression import Regression, Version
+from ..strategy.findings.comparison import MOST_RUNS, USUAL_RUNS, Comparison
+from ..strategy.findings.regression import Regression, Version
 from ..system.system_options import Option, role_variables, wrong_options
 
 

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ...module_utils.words import counted, duration, listed
-from ..strategy.grid_results import CellResult, CellState, GridResults
-from ..strategy.task_changes import change_lines
+from ..strategy.grid.grid_results import CellResult, CellState, GridResults
+from ..strategy.grid.task_changes import change_lines
 from .summary import Summary
 
 HEADS = {

@@ -13,7 +13,7 @@ from ...module_utils.linux.files import Lines
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
 from ..inputs.validation import InputError
 from ..strategy.campaign import Campaign
-from ..strategy.cell_progress import cell_records_name
+from ..strategy.grid.cell_progress import cell_records_name
 from ..strategy.trial import Episode
 from . import format_2
 from .stored_episode import StoredEpisode

@@ -14,10 +14,10 @@ from ..checkers.bounded import BoundsError, run_bounded
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records import run_folder
-from ..strategy.grid_results import GridResults
+from ..strategy.grid.grid_results import GridResults
 from ..strategy.limits import MOST
 from ..strategy.set_aside import Accepted
-from ..strategy.sweep_results import SweepResults
+from ..strategy.sweep.sweep_results import SweepResults
 from ..strategy.totals import Totals
 from .beginning import differences
 from .publish import about_finding, publish, report_episode

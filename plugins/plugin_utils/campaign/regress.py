@@ -23,10 +23,10 @@ from ..records.run_records import write_text
 from ..report import junit
 from ..report.markdown import MARKS, table, write_summary
 from ..scenario.scenario import load_scenario
-from ..strategy.nearby_plans import nearby_plans
+from ..strategy.findings.nearby_plans import nearby_plans
+from ..strategy.findings.regression import Regression
+from ..strategy.findings.statistics import Tally, runs_to_see
 from ..strategy.outcome import Outcome, title_of
-from ..strategy.regression import Regression
-from ..strategy.statistics import Tally, runs_to_see
 from .beginning import require_reset
 from .labs import Job
 from .live import Live

@@ -14,13 +14,13 @@ from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
+from ..strategy.findings.short_waits import after_short_wait
 from ..strategy.first_start import synced_first
 from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome, as_failure, finding_name
 from ..strategy.real_times import with_real_times
-from ..strategy.short_waits import after_short_wait
 from ..strategy.space import Space
-from ..strategy.traced_states import TracedStates
+from ..strategy.sweep.traced_states import TracedStates
 from . import compared_runs, journal, resuming, words
 from .activity import activity
 from .episode import LabUnusable

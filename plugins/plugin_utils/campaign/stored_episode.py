@@ -13,7 +13,7 @@ from ...module_utils.fault_variant import Cell
 from ...module_utils.record_format import CAMPAIGN_FORMAT
 from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from ..strategy.first_start import SYNC_FIRST
-from ..strategy.grid import CELL_PARAMETERS
+from ..strategy.grid.grid import CELL_PARAMETERS
 from ..strategy.limits import Count
 from ..strategy.outcome import Outcome
 from ..strategy.series import point_parameters

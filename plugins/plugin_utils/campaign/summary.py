@@ -24,21 +24,21 @@ from ..records.results import Verdict
 from ..records.run_records import write_json
 from ..report.found_rows import FoundRows
 from ..strategy.campaign import Campaign
-from ..strategy.cause import Hit
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
-from ..strategy.failure_kind import FailureKind
 from ..strategy.fault_plan import FaultPlan
-from ..strategy.finding import Finding
-from ..strategy.grid_results import CellResult, CellState, GridResults
+from ..strategy.findings.cause import Hit
+from ..strategy.findings.failure_kind import FailureKind
+from ..strategy.findings.finding import Finding
+from ..strategy.findings.leads import Leads
+from ..strategy.findings.statistics import ALPHA, Tally, chance_of_gap
+from ..strategy.grid.grid_results import CellResult, CellState, GridResults
 from ..strategy.hangs import Hang
-from ..strategy.leads import Leads
 from ..strategy.limits import MOST, Amount, Count
 from ..strategy.loads import load_words
 from ..strategy.outcome import as_failure, finding_name, title_of
 from ..strategy.set_aside import Accepted, Suspect
 from ..strategy.space import Space
-from ..strategy.statistics import ALPHA, Tally, chance_of_gap
-from ..strategy.sweep_results import SweepResults
+from ..strategy.sweep.sweep_results import SweepResults
 from ..strategy.timing import Timing
 from ..strategy.totals import Totals
 from ..version import VERSION

@@ -15,9 +15,9 @@ from ..manual import guide_lines
 from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
+from ..strategy.findings.statistics import Tally, rate_ruled_out
 from ..strategy.outcome import as_failure
 from ..strategy.stages.grid import COMPOSE_SHARE
-from ..strategy.statistics import Tally, rate_ruled_out
 from . import grid_words
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 

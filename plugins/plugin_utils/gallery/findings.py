@@ -12,7 +12,7 @@ from ..inputs.fields import Strict
 from ..inputs.source_file import read_source
 from ..inputs.validation import parse_model
 from ..records.results import Verdict
-from ..strategy.statistics import Tally
+from ..strategy.findings.statistics import Tally
 from ..system.systems import GALLERY_DIR
 
 

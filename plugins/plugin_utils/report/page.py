@@ -27,7 +27,7 @@ from ..records.log_message import LEVELS
 from ..records.plan import Plan
 from ..records.results import NodeEvidence, Results
 from ..records.run_records import RunRecords, read_run, write_json, write_text
-from ..strategy.leads import Leads
+from ..strategy.findings.leads import Leads
 from . import charts, lanes, metric_charts, words
 from .configuration import configuration, fault_text, machine_pairs, versions
 from .events import Course

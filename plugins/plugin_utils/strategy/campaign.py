@@ -10,13 +10,13 @@ from copy import copy
 from typing import Any
 
 from .budget import Budget
-from .cause import cause_of
 from .chains import Chains
-from .failure_kind import FailureKind
 from .fault_plan import FaultPlan
-from .finding import Finding
-from .grid_results import MAX_CELLS, GridResults
-from .short_waits import ShortWaits, with_wait
+from .findings.cause import cause_of
+from .findings.failure_kind import FailureKind
+from .findings.finding import Finding
+from .findings.short_waits import ShortWaits, with_wait
+from .grid.grid_results import MAX_CELLS, GridResults
 from .space import Space
 from .stages.accepting import Accepting
 from .stages.calls import Calls, FirstCalls
@@ -31,7 +31,7 @@ from .stages.stage import Slot, Stage
 from .stages.suspects import Suspects
 from .stages.sweeping import Sweeping
 from .stages.turns import Turns
-from .sweep import Sweep
+from .sweep.sweep import Sweep
 from .totals import Totals
 from .trial import Episode, Purpose, derive_seed
 

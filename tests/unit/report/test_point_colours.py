@@ -8,7 +8,7 @@ import re
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.publish import page
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep_results import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep.sweep_results import (
     PointResult,
     SweepResults,
 )

@@ -10,10 +10,10 @@ from typing import NamedTuple
 from ...plan.own_tests import tests_of
 from ...system.accepted_failure import AcceptedFailure
 from ..fault_plan import FaultPlan
+from ..findings.statistics import Tally
 from ..outcome import as_failure, finding_name
 from ..set_aside import Accepted
 from ..space import Space
-from ..statistics import Tally
 from ..trial import Episode, Trial
 from .stage import Slot
 

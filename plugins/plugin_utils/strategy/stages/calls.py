@@ -13,8 +13,8 @@ from ...records.judgement import Doubt
 from ...scenario.search import SWEEPING
 from ..budget import Budget
 from ..call_plans import MAX_ROWS, CallCell, CallPlans
-from ..cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
-from ..grid_results import CellResult, CellState
+from ..grid.cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
+from ..grid.grid_results import CellResult, CellState
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot

@@ -9,10 +9,10 @@ from collections.abc import Callable, Collection
 from ...records.judgement import Doubt
 from ..budget import Budget
 from ..chains import Chains, replays
-from ..failure_kind import FailureKind, Sighting
 from ..fault_plan import FaultPlan
-from ..finding import Finding, Phase
-from ..finding_schedule import SEARCHING_SHARE, is_running_out, most_useful_trial, searching_share
+from ..findings.failure_kind import FailureKind, Sighting
+from ..findings.finding import Finding, Phase
+from ..findings.finding_schedule import SEARCHING_SHARE, is_running_out, most_useful_trial, searching_share
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot

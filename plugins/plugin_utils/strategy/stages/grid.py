@@ -8,10 +8,10 @@ from collections.abc import Collection, Iterator
 
 from ...records.judgement import Doubt
 from ..budget import Budget
-from ..cell_progress import CellProgress, belongs_to
-from ..cell_words import was_too_long
-from ..grid import CellKey, GridCell, cells_of, key_of, plan_of
-from ..grid_results import MAX_CELLS, CellResult, CellState, GridResults
+from ..grid.cell_progress import CellProgress, belongs_to
+from ..grid.cell_words import was_too_long
+from ..grid.grid import CellKey, GridCell, cells_of, key_of, plan_of
+from ..grid.grid_results import MAX_CELLS, CellResult, CellState, GridResults
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Mapping
 
-from ..confirming import CONFIRMING_RUNS
 from ..fault_plan import FaultPlan
+from ..findings.confirming import CONFIRMING_RUNS
 from ..trial import Episode, Trial
 from .stage import Slot
 

@@ -10,7 +10,7 @@ from ...scenario.search import SWEEPING
 from ..budget import Budget
 from ..fault_plan import FaultPlan
 from ..space import Space
-from ..sweep import Sweep
+from ..sweep.sweep import Sweep
 from ..trial import Episode, Trial
 from .stage import Slot
 

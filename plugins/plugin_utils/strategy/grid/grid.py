@@ -1,0 +1,169 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cells of an application's grid: one plan for each fault on each unit, host and connection. Pure.
+
+The fault types list the columns, so nothing here knows a fault or a product. A cell hits one host of its
+service: the holder of a floating address if the service has one, and else any.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ....module_utils.fault_variant import BOOTS, COLD, ISOLATES, ROUND, Cell
+from ....module_utils.services import short_name
+from ...inputs.printable import printable
+from ...judge.faults import UNSETTLED_S
+from ..fault_plan import DrawnFault, ExtraParameters, FaultPlan
+from ..redeploying import AFTER_FAILOVER, AFTER_REBOOT, UNCHANGED, grid_action, redeploys
+from ..space import Space
+from .grid_results import Table
+
+BEFORE_MS = 1500
+MIN_FAULT_MS = 5000
+MIN_ISOLATED_MS = 16_000
+"""A host that is cut off gives up on its peers only after several health checks; a failback shows that."""
+MIN_AFTER_MS = 3000
+BOOTED_ALONE_MS = 7000
+"""In a bad boot, the host stays cut off for so long after its reboot."""
+BOOT_DELAY_MS = 1500
+MAX_ROUND_HOSTS = 5
+ROUND_PLACE = 21
+BAD_BOOT_PLACE = 22
+AFTER_FAILOVER_PLACE = 8
+AFTER_REBOOT_PLACE = 9
+CELL_PARAMETERS = ("unit", "twice", "peers", "call")
+"""The parameters that a cell may add to those of its variant."""
+TWICE: ExtraParameters = (("twice", True),)
+"""The restore of a twin boots its hosts, so only a second run shows what changes in every run."""
+
+
+class CellFault(NamedTuple):
+    """One fault of a cell, without its times."""
+
+    variant: str
+    nodes: tuple[str, ...]
+    extra_parameters: ExtraParameters = ()
+
+
+class GridCell(NamedTuple):
+    """A place in the grid. Its `hits` follow each other, unless the later ones happen during the first."""
+
+    table: Table
+    row: str
+    column: str
+    place: int
+    is_needed: bool
+    hits: tuple[CellFault, ...]
+    overlaps: bool = False
+
+
+CellKey = tuple[tuple[str, str, ExtraParameters], ...]
+
+
+def key_of(faults: Sequence[CellFault | DrawnFault], space: Space) -> CellKey:
+    """Return the identity of a cell or its plan. It has services, as the choice of a host may change."""
+    return tuple(
+        (fault.variant, space.services.name(fault.nodes), fault.extra_parameters) for fault in faults
+    )
+
+
+def cells_of(space: Space) -> list[GridCell]:
+    """Return the cells in the order in which they are tried; those that a pass needs come first."""
+    cells = [GridCell("site", "all hosts", "no fault", 0, is_needed=True, hits=())]
+    for column in space.columns:
+        cells += _playbook_row(column, space) if redeploys(column) else _single_faults(column, space)
+    for service in space.services.targets(is_pair=False):
+        cells += _combined_faults(service, space)
+    return sorted(cells, key=lambda cell: (not cell.is_needed, cell.place))
+
+
+def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
+    """Return the plan of a cell, whose variants must be among the choices; `stretch` makes it longer."""
+    band = space.pace.beyond_failover
+    for_ms = max(MIN_FAULT_MS, (band.min_ms + band.max_ms) // 2)
+    after_ms = max(MIN_AFTER_MS, space.pace.after_ms + space.pace.restart_ms)
+    if space.promise:
+        for_ms = space.promise.fault_ms
+        after_ms = max(after_ms, space.promise.after_ms)
+    if [hit.variant for hit in cell.hits] == [_by_part(space).get(ISOLATES)]:
+        for_ms = max(for_ms, MIN_ISOLATED_MS)
+    faults: list[DrawnFault] = []
+    at_ms = max(BEFORE_MS, space.pace.before_ms)
+    for number, hit in enumerate(cell.hits, 1):
+        if faults and redeploys(space.choices[hit.variant].variant):
+            at_ms = max(at_ms, faults[-1].end_ms + round(1000 * UNSETTLED_S))
+        length_ms = min(stretch * for_ms, space.longest_ms(hit.variant))
+        length_ms = max(length_ms, space.shortest_ms(hit.variant))
+        faults.append(
+            DrawnFault(
+                at_ms, length_ms, hit.variant, 0, hit.nodes, number, extra_parameters=hit.extra_parameters
+            )
+        )
+        at_ms += BOOT_DELAY_MS if cell.overlaps else length_ms + stretch * after_ms
+    if cell.overlaps:
+        faults[0] = faults[0]._replace(for_ms=faults[-1].end_ms + BOOTED_ALONE_MS - faults[0].at_ms)
+    plan = FaultPlan(0, tuple(faults))
+    return plan._replace(duration_ms=max(space.needed_ms(plan), plan.end_ms + stretch * after_ms))
+
+
+def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
+    def cell(table: Table, row: str, nodes: Sequence[str], own: ExtraParameters = ()) -> GridCell:
+        hit = CellFault(column.name, tuple(nodes), own)
+        is_requested = column.name in space.choices and space.is_requested(column.name)
+        return GridCell(table, row, column.title, column.place, column.is_needed or is_requested, (hit,))
+
+    services = space.services
+    if COLD in column.part:
+        yield cell("site", "all hosts", space.members)
+        return
+    for name, nodes in services.targets(column.is_pair).items():
+        aimed = services.aimed(nodes)
+        if column.is_pair:
+            yield cell("connections", name, aimed)
+        elif not column.hits_unit:
+            yield cell("hosts", name, aimed)
+        elif space.subject.parsed.system not in space.cluster.tiers:
+            yield cell("units", name, aimed)
+        else:
+            for unit in space.cluster.layout(space.subject.parsed.system).units_on(nodes[0]):
+                yield cell("units", f"{name}/{short_name(unit)}", aimed, (("unit", unit),))
+
+
+def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
+    """Yield the cells that run a twin's playbooks: at once, and after one host of each service was hit.
+
+    That is the holder of a floating address, or else the first host, which most roles make the primary.
+    """
+    action = grid_action(space.cluster, space.subject.parsed.system)
+    if not action:
+        return
+    first, *further = action["playbook"]
+    row = printable(f"{first} and {len(further)} more" if further else first, 60)
+
+    def cell(title: str, place: int, part: str = "", tiers: Sequence[list[str]] = ()) -> GridCell:
+        hits = [CellFault(_by_part(space)[part], tuple(space.services.aimed(hosts[:1]))) for hosts in tiers]
+        hits.append(CellFault(column.name, tuple(space.members), () if hits else TWICE))
+        return GridCell("playbook", row, title, place, column.is_needed, tuple(hits))
+
+    tiers = [space.services.hosts(service) for service in space.services.targets(is_pair=False)]
+    yield cell(UNCHANGED, column.place)
+    if replicated := [hosts for hosts in tiers if len(hosts) > 1]:
+        yield cell(AFTER_FAILOVER, AFTER_FAILOVER_PLACE, ISOLATES, replicated)
+    yield cell(AFTER_REBOOT, AFTER_REBOOT_PLACE, BOOTS, tiers)
+
+
+def _by_part(space: Space) -> dict[str, str]:
+    return {part: column.name for column in space.columns for part in column.part}
+
+
+def _combined_faults(service: str, space: Space) -> Iterator[GridCell]:
+    """Yield the round through a service's hosts, and the boot of one of them while it is cut off."""
+    by_part = _by_part(space)
+    hosts = space.services.hosts(service)[:MAX_ROUND_HOSTS]
+    if len(hosts) > 1:
+        hits = tuple(CellFault(by_part[ROUND], (host,)) for host in [*hosts, hosts[0]])
+        yield GridCell("hosts", service, "round", ROUND_PLACE, is_needed=True, hits=hits)
+    hits = (CellFault(by_part[ISOLATES], (hosts[0],)), CellFault(by_part[BOOTS], (hosts[0],)))
+    yield GridCell("hosts", service, "bad boot", BAD_BOOT_PLACE, is_needed=False, hits=hits, overlaps=True)

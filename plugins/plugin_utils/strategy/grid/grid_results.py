@@ -1,0 +1,85 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The results of a grid, as in `campaign.json`. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import StrEnum
+from typing import Annotated, Literal
+
+from pydantic import BaseModel, Field
+
+from ..limits import Amount, Count
+
+Table = Literal["units", "hosts", "connections", "site", "playbook", "calls"]
+MAX_CELLS = 5000
+
+
+class CellState(StrEnum):
+    """What is known about a cell, from the least to the most. The values are shown to the user."""
+
+    NOT_TRIED = "not tried"
+    NOT_POSSIBLE = "not possible"
+    HELD = "held"
+    BROKE_ONCE = "broke once"
+    BROKEN = "broken"
+
+
+class CellResult(BaseModel):
+    """One cell. `text` is its cost or its failure in a few words, and `detail` a sentence on it."""
+
+    table: Table
+    row: str
+    column: str
+    place: Count
+    is_needed: bool
+    state: CellState = CellState.NOT_TRIED
+    text: str = ""
+    detail: str = ""
+    takes_s: Amount = 0.0
+    """For how long it keeps one lab busy."""
+    records: Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9_-]{0,99})?$")] = ""
+    changes: dict[str, list[str]] | None = None
+    """If its playbooks have succeeded, the hosts that each task has changed."""
+    changes_again: dict[str, list[str]] | None = None
+    """The same for their second run, if the cell has one."""
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether it has broken, once or again."""
+        return self.state in (CellState.BROKE_ONCE, CellState.BROKEN)
+
+
+class GridResults(BaseModel):
+    """All cells; none if the system is no application."""
+
+    cells: Annotated[list[CellResult], Field(max_length=MAX_CELLS)] = []
+    gap: str = ""
+    """A sentence on the calls that have no row."""
+
+    @property
+    def possible(self) -> list[CellResult]:
+        """The cells that this cluster allows."""
+        return [cell for cell in self.cells if cell.state != CellState.NOT_POSSIBLE]
+
+    @property
+    def untried(self) -> list[CellResult]:
+        """The cells that could be tried, but have no answer."""
+        return [cell for cell in self.cells if cell.state == CellState.NOT_TRIED]
+
+    @property
+    def needed(self) -> list[CellResult]:
+        """The cells that a pass needs."""
+        return [cell for cell in self.possible if cell.is_needed]
+
+    @classmethod
+    def merged(cls, shards: Sequence[GridResults]) -> GridResults:
+        """Return each cell as the shard has it that knows most about it."""
+        best: dict[tuple[str, str, str], CellResult] = {}
+        for cell in (cell for shard in shards for cell in shard.cells):
+            known = best.setdefault((cell.table, cell.row, cell.column), cell)
+            if list(CellState).index(cell.state) > list(CellState).index(known.state):
+                best[cell.table, cell.row, cell.column] = cell
+        gap = next((shard.gap for shard in shards if shard.gap), "")
+        return cls(cells=list(best.values())[:MAX_CELLS], gap=gap)

@@ -1,0 +1,56 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The tasks that changed something when a twin's playbooks ran again, by cause. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ....module_utils.words import listed
+from ..redeploying import AFTER_FAILOVER, AFTER_REBOOT, UNCHANGED, Changes
+from .grid_results import CellResult
+
+MAX_LISTED_TASKS = 10
+MAX_LISTED_HOSTS = 3
+
+
+def change_lines(cells: Sequence[CellResult]) -> list[str]:
+    """Return a line for each task that changes in every run, or only after a failover or a boot."""
+    return [line for heading, changes in _by_cause(cells).items() for line in _listed_tasks(heading, changes)]
+
+
+def _by_cause(cells: Sequence[CellResult]) -> dict[str, Changes]:
+    by_column = {cell.column: cell.changes for cell in cells if cell.changes is not None}
+    if UNCHANGED not in by_column:
+        return {f"Changes {column}, and perhaps in every run": own for column, own in by_column.items()}
+    unchanged = by_column[UNCHANGED]
+    failover = _without(by_column.get(AFTER_FAILOVER, {}), unchanged)
+    # A reboot causes a failover too.
+    reboot = _without(_without(by_column.get(AFTER_REBOOT, {}), unchanged), failover)
+    always = next(cell.changes_again for cell in cells if cell.column == UNCHANGED)
+    if always is None:  # release 0.18.0 made no second run
+        causes = {"Changes in every run, or after every boot": unchanged}
+    else:
+        once = "Changes once after a boot, so what it sets was never saved, or the first deployment missed it"
+        causes = {"Changes in every run": always, once: _without(unchanged, always)}
+    causes["Changes only after a failover, so it may undo an election"] = failover
+    causes["Changes only after a reboot, so what it sets was never saved"] = reboot
+    return causes
+
+
+def _without(changes: Changes, known: Changes) -> Changes:
+    further = {
+        task: [host for host in hosts if host not in known.get(task, ())] for task, hosts in changes.items()
+    }
+    return {task: hosts for task, hosts in further.items() if hosts}
+
+
+def _listed_tasks(heading: str, changes: Changes) -> list[str]:
+    lines = [f"{heading}: {task} on {_host_words(hosts)}." for task, hosts in changes.items()]
+    if more := lines[MAX_LISTED_TASKS:]:
+        return [*lines[:MAX_LISTED_TASKS], f"{heading}: {len(more)} more; see the cell's report."]
+    return lines
+
+
+def _host_words(hosts: Sequence[str]) -> str:
+    return listed(hosts) if len(hosts) <= MAX_LISTED_HOSTS else f"{len(hosts)} hosts"
