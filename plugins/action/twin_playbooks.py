@@ -16,7 +16,7 @@ from ..plugin_utils.twin.failure import explain_failure
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
-from ..plugin_utils.twin.users_ansible import find_ansible
+from ..plugin_utils.users_ansible.installation import find_ansible
 
 LOG = "playbooks.log"
 

@@ -17,8 +17,14 @@ from typing import Any
 from ..cluster.twin import Repository
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
-from ..twin.users_ansible import UsersAnsible
-from ..twin.vault import VaultPassword, ask_at_terminal, split_vault_arguments, unlock, vault_environment
+from ..users_ansible.installation import UsersAnsible
+from ..users_ansible.vault import (
+    VaultPassword,
+    ask_at_terminal,
+    split_vault_arguments,
+    unlock,
+    vault_environment,
+)
 
 VARIABLES = {
     "host": "ansible_host",

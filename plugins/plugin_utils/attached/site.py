@@ -15,7 +15,7 @@ from ..cluster.baremetal import Power
 from ..cluster.description import Cluster
 from ..inputs.validation import Source
 from ..system.system_model import System
-from ..twin.users_ansible import find_ansible
+from ..users_ansible.installation import find_ansible
 from .logins import UsersInventory, login_variables
 
 DEPLOYING_KEYS = (

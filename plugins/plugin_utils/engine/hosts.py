@@ -12,10 +12,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Protocol
 
-from ..playbook_io.outcome import PlaybookRunner
 from ..records.plan import Plan
 from ..records.verifications import Suite
 from ..system.client_values import client_names, client_values
+from ..users_ansible.outcome import PlaybookRunner
 from .admission import Admission
 from .answers import Answer
 from .run import Run

@@ -15,13 +15,13 @@ from concurrent.futures import ThreadPoolExecutor
 from ..inputs.environment import playbook_variables
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..playbook_io.outcome import Playbook, PlaybookOutcome, PlaybookRunner
 from ..records import playbook_runs
 from ..records.early_ends import EarlyEnds
 from ..records.plan import PlannedFault, PlannedPlaybook
 from ..records.playbook_runs import PlaybookRun, RunTask
 from ..records.run_records import write_json
 from ..records.run_state import Refused
+from ..users_ansible.outcome import Playbook, PlaybookOutcome, PlaybookRunner
 from .hosts import Hosts
 from .run import Run
 from .shortening import end_load

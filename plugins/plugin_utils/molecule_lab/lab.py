@@ -33,7 +33,7 @@ from ..project.node_access import environment
 from ..twin.inputs import Inputs, differences, read_inputs, store
 from ..twin.logins import root_login
 from ..twin.playbooks import Deployment
-from ..twin.users_ansible import PROGRAM, UsersAnsible, find_ansible
+from ..users_ansible.installation import PROGRAM, UsersAnsible, find_ansible
 from .description import changed_key, describe_hosts, with_molecules_keys
 from .record import LabRecord, free_subnet
 from .scenario import MoleculeScenario

@@ -22,7 +22,7 @@ from ..inputs.validation import InputError
 from ..twin.survey.asking import roles_path
 from ..twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
 from ..twin.survey.writing import flow_list, scalar
-from ..twin.users_ansible import find_ansible
+from ..users_ansible.installation import find_ansible
 from .location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files

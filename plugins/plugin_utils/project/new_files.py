@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ..inputs.secrets import text_without_secrets
 from ..inputs.validation import InputError
-from ..twin.users_ansible import UsersAnsible
+from ..users_ansible.installation import UsersAnsible
 
 
 def place_cluster(

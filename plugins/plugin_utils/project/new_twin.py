@@ -38,8 +38,14 @@ from ..twin.survey.request import (
     program_path,
     project_folder,
 )
-from ..twin.users_ansible import UsersAnsible, find_ansible
-from ..twin.vault import VaultPassword, ask_at_terminal, split_vault_arguments, unlock, vault_environment
+from ..users_ansible.installation import UsersAnsible, find_ansible
+from ..users_ansible.vault import (
+    VaultPassword,
+    ask_at_terminal,
+    split_vault_arguments,
+    unlock,
+    vault_environment,
+)
 from .location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files

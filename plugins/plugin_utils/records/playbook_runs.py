@@ -9,7 +9,7 @@ from typing import Literal
 
 from pydantic import BaseModel, FiniteFloat, TypeAdapter
 
-from ..playbook_io.outcome import PlaybookStatus, TaskStatus
+from ..users_ansible.outcome import PlaybookStatus, TaskStatus
 
 NAME = "playbooks.json"
 

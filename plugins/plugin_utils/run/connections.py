@@ -23,7 +23,7 @@ from ..engine.hosts import Host, Hosts, Settings
 from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
-from ..users_playbooks.running import UsersPlaybooks
+from ..users_tests.playbooks import UsersPlaybooks
 from ..users_tests.running import UsersTests
 from . import main_process
 from .agent_archive import agent_archive

@@ -20,7 +20,7 @@ from ..cluster.twin_hosts import TWIN_LABS, TwinLab
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..twin.inputs import Inputs, read_inputs, store
-from ..twin.users_ansible import UsersAnsible
+from ..users_ansible.installation import UsersAnsible
 
 ANSWER_S = 600
 

@@ -14,7 +14,7 @@ from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..inputs.playbook_fields import FilePath, with_split_arguments
 from ..inputs.validation import Mistakes, as_duration, problems_of
-from ..playbook_io.limiting import ONE_PATTERN, split_limits
+from ..users_ansible.limiting import ONE_PATTERN, split_limits
 from .commands import Command, WordsLine, long_form
 
 SHORTEST_S, LONGEST_S = 0.5, 600.0

@@ -13,10 +13,10 @@ from ...module_utils.values import not_allowed
 from ...module_utils.words import listed
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.validation import InputError
+from ..users_ansible.installation import UsersAnsible
+from ..users_ansible.vault import Ask, VaultPassword, split_vault_arguments, unlock
 from .inventory import SiteInventory, read_inventory
 from .logins import host_overrides
-from .users_ansible import UsersAnsible
-from .vault import Ask, VaultPassword, split_vault_arguments, unlock
 
 FILE = "inputs.json"
 

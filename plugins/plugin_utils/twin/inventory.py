@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any
 
 from ..inputs.validation import InputError
-from .users_ansible import UsersAnsible
-from .vault import VaultPassword, vault_environment
+from ..users_ansible.installation import UsersAnsible
+from ..users_ansible.vault import VaultPassword, vault_environment
 
 LOCAL_NAMES = ("localhost", "127.0.0.1", "::1")
 Listing = Mapping[str, Any]

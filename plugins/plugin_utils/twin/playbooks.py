@@ -18,15 +18,15 @@ from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TWIN_LABS, TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
-from ..playbook_io import task_events
-from ..playbook_io.outcome import Playbook, TaskResult, parse_tasks
+from ..users_ansible import task_events
+from ..users_ansible.installation import UsersAnsible, find_ansible
+from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
+from ..users_ansible.vault import split_vault_arguments, vault_environment
 from . import entering, logins
 from .inputs import Inputs, stored
 from .kernel_limits import beyond_containers
 from .seal import Seal, open_seal
 from .serving import serving
-from .users_ansible import UsersAnsible, find_ansible
-from .vault import split_vault_arguments, vault_environment
 from .way_out import open_proxy
 
 INVENTORY_COPY = ".twin-hosts.json"

@@ -26,7 +26,7 @@ from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_network import SiteNetwork
 from ..cluster.site import Site
-from ..playbook_io.output import follow_output, never
+from ..users_ansible.output import follow_output, never
 from . import entering
 
 CLONE_NEWNET = 0x40000000

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..playbook_io.output import never
+from ..users_ansible.output import never
 from . import logins
 from .playbooks import Deployment
 from .seal import Seal

@@ -7,8 +7,8 @@ from __future__ import annotations
 from pydantic import ValidationError
 
 from ..inputs.secrets import text_without_secrets
-from ..playbook_io.outcome import PlaybookOutcome, TaskResult
 from ..records.verifications import Case, Status, Suite
+from ..users_ansible.outcome import PlaybookOutcome, TaskResult
 
 TIMED_OUT = "it has not ended within verify.timeout"
 ALL_PASSED = 0

@@ -20,15 +20,15 @@ from ...module_utils.lab.command import LabError
 from ...module_utils.values import quoted
 from ..inputs.arguments import INVENTORY_OPTIONS, split_option
 from ..inputs.validation import InputError, Source
-from ..playbook_io.outcome import Playbook, PlaybookRunner
 from ..records.plan import Plan, PlannedVerify
 from ..records.verifications import Suite
 from ..system.own_tests import is_playbook
 from ..system.systems import CLUSTER_SYSTEMS
 from ..twin.playbooks import Deployment
 from ..twin.sealed_pytest import sealed_pytest
-from ..users_playbooks.plain import PlainLauncher
-from ..users_playbooks.running import Launcher, choose_launcher
+from ..users_ansible.outcome import Playbook, PlaybookRunner
+from ..users_ansible.plain import PlainLauncher
+from .playbooks import Launcher, choose_launcher
 from .results import TIMED_OUT, suite_of_playbook, suite_of_pytest
 
 PLUGIN = "foundation_testbed_events"

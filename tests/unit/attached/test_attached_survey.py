@@ -13,7 +13,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins
     UsersInventory,
     login_variables,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.users_ansible import find_ansible
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.installation import (
+    find_ansible,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -18,10 +18,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.users_tests import judge_attempts
-from ansible_collections.foundation.testbed.plugins.plugin_utils.playbook_io.outcome import (
-    PlaybookOutcome,
-    TaskResult,
-)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt, gravest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedVerify
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verifications import (
@@ -32,6 +28,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verific
     parse_attempts,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.own_tests import OwnTests
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.outcome import (
+    PlaybookOutcome,
+    TaskResult,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.results import (
     TIMED_OUT,
     suite_of_playbook,

@@ -30,11 +30,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.inventory 
     read_inventory,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.logins import host_overrides
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.users_ansible import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.installation import (
     find_ansible,
     parse_settings,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.vault import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.vault import (
     VaultSource,
     split_vault_arguments,
     unlock,

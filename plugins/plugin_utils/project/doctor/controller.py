@@ -22,7 +22,7 @@ from ...cluster.twin_hosts import TWIN_LABS
 from ...inputs.validation import InputError
 from ...system.systems import CLUSTER_SYSTEMS, ROLES_DIR
 from ...twin.inputs import missing_playbooks
-from ...twin.users_ansible import find_ansible
+from ...users_ansible.installation import find_ansible
 from .examination import THIS_MACHINE, Examination, project_examination
 
 Variables = Mapping[str, Any]

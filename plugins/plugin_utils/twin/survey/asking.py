@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ...inputs.validation import InputError
+from ...users_ansible.installation import UsersAnsible
 from ..inventory import SiteInventory
-from ..users_ansible import UsersAnsible
 from .files import files_below, is_encrypted, is_folder
 
 DEFAULT_ROLES_PATH = ("~/.ansible/roles", "/usr/share/ansible/roles", "/etc/ansible/roles")

@@ -18,7 +18,7 @@ import yaml
 from ....module_utils.values import not_allowed, quoted
 from ...cluster.twin import argument_problems
 from ...inputs.validation import InputError
-from ..users_ansible import PROGRAM, UsersAnsible
+from ...users_ansible.installation import PROGRAM, UsersAnsible
 from .files import Files, is_file, is_folder
 
 USUAL_PLAYBOOKS = ("site.yml", "site.yaml")

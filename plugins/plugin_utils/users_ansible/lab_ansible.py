@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..twin.users_ansible import PROGRAM, UsersAnsible
+from .installation import PROGRAM, UsersAnsible
 
 # The command line's options that say how to reach the hosts and to read their variables.
 KEPT_OPTIONS = {

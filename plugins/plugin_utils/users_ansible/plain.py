@@ -12,13 +12,12 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..playbook_io import task_events
-from ..playbook_io.limiting import joined_arguments
-from ..playbook_io.outcome import Playbook, TaskResult, parse_tasks
-from ..playbook_io.output import follow_output
-from ..twin.users_ansible import UsersAnsible
-from ..twin.vault import VaultPassword, vault_environment
-from . import guard
+from . import guard, task_events
+from .installation import UsersAnsible
+from .limiting import joined_arguments
+from .outcome import Playbook, TaskResult, parse_tasks
+from .output import follow_output
+from .vault import VaultPassword, vault_environment
 
 ENVIRONMENT = {
     "ANSIBLE_NO_TARGET_SYSLOG": "true",  # runs store the nodes' logs, which would have the tasks' arguments

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..inputs.validation import InputError
-from .users_ansible import UsersAnsible
+from .installation import UsersAnsible
 
 PROMPT = "prompt"
 FILE_OPTIONS = ("--vault-password-file", "--vault-pass-file")

@@ -16,12 +16,12 @@ from ..attached.site import ATTACHED_SITES
 from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
-from ..playbook_io.outcome import Playbook, PlaybookOutcome, TaskResult
-from ..playbook_io.output import never
 from ..twin.playbooks import running_twin
-from ..twin.users_ansible import UsersAnsible
-from .lab_ansible import lab_ansible, lab_arguments
-from .plain import PlainLauncher
+from ..users_ansible.installation import UsersAnsible
+from ..users_ansible.lab_ansible import lab_ansible, lab_arguments
+from ..users_ansible.outcome import Playbook, PlaybookOutcome, TaskResult
+from ..users_ansible.output import never
+from ..users_ansible.plain import PlainLauncher
 
 
 class Launcher(Protocol):

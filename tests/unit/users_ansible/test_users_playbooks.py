@@ -10,13 +10,13 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.playbook_io.outcome import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import without_task_selection
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible import guard
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.outcome import (
     Playbook,
     parse_tasks,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import without_task_selection
-from ansible_collections.foundation.testbed.plugins.plugin_utils.users_playbooks import guard
-from ansible_collections.foundation.testbed.plugins.plugin_utils.users_playbooks.running import UsersPlaybooks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.playbooks import UsersPlaybooks
 
 PLAY = """
 - hosts: all
