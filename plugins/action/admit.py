@@ -8,12 +8,12 @@ import time
 
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.main_process import ansible_user
+from ..plugin_utils.ansible_adapter.provider import InventoryProvider
+from ..plugin_utils.ansible_adapter.step import Step
 from ..plugin_utils.engine.admission import start_instant
 from ..plugin_utils.engine.preflight import admit
 from ..plugin_utils.engine.starting import set_start
-from ..plugin_utils.run.main_process import ansible_user
-from ..plugin_utils.run.provider import InventoryProvider
-from ..plugin_utils.run.step import Step
 
 
 class ActionModule(Step):
@@ -29,7 +29,7 @@ class ActionModule(Step):
         if run.plan.playbooks:
             return {"failed": True, "msg": "given a plan with a playbook; allowed: with the module carry_out"}
         if not admit(run, answers, InventoryProvider(self.task_vars), ansible_user()):
-            from ..plugin_utils.run.conclude import conclude_run  # slow import, only needed here
+            from ..plugin_utils.ansible_adapter.conclude import conclude_run  # slow import, only needed here
 
             return conclude_run(run.folder, Display().display)
         now_ns, asked_ns = time.time_ns(), min(answer["asked_wall_ns"] for answer in answers.values())

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+from ..plugin_utils.ansible_adapter.step import Question
 from ..plugin_utils.engine.preflight import ask_state
-from ..plugin_utils.run.step import Question
 
 
 class ActionModule(Question):

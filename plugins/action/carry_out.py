@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.connections import connected
+from ..plugin_utils.ansible_adapter.main_process import ansible_user
+from ..plugin_utils.ansible_adapter.step import Step
 from ..plugin_utils.engine.life import carry_out
-from ..plugin_utils.run.connections import connected
-from ..plugin_utils.run.main_process import ansible_user
-from ..plugin_utils.run.step import Step
 
 
 class ActionModule(Step):
@@ -21,7 +21,7 @@ class ActionModule(Step):
             if not carry_out(run, hosts, ansible_user()):
                 return {"as_planned": False, "to_deploy": run.state.to_deploy}
         if run.state.refused:
-            from ..plugin_utils.run.conclude import conclude_run  # slow import, only needed here
+            from ..plugin_utils.ansible_adapter.conclude import conclude_run  # slow import, only needed here
 
             return conclude_run(run.folder, Display().display)
         return {"changed": True, "as_planned": not run.state.ends_early}

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
+from ..plugin_utils.ansible_adapter.main_process import ansible_user
+from ..plugin_utils.ansible_adapter.step import Step
 from ..plugin_utils.engine.collecting import collect, pack
-from ..plugin_utils.run.main_process import ansible_user
-from ..plugin_utils.run.step import Step
 
 
 class ActionModule(Step):

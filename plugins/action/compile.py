@@ -10,10 +10,10 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.compiling import create_run, importing
+from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.compiling import create_run, importing
-from ..plugin_utils.run.connections import connected
 
 
 class ActionModule(ActionBase):

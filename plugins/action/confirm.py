@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
+from ..plugin_utils.ansible_adapter.main_process import ansible_user
+from ..plugin_utils.ansible_adapter.provider import InventoryProvider
+from ..plugin_utils.ansible_adapter.step import Step
 from ..plugin_utils.engine.starting import confirm
-from ..plugin_utils.run.main_process import ansible_user
-from ..plugin_utils.run.provider import InventoryProvider
-from ..plugin_utils.run.step import Step
 
 
 class ActionModule(Step):

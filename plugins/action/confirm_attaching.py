@@ -11,9 +11,9 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..module_utils.values import quoted
+from ..plugin_utils.ansible_adapter.erasing import ask_person
 from ..plugin_utils.attached.site import ATTACHED_SITES
 from ..plugin_utils.inputs.exit_status import ExitStatus
-from ..plugin_utils.run.erasing import ask_person
 
 HEADLINE = "This installs the testbed's agent. Until `testbed down`, runs and searches may then do this:"
 

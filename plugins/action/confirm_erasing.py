@@ -9,9 +9,9 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.erasing import confirm_erasing
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.erasing import confirm_erasing
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_adapter.node_task import ask_agent, checked_arguments
 from ..plugin_utils.engine.hosts import Settings
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.agent_archive import role_checksums
-from ..plugin_utils.run.node_task import ask_agent, checked_arguments
+from ..plugin_utils.packing.agent_archive import role_checksums
 from ..plugin_utils.system.client_values import NAMES, require_client_values
 
 

@@ -9,9 +9,9 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.fault import fault_class
-from ..plugin_utils.run.fault_action import FaultAction
-from ..plugin_utils.run.node_task import run_on_node
-from ..plugin_utils.run.provider_action import ProviderAction
+from ..plugin_utils.ansible_adapter.fault_action import FaultAction
+from ..plugin_utils.ansible_adapter.node_task import run_on_node
+from ..plugin_utils.ansible_adapter.provider_action import ProviderAction
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]  # Ansible has no types

@@ -7,9 +7,9 @@ from __future__ import annotations
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.lab.command import LabError
-from ..plugin_utils.run.node_task import run_on_node
-from ..plugin_utils.run.power_client import power_client
-from ..plugin_utils.run.provider_faults import listed, unreachable
+from ..plugin_utils.ansible_adapter.node_task import run_on_node
+from ..plugin_utils.ansible_adapter.power_client import power_client
+from ..plugin_utils.ansible_adapter.provider_faults import listed, unreachable
 
 
 class ActionModule(ActionBase):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.run.node_task import run_on_node
+from ..plugin_utils.ansible_adapter.node_task import run_on_node
 
 
 class ActionModule(ActionBase):

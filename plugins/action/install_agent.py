@@ -9,8 +9,8 @@ from hashlib import sha256
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.paths import CHECKSUM
-from ..plugin_utils.run.agent_archive import INSTALL, agent_archive
-from ..plugin_utils.run.node_command import run_command
+from ..plugin_utils.ansible_adapter.node_command import run_command
+from ..plugin_utils.packing.agent_archive import INSTALL, agent_archive
 
 
 class ActionModule(ActionBase):

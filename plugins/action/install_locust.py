@@ -8,10 +8,10 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.paths import LOCUST
 from ..module_utils.values import not_allowed
+from ..plugin_utils.ansible_adapter.node_command import run_command
+from ..plugin_utils.ansible_adapter.node_task import ask_agent
 from ..plugin_utils.inputs.printable import printable
-from ..plugin_utils.run.locust_libraries import locust_archive
-from ..plugin_utils.run.node_command import run_command
-from ..plugin_utils.run.node_task import ask_agent
+from ..plugin_utils.packing.locust_libraries import locust_archive
 
 ASK = "/usr/bin/python3 -c 'import os, sys; print(\"%d.%d\" % sys.version_info[:2], os.uname().machine)'"
 # A host's answer only chooses among these; it never becomes part of a command or a path.

@@ -9,8 +9,8 @@ from pathlib import Path
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.run.copied import copied
-from ..plugin_utils.run.python_archive import files_of, packed
+from ..plugin_utils.ansible_adapter.copied import copied
+from ..plugin_utils.packing.python_archive import files_of, packed
 
 
 class ActionModule(ActionBase):

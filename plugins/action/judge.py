@@ -9,10 +9,10 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.conclude import conclude_run
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.run.conclude import conclude_run
 from ..plugin_utils.system.client_values import hide_client_values
 
 

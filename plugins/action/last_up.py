@@ -12,9 +12,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_adapter.node_task import ask_agent, checked_arguments
 from ..plugin_utils.cluster.checksums import role_checksum
-from ..plugin_utils.run.agent_archive import ROOT, agent_checksum, role_checksums
-from ..plugin_utils.run.node_task import ask_agent, checked_arguments
+from ..plugin_utils.packing.agent_archive import ROOT, agent_checksum, role_checksums
 
 PREPARING_ROLES = ("node", "network", "observer")
 # Ansible's own variables include passwords and the verbosity.

@@ -14,14 +14,14 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..module_utils.oci.life import PACKED_COPIES, PACKED_IMAGE
+from ..plugin_utils.ansible_adapter.node_container import containers_for, node_part, with_assertions
+from ..plugin_utils.ansible_adapter.node_task import ask_agent, checked_arguments
 from ..plugin_utils.images import copies
 from ..plugin_utils.images.containers import STEPS
 from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.node_container import containers_for, node_part, with_assertions
-from ..plugin_utils.run.node_task import ask_agent, checked_arguments
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

@@ -14,6 +14,9 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 
+from ..plugin_utils.ansible_adapter import main_process
+from ..plugin_utils.ansible_adapter.conclude import STATUS_OF_VERDICT, write_summary
+from ..plugin_utils.ansible_adapter.provider_faults import lab_of
 from ..plugin_utils.cluster.description import parse_cluster
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
@@ -27,9 +30,6 @@ from ..plugin_utils.pipeline.publish import summary
 from ..plugin_utils.pipeline.results import PipelineResult, newest, planned, sentence
 from ..plugin_utils.pipeline.run import PipelineRun
 from ..plugin_utils.records import run_folder
-from ..plugin_utils.run import main_process
-from ..plugin_utils.run.conclude import STATUS_OF_VERDICT, write_summary
-from ..plugin_utils.run.provider_faults import lab_of
 from ..plugin_utils.system.systems import all_systems
 
 

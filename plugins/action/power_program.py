@@ -11,11 +11,11 @@ from ansible.utils.display import Display
 
 from ..module_utils.lab.command import LabError
 from ..module_utils.values import parse_run_name
+from ..plugin_utils.ansible_adapter.power_client import power_client
+from ..plugin_utils.ansible_adapter.provider import InventoryProvider
+from ..plugin_utils.ansible_adapter.step import refuse_other_arguments
 from ..plugin_utils.engine.ending import HEAL
 from ..plugin_utils.engine.run import Run
-from ..plugin_utils.run.power_client import power_client
-from ..plugin_utils.run.provider import InventoryProvider
-from ..plugin_utils.run.step import refuse_other_arguments
 
 
 class ActionModule(ActionBase):

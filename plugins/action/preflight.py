@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import time
 
+from ..plugin_utils.ansible_adapter.step import Question
 from ..plugin_utils.engine.preflight import preflight
-from ..plugin_utils.run.step import Question
 
 
 class ActionModule(Question):

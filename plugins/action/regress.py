@@ -8,14 +8,14 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ..module_utils.values import quoted
+from ..plugin_utils.ansible_adapter.campaign_action import CampaignAction
 from ..plugin_utils.campaign import regress
 from ..plugin_utils.campaign.comparing import comparison_of
 from ..plugin_utils.campaign.episode import LabUnusable
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.campaign_action import CampaignAction
-from ..plugin_utils.run.outcome import VERDICTS
 from ..plugin_utils.strategy.findings.comparison import FEWEST_RUNS, MOST_RUNS
 from ..plugin_utils.strategy.findings.regression import Regression
+from ..plugin_utils.suites.outcome import VERDICTS
 
 
 class ActionModule(CampaignAction):

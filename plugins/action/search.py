@@ -7,13 +7,13 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ..plugin_utils.ansible_adapter.campaign_action import CampaignAction
 from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.episode import scenario_text
 from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
 from ..plugin_utils.campaign.summary import Summary
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
-from ..plugin_utils.run.agent_archive import role_checksums
-from ..plugin_utils.run.campaign_action import CampaignAction
+from ..plugin_utils.packing.agent_archive import role_checksums
 from ..plugin_utils.strategy.coverage import MOST_MIN_EPISODES
 from ..plugin_utils.strategy.draw import draw_plan
 from ..plugin_utils.strategy.fault_plan import FaultPlan

@@ -8,8 +8,8 @@ import socket
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_adapter.connections import connected
 from ..plugin_utils.cluster.view import loose_view
-from ..plugin_utils.run.connections import connected
 from ..plugin_utils.scripting.holder import Holder
 from ..plugin_utils.scripting.serving import serve
 

@@ -20,15 +20,16 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter import main_process
+from ..plugin_utils.ansible_adapter.compiling import importing
+from ..plugin_utils.ansible_adapter.suite_engine import WAITS_FOR_ROLES, engine_runner
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
 from ..plugin_utils.records.run_records import write_json, write_text
-from ..plugin_utils.run import main_process, outcome, suite
-from ..plugin_utils.run.compiling import importing
-from ..plugin_utils.run.engine_process import EngineProcess
-from ..plugin_utils.run.suite_engine import WAITS_FOR_ROLES, engine_runner
+from ..plugin_utils.suites import outcome, suite
+from ..plugin_utils.suites.engine_process import EngineProcess
 
 RUN_SCENARIO = Path(__file__).resolve().parents[2] / "playbooks/run_scenario.yml"
 

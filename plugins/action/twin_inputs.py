@@ -10,7 +10,7 @@ from ansible.utils.display import Display
 
 from ..module_utils.lab.image import TOOLS, require_tools
 from ..module_utils.lab.site_network import TWIN_TOOLS
-from ..plugin_utils.run.twin_action import TwinAction
+from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.twin.inputs import differences
 from ..plugin_utils.users_ansible.installation import find_ansible
 

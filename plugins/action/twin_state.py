@@ -10,16 +10,16 @@ from typing import Any, ClassVar
 from ansible.utils.display import Display
 
 from ..module_utils.lab.command import LabError
+from ..plugin_utils.ansible_adapter.connections import connected
+from ..plugin_utils.ansible_adapter.main_process import interrupted
+from ..plugin_utils.ansible_adapter.power_client import power_client
+from ..plugin_utils.ansible_adapter.twin_action import TwinAction
+from ..plugin_utils.ansible_adapter.twin_restorer import restorer_of
 from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.engine.admission import Admission, refuse_living
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.run.connections import connected
-from ..plugin_utils.run.main_process import interrupted
-from ..plugin_utils.run.power_client import power_client
-from ..plugin_utils.run.twin_action import TwinAction
-from ..plugin_utils.run.twin_restorer import restorer_of
 from ..plugin_utils.twin.restoring import UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
 

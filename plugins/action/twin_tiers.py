@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ..plugin_utils.run.connections import connected
-from ..plugin_utils.run.twin_action import TwinAction
+from ..plugin_utils.ansible_adapter.connections import connected
+from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.system.systems import all_systems
 from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key

@@ -13,13 +13,13 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.main_process import is_quiet
 from ..plugin_utils.inputs.exit_status import ExitStatus
-from ..plugin_utils.run.main_process import is_quiet
 from ..plugin_utils.system.systems import all_systems, roles_path
 from ..plugin_utils.twin.role_tests import run_sealed
 
 TIMEOUT_S = 600
-PLUGIN = f"{__package__.rpartition('.')[0]}.plugin_utils.run.verify_plugin"
+PLUGIN = f"{__package__.rpartition('.')[0]}.plugin_utils.ansible_adapter.verify_plugin"
 COLLECTIONS = Path(__file__).parents[5]
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 

@@ -36,8 +36,8 @@ from pathlib import Path
 from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 
+from ..plugin_utils.ansible_adapter import main_process
 from ..plugin_utils.inputs.printable import Terminal
-from ..plugin_utils.run import main_process
 
 INTERRUPTED = 99
 # Seconds for Ansible to end by itself after a stop; it may wait for a worker, or for its output.

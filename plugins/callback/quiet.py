@@ -37,8 +37,8 @@ from pathlib import Path
 from ansible import constants
 from ansible.plugins.callback import CallbackBase
 
+from ..plugin_utils.ansible_adapter.main_process import phase, redraws
 from ..plugin_utils.inputs.printable import Terminal, printable
-from ..plugin_utils.run.main_process import phase, redraws
 
 PROGRESS_EVERY_S = 20.0
 POLL_S = 1.0

@@ -22,8 +22,8 @@ requirements:
 
 from ansible.plugins.callback import CallbackBase
 
+from ..plugin_utils.ansible_adapter.main_process import exit_later
 from ..plugin_utils.inputs.exit_status import ExitStatus
-from ..plugin_utils.run.main_process import exit_later
 
 # A hostile node may return other values, such as 256, which the shell reads as 0.
 STATUSES = {str(int(status)): int(status) for status in ExitStatus}

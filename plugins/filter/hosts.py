@@ -55,7 +55,7 @@ def hosts_to(folder: str, step: str) -> list[str]:
     """Return the hosts that take a step of a run; in check mode there is no folder, and no host."""
     if not (isinstance(folder, str) and folder and Path(folder, "run.json").is_file()):
         return []
-    from ..plugin_utils.run import hosts  # needs libraries that a syntax check may not have
+    from ..plugin_utils.ansible_adapter import hosts  # needs libraries that a syntax check may not have
 
     return hosts.hosts_to(Path(folder), step)
 

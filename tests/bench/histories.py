@@ -26,7 +26,7 @@ from ansible_collections.foundation.testbed.tests.bench.overhead import EARLIER,
 CLIENTS = 10
 CHECK = """
 import sys
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.check_history import check_history
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.check_history import check_history
 sys.exit(check_history(sys.argv[1], "", sys.argv[2])["testbed_exit"])
 """
 Served = Iterator[tuple[str, str, str]]

@@ -25,8 +25,10 @@ from pathlib import Path
 import numpy as np
 import uvloop
 from ansible_collections.foundation.testbed.plugins.module_utils.load import main as generator
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.locust_libraries import (
+    locust_archive,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import read_with_parts
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.locust_libraries import locust_archive
 from ansible_collections.foundation.testbed.roles.etcd.files import client
 from ansible_collections.foundation.testbed.tests.bench.lab import say
 from ansible_collections.foundation.testbed.tests.unit.load.load_support import make_program

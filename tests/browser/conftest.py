@@ -8,8 +8,8 @@ import json
 from dataclasses import replace
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.conclude import publish
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.conclude import publish
 from ansible_collections.foundation.testbed.tests.support import synthetic_metrics
 from ansible_collections.foundation.testbed.tests.support.chromium import chromium
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run

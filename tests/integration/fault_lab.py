@@ -21,7 +21,7 @@ from typing import Any
 
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.unit import unit_command
 from ansible_collections.foundation.testbed.plugins.module_utils.paths import AGENT, run_dir, unit_name
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import (
     INSTALL,
     agent_archive,
 )

@@ -24,9 +24,11 @@ import power_lab
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
 from ansible_collections.foundation.testbed.plugins.module_utils.power import power
 from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import cut_entries
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (
+    own_program,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.faults import fault_results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedFault
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from fault_lab import Staged, differences, install_agent, put, stage, state_of

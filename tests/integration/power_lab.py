@@ -23,7 +23,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.linux.processes
 from ansible_collections.foundation.testbed.plugins.module_utils.power import power
 from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import power_dir
 from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import power_archive
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import power_archive
 from fault_lab import paced
 from support import STATE_DIR, Lab, Timeline, sleep_until, wait_until
 

@@ -53,6 +53,7 @@ DEPRECATED_PYTHON = {
     "plugins.plugin_utils.criteria": "COMPARISONS CRITERIA Criterion",
     "plugins.plugin_utils.exit_status": "ExitStatus",
     "plugins.plugin_utils.fault_action": "FaultAction",
+    "plugins.plugin_utils.run.fault_action": "FaultAction",
     "roles.etcd.files.client_http": HTTP,
 }
 

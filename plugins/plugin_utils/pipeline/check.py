@@ -16,10 +16,10 @@ from ..campaign.beginning import parse_budget, require_reset
 from ..contracts.reading import contract_files
 from ..inputs.validation import InputError, Source
 from ..plan.importing import Importing
-from ..run.suite import choose
 from ..scenario.scenario import ALL
 from ..strategy.space import Space
 from ..strategy.subject import read_subject
+from ..suites.suite import choose
 from .file import Pipeline, Stage
 from .job import Step
 from .plan import campaign_steps

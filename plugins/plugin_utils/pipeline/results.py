@@ -16,7 +16,7 @@ from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError
 from ..records.results import JudgedCriterion, Verdict
 from ..records.run_records import write_json
-from ..run.outcome import VERDICTS
+from ..suites.outcome import VERDICTS
 from .job import Job
 
 NAME = "pipeline.json"

@@ -22,7 +22,7 @@ from ..inputs.printable import printable
 from ..records.results import Results, Verdict
 from ..records.run_folder import all_runs
 from ..records.run_records import write_text
-from ..run.outcome import ended_by_itself, how_it_ended, outcome_of, report_path
+from ..suites.outcome import ended_by_itself, how_it_ended, outcome_of, report_path
 from . import clusters
 from .job import PLAYBOOKS, REMOVAL_S, Job, Step
 from .processes import end_playbooks, run_command, run_playbook

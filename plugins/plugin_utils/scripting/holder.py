@@ -12,11 +12,11 @@ from typing import Any, TypeVar
 
 from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.lab.command import LabError, wait_until
+from ..ansible_adapter.power_client import power_client
 from ..engine.hosts import Host
 from ..inputs.printable import printable
 from ..judge.fault_proof import GAP_S
 from ..records.ledger_entry import Entry
-from ..run.power_client import power_client
 from .parts import Part, ProviderPart, ask, records_in
 from .planning import Planned, parse_time, plan_fault
 from .proof import evidence_in, missing_proof, why_ended

@@ -10,12 +10,12 @@ from typing import Any
 
 from ...module_utils.lab.command import LabError
 from ...module_utils.power.switches import switch_of
+from ..ansible_adapter.power_client import power_client
+from ..ansible_adapter.provider_action import run_prefix, start_program
 from ..cluster.power_switches import switch_settings, unreadable_settings
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import ANSWER_S, Host
 from ..records.ledger_entry import Entry
-from ..run.power_client import power_client
-from ..run.provider_action import run_prefix, start_program
 from .planning import Planned
 
 

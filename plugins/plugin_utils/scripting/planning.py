@@ -13,9 +13,9 @@ from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.faults._service_names import holders
 from ...module_utils.services import spelled_out
 from ...module_utils.values import not_allowed, parse_duration, quoted
+from ..ansible_adapter.fault_action import allowed_keys, own_program, read_common
 from ..inputs.validation import InputError
 from ..plan.faults import at_most
-from ..run.fault_action import allowed_keys, own_program, read_common
 from .short_forms import spell_out
 
 # The whole ledger of the longest fault must fit into one answer.

@@ -17,8 +17,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.command imp
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_vm import VmSwitch
 from ansible_collections.foundation.testbed.plugins.module_utils.vms import libvirt
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import node_clock
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.power_switches import switch_settings
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_clock
 from fault_lab import differences, stage, state_of
 from support import HERE, STATE_DIR, Lab, traces_on_machine, wait_until
 

@@ -10,7 +10,7 @@ from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_files
 
 ROOT = Path(__file__).resolve().parents[3]
 PLUGINS = ROOT / "plugins"

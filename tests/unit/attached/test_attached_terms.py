@@ -9,6 +9,9 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (
+    own_program,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached import site
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins import Login
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
@@ -18,7 +21,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved import load_plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome, _connections

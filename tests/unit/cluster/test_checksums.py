@@ -10,7 +10,7 @@ import sys
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.checksums import role_checksum
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import ROOT
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import ROOT
 
 FILES = {
     "db/tasks/main.yml": "- block: [{include_role: {name: base}}]\n- copy: {src: client_lib.py}",

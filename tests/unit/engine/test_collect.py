@@ -15,11 +15,11 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.action.collect import ActionModule
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.records import archive_names
 from ansible_collections.foundation.testbed.plugins.module_utils.remote_shell import BEGIN, END, framed
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import node_task, task_host
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import collecting
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.run import Run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_state import RunState
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_task, task_host
 
 RUN = "20260101T000000Z-etcd"
 ARCHIVE = f"/var/lib/foundation-testbed/{RUN}.tar.gz"

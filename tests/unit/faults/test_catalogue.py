@@ -16,10 +16,10 @@ from ansible_collections.foundation.testbed.plugins.module_utils.fault import (
     fault_kinds,
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._switches import why_not
-from ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue import GENERATED, PROVIDERS, ROOT
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (
     allowed_keys,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.catalogue import GENERATED, PROVIDERS, ROOT
 
 PLUGINS = "ansible_collections.foundation.testbed.plugins"
 SHARED = set(yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"])

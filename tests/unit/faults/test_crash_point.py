@@ -22,8 +22,10 @@ from ansible_collections.foundation.testbed.plugins.module_utils.tracing.data_fi
     DataFiles,
     has_no_effect,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (
+    own_program,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import own_program
 from hypothesis import given
 from hypothesis import strategies as st
 

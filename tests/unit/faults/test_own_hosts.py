@@ -8,7 +8,7 @@ import socket
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import fault_action
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import fault_action
 
 HOSTS = {f"db{i}": {"ansible_host": f"192.0.2.1{i}"} for i in (1, 2, 3)}
 CUT = {"peers": "db2", "for": "10s"}

@@ -12,9 +12,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.check_history import (
+    check_history,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.histories import source
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.check_history import check_history
 from ansible_collections.foundation.testbed.tests.support.history_files import done, edn, judged, read
 from hypothesis import given
 from hypothesis import strategies as st

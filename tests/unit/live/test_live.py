@@ -12,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.callback import live
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import main_process
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import live_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.watching import (
     Progress,
@@ -21,7 +22,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.watching
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import abort_reason, combined
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedAbort
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import main_process
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st

@@ -12,6 +12,7 @@ from unittest.mock import MagicMock
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.action.pipeline import ActionModule
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import main_process
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline import clusters, processes, stage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.job import Job, Step
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.results import (
@@ -19,7 +20,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.result
     sentence,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.pipeline.run import PipelineRun
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import main_process
 
 
 @pytest.fixture(autouse=True)

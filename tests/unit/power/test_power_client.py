@@ -14,8 +14,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.lab.command imp
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from ansible_collections.foundation.testbed.plugins.module_utils.power.power_requests import records_of
 from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import power_dir
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import power_client
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.power_client import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import power_client
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.power_client import (
     PowerClient,
     offset_ms,
 )

@@ -27,7 +27,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_
     power_dir,
     works,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import power_archive
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import power_archive
 
 SLOW_MACHINE_S = 60.0
 

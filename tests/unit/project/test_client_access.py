@@ -17,8 +17,8 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.client_var
     with_values,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.server_address import find_server
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.client_values import (
     require_client_values,
 )

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.client_errors import program_errors
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_files
 from ansible_collections.foundation.testbed.roles.observer.files import client_process, client_program
 from ansible_collections.foundation.testbed.tests.support.own_files import (
     client_module,

@@ -17,6 +17,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.clock_reading i
     PRECISE_MS,
     compare_clock,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.conclude import conclude
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import admit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.progress import (
@@ -27,7 +28,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_sta
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import combined
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.conclude import conclude
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run

@@ -14,17 +14,17 @@ import pytest
 import yaml
 from ansible.errors import AnsibleActionFail
 from ansible_collections.foundation.testbed.plugins.module_utils.workload import workload_class
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.step import Step
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import load_contract
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_archive
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.page import render
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import overview
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_archive
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.step import Step
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.interface import COLLECTION, ROOT
 
@@ -187,9 +187,10 @@ def test_an_old_import_gives_the_same_object_and_names_the_new_one(old, new):
         assert imported(old) is imported(new)
 
 
-def test_the_action_of_a_fault_may_name_its_type_in_a_subclass():
+@pytest.mark.parametrize("module", ["fault_action", "run.fault_action"])
+def test_the_action_of_a_fault_may_name_its_type_in_a_subclass(module):
     with pytest.warns(FutureWarning):
-        base = importlib.import_module(f"{COLLECTION}.plugins.plugin_utils.fault_action").FaultAction
+        base = importlib.import_module(f"{COLLECTION}.plugins.plugin_utils.{module}").FaultAction
     context = ("task", "connection", "play_context", "loader", "templar", "shared_loader_obj")
     assert (
         type("ActionModule", (base,), {"kind": "link"})(**dict.fromkeys(context, MagicMock())).kind == "link"

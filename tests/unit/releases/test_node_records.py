@@ -20,7 +20,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.agent.undo impo
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.partition import FAULT as PARTITION
 from ansible_collections.foundation.testbed.plugins.module_utils.host.record import Record
 from ansible_collections.foundation.testbed.plugins.module_utils.record_format import FORMAT, UnknownFormat
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import node_task
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import node_task
 
 NEWER = {"format": FORMAT + 1}
 

@@ -16,11 +16,11 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.conclude import conclude
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import journal, regress, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merge, merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.conclude import conclude
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.version import VERSION
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of, system_with

@@ -19,11 +19,11 @@ from unittest.mock import MagicMock
 import pytest
 from ansible_collections.foundation.testbed.plugins.action import judge as judge_action
 from ansible_collections.foundation.testbed.plugins.module_utils.record_format import FORMAT
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.hosts import hosts_to
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved import load_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import Results
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.hosts import hosts_to
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 from hypothesis import given
 from hypothesis import strategies as st

@@ -11,6 +11,7 @@ from dataclasses import replace
 from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import conclude
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import steady_state
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.index import (
@@ -26,7 +27,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.report.probes i
     availability,
     probe_spans,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run import conclude
 from ansible_collections.foundation.testbed.tests.support import synthetic_metrics
 from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, plan, results
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run

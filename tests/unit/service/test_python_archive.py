@@ -9,7 +9,10 @@ import sys
 from importlib import import_module
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.python_archive import files_of, packed
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.python_archive import (
+    files_of,
+    packed,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import ROLES_DIR
 
 COUNT = "from {0}.__main__ import description; print(len(description().operations))"

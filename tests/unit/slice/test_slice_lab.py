@@ -18,8 +18,8 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import lab, node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import bridge, cgroup, image
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_archive
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import run_folder
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_archive
 
 ROOT = Path(__file__).resolve().parents[3]
 LIMITS = cgroup.Limits(512 * 2**20, 1.5, 512)

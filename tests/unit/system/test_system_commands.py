@@ -16,10 +16,12 @@ from ansible_collections.foundation.testbed.plugins.module_utils.agent.problems 
 from ansible_collections.foundation.testbed.plugins.module_utils.checks.executing import Running, run_step
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.action import Action
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.entering import enter_words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.campaign_lab import (
+    reset_steps,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.campaign_lab import reset_steps
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.shell_syntax import shell_warning

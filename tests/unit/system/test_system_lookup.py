@@ -15,7 +15,7 @@ from ansible import constants, context
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import is_stopping, system_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.contracts.reading import contract_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import (
     NAMESPACE,
     agent_files,
 )

@@ -15,12 +15,14 @@ from ansible_collections.foundation.testbed.plugins.module_utils.checks import n
 from ansible_collections.foundation.testbed.plugins.module_utils.checks import system as own_system
 from ansible_collections.foundation.testbed.plugins.module_utils.checks import tiers as own_tiers
 from ansible_collections.foundation.testbed.plugins.module_utils.services import Layout, Service
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.campaign_lab import (
+    reset_steps,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import read_exits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_errors import search_logs
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.campaign_lab import reset_steps
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scripting.planning import plan_fault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import opening_plans

@@ -175,7 +175,7 @@ def check(**given: Any) -> None:
     """
     if needs_ansible(given):
         play("check", **given)
-    from ...run.check_history import check_history  # slow import, only needed here
+    from ...ansible_adapter.check_history import check_history  # slow import, only needed here
 
     options = {name: value for name, value in given.items() if name not in ("extra", "verbose")}
     finish(lambda: check_history(**options | {"model": given["model"] or ""}, runs_dir=str(RUNS.resolve())))

@@ -14,13 +14,13 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ....module_utils.paths import SYSTEM_PYTHON
 from ....module_utils.shortfall import INSTALL, Shortfall
+from ...ansible_adapter.node_clock import measure_clock
+from ...ansible_adapter.node_command import run_command
 from ...cluster.host_keys import check
 from ...cluster.key_scan import has_key, scan, ssh_end
 from ...engine.admission import clock_problem
 from ...inputs.exit_status import ExitStatus
 from ...inputs.printable import printable
-from ...run.node_clock import measure_clock
-from ...run.node_command import run_command
 from .controller import Variables, wanted_lab
 from .examination import CHECKED_LATER, Examination
 from .host_answer import read_answer

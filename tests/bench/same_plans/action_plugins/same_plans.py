@@ -17,9 +17,11 @@ from typing import Any, ClassVar
 from ansible_collections.foundation.testbed.plugins.callback import live
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.copies import MOST_LABS, copy_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils import campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.campaign_action import (
+    CampaignAction,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.provider_faults import lab_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.campaign_action import CampaignAction
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.provider_faults import lab_of
 
 PLANS, LONGEST_CHAIN, PLANT_EVERY = 500, 20, 25
 # Ansible must poll as slowly as during a search. The callback names a task from outside the collection None.

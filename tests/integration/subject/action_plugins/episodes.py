@@ -9,8 +9,10 @@ import shutil
 import subprocess
 from typing import ClassVar
 
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.campaign_action import (
+    CampaignAction,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.campaign_action import CampaignAction
 
 
 class Script:

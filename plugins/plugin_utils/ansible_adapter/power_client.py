@@ -21,7 +21,7 @@ from ...module_utils.power.switch_host import HostShell
 from ...module_utils.power.switches import SWITCHES
 from ..cluster.hypervisor import GROUP
 from ..cluster.power_switches import ssh_settings
-from .agent_archive import power_archive
+from ..packing.agent_archive import power_archive
 from .provider_faults import lab_of
 
 # Seconds to connect to the hypervisor, and for an answer that does not have to wait for anything.

@@ -10,11 +10,11 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.action import fault as fault_plugin
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.ad_hoc import require_names
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
-from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.fault_action import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (
     own_program,
     read_common,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.conditions import Condition
 from hypothesis import given
 from hypothesis import strategies as st

@@ -14,8 +14,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import enrolment, tasks
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.install import install
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.agent_archive import agent_archive
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.node_task import run_on_node
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.node_task import run_on_node
+from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_archive
 
 
 @pytest.fixture

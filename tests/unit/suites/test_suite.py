@@ -13,8 +13,9 @@ from ansible_collections.foundation.testbed.plugins.action.suite import Child
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_folder import all_runs
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.outcome import Run, run_of, worst
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.suite import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import find_scenario
+from ansible_collections.foundation.testbed.plugins.plugin_utils.suites.outcome import Run, run_of, worst
+from ansible_collections.foundation.testbed.plugins.plugin_utils.suites.suite import (
     Choice,
     as_record,
     child_arguments,
@@ -22,7 +23,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.run.suite impor
     markdown,
     table,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import find_scenario
 from ansible_collections.foundation.testbed.tests.support.small_run import results
 from hypothesis import given
 from hypothesis import strategies as st

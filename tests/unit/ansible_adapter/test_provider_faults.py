@@ -15,16 +15,16 @@ from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_
     living_runs,
     power_dir,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.provider_faults import (
+    lab_of,
+    listed,
+    unreachable,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.admission import (
     Admission,
     refuse_living,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.provider_faults import (
-    lab_of,
-    listed,
-    unreachable,
-)
 
 
 def active(lab, node):

@@ -11,7 +11,7 @@ import time
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.engine_process import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.suites.engine_process import (
     CRASHED,
     EngineProcess,
 )

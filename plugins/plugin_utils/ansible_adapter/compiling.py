@@ -21,6 +21,7 @@ from ..cluster.view import cluster_view
 from ..engine.hosts import Hosts
 from ..engine.user import Output
 from ..inputs.validation import InputError
+from ..packing.agent_archive import agent_archive, core_checksum, role_checksums
 from ..plan.client_options import used_settings
 from ..plan.importing import Importing, compiled, is_saved_plan
 from ..plan.own_tests import system_caveats
@@ -33,7 +34,6 @@ from ..report.timeline import overview, timeline
 from ..system.client_values import require_client_values
 from ..twin.holders import with_present_holders
 from ..version import VERSION
-from .agent_archive import agent_archive, core_checksum, role_checksums
 
 OVERRIDES = ("seed", "time_scale")
 

@@ -39,6 +39,7 @@ from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import parse_model
 from ..scenario.scenario import Scenario
+from ..suites.suite import OVERHEAD_S, child_arguments
 from ..system.placed_commands import PlacedCommands
 from ..system.system_options import role_variables
 from ..system.systems import read_system
@@ -46,7 +47,6 @@ from . import main_process
 from .compiling import shared_state
 from .connections import connected
 from .provider_faults import lab_of
-from .suite import OVERHEAD_S, child_arguments
 from .twin_restorer import restorer_of
 
 Variables = Mapping[str, Any]

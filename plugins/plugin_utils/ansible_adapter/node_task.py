@@ -17,7 +17,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ...module_utils.paths import AGENT, ENROLMENT
 from ...module_utils.remote_shell import PYTHON
 from ..engine.answers import RETURNED, agent_failed, allowed
-from .agent_archive import rescue_archive
+from ..packing.agent_archive import rescue_archive
 from .node_command import run_command
 
 TASK = f"{PYTHON} {AGENT} task"

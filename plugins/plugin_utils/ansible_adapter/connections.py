@@ -23,10 +23,10 @@ from ..engine.hosts import Host, Hosts, Settings
 from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
+from ..packing.agent_archive import agent_archive
 from ..users_tests.playbooks import UsersPlaybooks
 from ..users_tests.running import UsersTests
 from . import main_process
-from .agent_archive import agent_archive
 from .node_command import prepared_sudo, terminal_choices
 from .provider import InventoryProvider
 from .task_host import TaskHost

@@ -8,8 +8,8 @@ import json
 import subprocess
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.hosts import hosts_to
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.hosts import hosts_to
 from ansible_collections.foundation.testbed.tests.support.fake_modules import ROOT
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.remote_shell import BEGIN
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.node_clock import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.node_clock import (
     PROGRAM,
     measure_clock_through,
 )

@@ -11,9 +11,11 @@ from unittest.mock import MagicMock
 import pytest
 import yaml
 from ansible.errors import AnsiblePromptNoninteractive
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.erasing import (
+    confirm_erasing,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from ansible_collections.foundation.testbed.plugins.plugin_utils.run.erasing import confirm_erasing
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
 from ansible_collections.foundation.testbed.tests.support.terminal import answer_at_terminal
 

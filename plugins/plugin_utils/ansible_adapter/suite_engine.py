@@ -17,12 +17,12 @@ from ..engine.user import Output, User
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..plan.importing import Importing
+from ..suites.engine_process import Runner
 from ..system.client_values import hide_client_values
 from . import main_process
 from .compiling import create_run
 from .conclude import conclude_run
 from .connections import connected
-from .engine_process import Runner
 
 WAITS_FOR_ROLES = 256
 """Instead of an exit status: the run goes on in playbooks/carry_out.yml."""
