@@ -11,9 +11,9 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.project.from_compose import ComposeRequest
-from ..plugin_utils.project.new_files import write_files
-from ..plugin_utils.project.new_system import EXAMPLES_DIR, new_files
+from ..plugin_utils.project.new.from_compose import ComposeRequest
+from ..plugin_utils.project.new.new_files import write_files
+from ..plugin_utils.project.new.new_system import EXAMPLES_DIR, new_files
 
 COMPOSE_KEYS = ("compose", "profiles", "copy_from")
 NEXT = """

@@ -8,8 +8,10 @@ import json
 from pathlib import Path
 
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.from_compose import ComposeRequest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.from_compose import (
+    ComposeRequest,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.own_files import compile_scenario
 

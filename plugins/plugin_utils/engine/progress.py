@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..plan.fault_words import detail, state_words
 from ..records.plan import Plan, PlannedFault
-from ..report.fault_words import detail, state_words
 
 
 def progress_line(plan: Plan, now_s: float, sample: Mapping[str, Any] | None) -> str:

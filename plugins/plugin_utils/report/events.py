@@ -17,6 +17,7 @@ from ...module_utils.workload import workload_class
 from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
 from ..judge.client_errors import read_only_operations
+from ..plan.fault_words import applied_faults
 from ..records.history import Operation
 from ..records.ledger_entry import number
 from ..records.log_lines import LogLine
@@ -24,7 +25,6 @@ from ..records.log_message import DEBUG, ERROR, INFO, LEVELS, WARNING
 from ..records.plan import Plan
 from ..records.results import NamedCheck, Results
 from ..records.run_records import RunRecords
-from .fault_words import applied_faults
 from .found_rows import found_rows, without_rows
 from .lanes import FINISHED
 from .requests import about, answer_of, request_of

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Any
 
+from ..plan.fault_words import with_parameters
 from ..records.ledger_entry import number
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedFault
-from .fault_words import with_parameters
 from .refusals import REFUSES
 
 FINISHED = "finished"

@@ -19,6 +19,7 @@ from ..inputs.text import read_text
 from ..inputs.validation import InputError
 from ..judge.criteria import all_criteria
 from ..manual import UNKNOWN_GUIDE
+from ..plan.fault_words import lateness, swapped
 from ..records.columns import Columns, columns_of
 from ..records.earlier_results import earlier_verdicts
 from ..records.judgement import CHECK
@@ -31,7 +32,6 @@ from ..strategy.findings.leads import Leads
 from . import charts, lanes, metric_charts, words
 from .configuration import configuration, fault_text, machine_pairs, versions
 from .events import Course
-from .fault_words import lateness, swapped
 from .focus import focus_of
 from .found_rows import found_rows, without_rows
 from .lane_story import lane_sentences

@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from ...module_utils.services import short_name
 from ...module_utils.words import counted, listed
 from ..checkers.totals import total_of
+from ..plan.fault_words import as_applied, happened, type_words
 from ..records.judgement import NO_ANSWER, NOT_RESTARTED, TWO_HOLDERS
 from ..records.plan import Plan, PlannedFault
 from ..records.results import JudgedCriterion, Results
-from .fault_words import as_applied, happened, type_words
 from .words import COMPARISON_WORDS, amount, promised
 
 MEASURED = {

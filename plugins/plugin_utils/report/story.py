@@ -9,9 +9,9 @@ from dataclasses import dataclass
 
 from ...module_utils.words import listed
 from ..checkers.findings import MOST_OPERATIONS
+from ..plan.fault_words import applied_faults
 from ..records.results import Anomaly, Explanation, Results
 from ..records.run_records import FaultPeriod, RunRecords
-from .fault_words import applied_faults
 from .requests import about
 from .spacetime import Diagram, diagram, label
 

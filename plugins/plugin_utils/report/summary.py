@@ -11,9 +11,9 @@ from typing import Any
 from ...module_utils.tracing.points import MOST_POINTS
 from ...module_utils.words import rounded
 from ..inputs.printable import printable
+from ..plan.fault_words import lateness
 from ..records.plan import Plan
 from ..records.results import Results
-from .fault_words import lateness
 from .found_rows import found_rows, without_rows
 from .outage_words import cost_lines, holder_lines
 from .playbook_words import playbook_lines

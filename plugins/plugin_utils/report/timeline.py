@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from ...module_utils.words import listed, size
 from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
+from ..plan.fault_words import detail, on_state
 from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
-from .fault_words import detail, on_state
 from .short_names import short_names
 from .words import Settings, settings_words
 

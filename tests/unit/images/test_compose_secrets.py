@@ -9,8 +9,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.from_compose import ComposeRequest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.from_compose import (
+    ComposeRequest,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 
 SECRET = "hunter2 'x y'"

@@ -15,7 +15,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.gallery.finding
     all_findings,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import Importing, compiled
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import GALLERY_DIR
 from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas

@@ -15,7 +15,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.placeholde
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.description import parse_cluster
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.source_file import read_source
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import (
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_system import (
     EXAMPLES_DIR,
     new_files,
 )

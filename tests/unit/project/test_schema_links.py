@@ -9,9 +9,9 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins import UsersInventory
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_attached import new_attached
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_files import write_files
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_system import new_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_attached import new_attached
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_files import write_files
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_system import new_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.request import TwinRequest
 from ansible_collections.foundation.testbed.tests.support.compose_files import convert, write_compose
 from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas

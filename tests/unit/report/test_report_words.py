@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.words import duration
-from ansible_collections.foundation.testbed.plugins.plugin_utils.report import fault_words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan import fault_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.configuration import fault_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.lanes import (
     Span,

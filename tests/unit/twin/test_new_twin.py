@@ -15,7 +15,7 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
-from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new_twin import new_twin
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_twin import new_twin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey import request
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.files import Files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.request import TwinRequest

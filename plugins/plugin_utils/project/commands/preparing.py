@@ -127,8 +127,8 @@ def new(load: str | None, attach: bool, load_from: str | None, **given: Any) -> 
             f"given {arguments[0]!r} without an option; allowed: --playbook or --inventory before each path"
         )
     from ...twin.survey.request import TwinRequest  # slow imports, only needed here
-    from ..new_attached import new_attached
-    from ..new_twin import new_twin
+    from ..new.new_attached import new_attached
+    from ..new.new_twin import new_twin
 
     request = TwinRequest(arguments=[*variables, *arguments], load=load, **twin)
     finish(lambda: new_attached(system, request, load_from) if attach else new_twin(system, request))

@@ -12,7 +12,7 @@ import os
 from collections.abc import Mapping
 from pathlib import Path, PurePath
 
-SCHEMAS = Path(__file__).resolve().parents[3] / "schemas"
+SCHEMAS = Path(__file__).resolve().parents[4] / "schemas"
 COPIES = ".testbed-schemas"
 """Hidden, so that Ansible reads no inventory there, and the checksum of a twin leaves it out."""
 SCHEMA_OF = {

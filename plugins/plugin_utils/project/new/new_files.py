@@ -8,9 +8,9 @@ import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ..inputs.secrets import text_without_secrets
-from ..inputs.validation import InputError
-from ..users_ansible.installation import UsersAnsible
+from ...inputs.secrets import text_without_secrets
+from ...inputs.validation import InputError
+from ...users_ansible.installation import UsersAnsible
 
 
 def place_cluster(

@@ -14,13 +14,13 @@ from pathlib import Path
 
 import yaml
 
-from ..images.building import NOTHING_TO_BUILD, build_images
-from ..images.compose import Project
-from ..images.compose_service import Service
-from ..images.notes import new_notes
-from ..images.reading import JOB, Compose, ComposeFile
-from ..images.shared_volumes import sharing_notes
-from ..inputs.validation import InputError, Source
+from ...images.building import NOTHING_TO_BUILD, build_images
+from ...images.compose import Project
+from ...images.compose_service import Service
+from ...images.notes import new_notes
+from ...images.reading import JOB, Compose, ComposeFile
+from ...images.shared_volumes import sharing_notes
+from ...inputs.validation import InputError, Source
 
 SYSTEM = """---
 # All keys: docs/reference/system.md.

@@ -7,8 +7,8 @@ from __future__ import annotations
 import zlib
 from pathlib import Path
 
-from ..cluster.description import parse_system_name
-from ..inputs.validation import InputError
+from ...cluster.description import parse_system_name
+from ...inputs.validation import InputError
 
 
 def check_name(name: str) -> None:

@@ -15,21 +15,21 @@ from pathlib import Path
 
 import yaml
 
-from ...module_utils.words import counted, printable
-from ..cluster.description import parse_cluster
-from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
-from ..inputs.validation import InputError
-from ..twin.inventory import SiteInventory, read_inventory
-from ..twin.survey import asking, writing
-from ..twin.survey.addresses import addresses_in, hints_in_hosts_files, hints_in_vagrantfile
-from ..twin.survey.files import MAX_FILES, Files
-from ..twin.survey.hosts import Host, describe_hosts
-from ..twin.survey.layout import Surroundings
-from ..twin.survey.obstacles import Installation
-from ..twin.survey.packages import available_packages
-from ..twin.survey.plays import Play, PlayReader
-from ..twin.survey.proposal import Survey, propose
-from ..twin.survey.request import (
+from ....module_utils.words import counted, printable
+from ...cluster.description import parse_cluster
+from ...inputs.arguments import LOGIN_PROMPT_OPTIONS
+from ...inputs.validation import InputError
+from ...twin.inventory import SiteInventory, read_inventory
+from ...twin.survey import asking, writing
+from ...twin.survey.addresses import addresses_in, hints_in_hosts_files, hints_in_vagrantfile
+from ...twin.survey.files import MAX_FILES, Files
+from ...twin.survey.hosts import Host, describe_hosts
+from ...twin.survey.layout import Surroundings
+from ...twin.survey.obstacles import Installation
+from ...twin.survey.packages import available_packages
+from ...twin.survey.plays import Play, PlayReader
+from ...twin.survey.proposal import Survey, propose
+from ...twin.survey.request import (
     TwinRequest,
     extra_variables,
     inventory_paths,
@@ -38,15 +38,15 @@ from ..twin.survey.request import (
     program_path,
     project_folder,
 )
-from ..users_ansible.installation import UsersAnsible, find_ansible
-from ..users_ansible.vault import (
+from ...users_ansible.installation import UsersAnsible, find_ansible
+from ...users_ansible.vault import (
     VaultPassword,
     ask_at_terminal,
     split_vault_arguments,
     unlock,
     vault_environment,
 )
-from .location import CLUSTERS
+from ..location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files
 from .schema_links import with_schemas

@@ -8,15 +8,15 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from ...module_utils.values import not_allowed
-from ..inputs.validation import InputError
-from ..system.systems import GALLERY_DIR
+from ....module_utils.values import not_allowed
+from ...inputs.validation import InputError
+from ...system.systems import GALLERY_DIR
+from ..settings import ansible_cfg
 from .from_compose import ComposeRequest, from_compose
 from .naming import check_name, lab_identity
 from .schema_links import with_schemas
-from .settings import ansible_cfg
 
-EXAMPLES_DIR = Path(__file__).resolve().parents[3] / "examples"
+EXAMPLES_DIR = Path(__file__).resolve().parents[4] / "examples"
 FILES = (
     "roles/kv/system.yml",
     "roles/kv/tasks/main.yml",

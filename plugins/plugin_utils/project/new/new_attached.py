@@ -10,20 +10,20 @@ from pathlib import Path
 
 import yaml
 
-from ...module_utils.values import not_allowed
-from ...module_utils.words import counted
-from ..attached import survey
-from ..attached.logins import UsersInventory
-from ..attached.survey import RunningHost
-from ..cluster.attach import login_argument_problems
-from ..cluster.description import parse_cluster
-from ..cluster.twin import Repository
-from ..inputs.validation import InputError
-from ..twin.survey.asking import roles_path
-from ..twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
-from ..twin.survey.writing import flow_list, scalar
-from ..users_ansible.installation import find_ansible
-from .location import CLUSTERS
+from ....module_utils.values import not_allowed
+from ....module_utils.words import counted
+from ...attached import survey
+from ...attached.logins import UsersInventory
+from ...attached.survey import RunningHost
+from ...cluster.attach import login_argument_problems
+from ...cluster.description import parse_cluster
+from ...cluster.twin import Repository
+from ...inputs.validation import InputError
+from ...twin.survey.asking import roles_path
+from ...twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
+from ...twin.survey.writing import flow_list, scalar
+from ...users_ansible.installation import find_ansible
+from ..location import CLUSTERS
 from .naming import check_name, lab_identity
 from .new_files import place_cluster, refuse_existing, write_files
 from .schema_links import with_schemas
