@@ -26,8 +26,8 @@ from ansible_collections.foundation.testbed.tests.bench.overhead import EARLIER,
 CLIENTS = 10
 CHECK = """
 import sys
-from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.check_history import check_history
-sys.exit(check_history(sys.argv[1], "", sys.argv[2])["testbed_exit"])
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter import check_history
+sys.exit(check_history.check_history(sys.argv[1], "", sys.argv[2])["testbed_exit"])
 """
 Served = Iterator[tuple[str, str, str]]
 """For each operation of a correct system: its name, and the values of invocation and completion as EDN."""

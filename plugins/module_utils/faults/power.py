@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Power: cut the power of a whole node, or reboot it. The node's provider applies the fault.
 
-`module_utils/power/power_fault.py` does this on the controller's machine. `_switches.py` lists what each power
-switch can do.
+`module_utils/power/power_fault.py` does this on the controller's machine. `_switches.py` lists what each
+power switch can do.
 """
 
 from __future__ import annotations
