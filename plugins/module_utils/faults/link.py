@@ -11,12 +11,10 @@ queue, the kernel itself starts and ends the fault at whole seconds.
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import functools
 import subprocess
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from pathlib import Path
 from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
@@ -25,40 +23,25 @@ from ..packets import netem as _netem
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets import queue_rules as _queue_rules
-from ..packets.follower import Follower
 from ..packets.impairment import Impairment, Sweep
 from ..packets.peers_back import PeersBack, firewall_drops
 from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..values import (
     Parameter,
-    choice,
-    flag,
-    many,
-    names,
-    number,
-    parse_duration,
-    parse_rate,
-    percentage,
-    quoted,
-    whole,
 )
 from ._cut_rules import matches
-from ._departures import device_to
+from ._link_backend import NETEM, NFQUEUE, choose, without_route
+from ._link_parameters import PARAMETERS, parameter_problems
+from ._link_tables import LinkTables, families_of
 from ._measure import Measurement
 from ._peers import peer_address, with_peer_nodes
-from ._reach import MULTICAST_PASSED, find_reach, planned_addresses
+from ._reach import find_reach, planned_addresses
 
-NETEM, NFQUEUE = "netem", "nfqueue"
 # Seconds before the start at which the queue program is started and the rules are loaded.
 LEAD_S = 2.0
-# Seconds after the planned end at which the rules match no peer, even if the clock was changed.
-TIMEOUT_MARGIN_S = 0.5
-# The longest delay, jitter included.
-MAX_DELAY_S = 60.0
 # Seconds after the end within which every peer must answer again.
 RECOVERY_S = 5.0
-IMPAIRMENTS = ("delay", "loss", "duplicate", "corrupt", "reorder", "rate")
 _NETEM_NAMES = "tc netem; where the kernel lacks it, NFQUEUE with bypass and the testbed's program"
 _MEASURED = "test packets as they leave the network device"
 PROBES_DROPPED = "the host's own firewall drops the probes that prove it; give it `ports` that may be reached"
@@ -82,54 +65,7 @@ class Link(Fault):
         "packets go through a netfilter queue that a program on the node reads.",
         "Only packets to the chosen peers are impaired, never those to the management address.",
     )
-    parameters: ClassVar[Mapping[str, Parameter]] = {
-        "delay": Parameter(
-            parse_duration, "The delay of every packet. With its jitter, it is at most one minute."
-        ),
-        "jitter": Parameter(
-            parse_duration,
-            "The variation of the delay, at most `delay`: half the width of a uniform distribution, or one "
-            "standard deviation of a normal one.",
-        ),
-        "distribution": Parameter(
-            choice("uniform", "normal", "pareto"),
-            "The distribution of the jitter. `pareto` has a long tail, of at most four jitters. Default: "
-            "`uniform`",
-        ),
-        "in_order": Parameter(
-            flag,
-            "Makes the jitter change the delay over time, so that no packet overtakes another. Not with "
-            "`reorder` or another `distribution`. Default: `false`",
-        ),
-        "loss": Parameter(percentage, "The share of the packets that are lost."),
-        "loss_burst": Parameter(
-            number(1, 10_000),
-            "The mean number of packets lost in a row; the total stays at `loss`. Bursts are rare, so a "
-            "fault of a few seconds may have none, and is then not proved. Default: independent losses",
-        ),
-        "duplicate": Parameter(percentage, "The share of the packets that arrive twice."),
-        "corrupt": Parameter(percentage, "The share of the packets in which one bit is flipped."),
-        "reorder": Parameter(
-            percentage, "The share of the packets that skip the delay, and overtake others."
-        ),
-        "rate": Parameter(parse_rate, "The bandwidth, such as `10mbit`. It includes Ethernet headers."),
-        "peers": Parameter(
-            names,
-            "Impairs only the packets to these nodes, groups, tiers, services, observers or IPv4 addresses. "
-            "Default: all other nodes",
-        ),
-        "protocol": Parameter(
-            choice("tcp", "udp", "icmp"),
-            "Impairs only the packets of this protocol. Default: all; `tcp` with `ports`",
-        ),
-        "ports": Parameter(
-            many(whole(1, 65535)), "Impairs only the packets from or to these ports. Default: all"
-        ),
-        "backend": Parameter(
-            choice(NETEM, NFQUEUE),
-            "The mechanism to use. A node without it refuses the fault. Default: what the node supports",
-        ),
-    }
+    parameters: ClassVar[Mapping[str, Parameter]] = PARAMETERS
     probe_needs: ClassVar[str] = NETWORK
     disables: ClassVar[Collection[str]] = (NETWORK,)
     variants: ClassVar[Sequence[Variant]] = (
@@ -178,19 +114,12 @@ class Link(Fault):
         self.peers_back = PeersBack(self.peers)
         self.probed = (self.program.get("protocol") or "udp", (self.program.get("ports") or [DISCARD])[0])
         self.firewall_drops_probes = firewall_drops(*self.probed, self.peers[0])
-        self.match = matches(self.program.get("protocol"), self.program.get("ports", []))
+        match = matches(self.program.get("protocol"), self.program.get("ports", []))
         self.end_s = context.end_wall_ns / 1e9
         self._reach = find_reach(context.run, self.program["affected"], self.program)
-        self._rules = _queue_rules.Rules(
-            self.table, self._reach.addresses, self.match, devices=self._reach.devices,
-            multicast=self._reach.multicast, broadcasts=self._reach.broadcasts,
-            controller=self._reach.controller,
-        )  # fmt: skip
-        self._families = [_queue_rules.FAMILY]
-        self._follower = self._new_follower()
+        self._tables = LinkTables(self.table, self._reach, match, self.end_s)
         self._asked = Impairment.of(self.program)
         self._sweep = Sweep(self._asked, str(self.program.get("seed", 0)))
-        self._refusals: list[str] = []
         self.queue: Optional[int] = None
         self.child: Optional[subprocess.Popen[bytes]] = None
         self.measurement: Optional[Measurement] = None
@@ -203,35 +132,7 @@ class Link(Fault):
     @staticmethod
     def problems(params: Mapping[str, Any]) -> Iterable[str]:
         """Check that an impairment is given, and that the parameters fit together."""
-        if not any(params.get(key) for key in IMPAIRMENTS):
-            yield f"given no impairment; allowed: at least one of {', '.join(IMPAIRMENTS)}"
-        for key, needed in (
-            ("jitter", "delay"),
-            ("reorder", "delay"),
-            ("distribution", "jitter"),
-            ("in_order", "delay"),
-            ("loss_burst", "loss"),
-        ):
-            if params.get(key) and not params.get(needed):
-                yield f"{key}: given {quoted(params[key])} without {needed}; allowed: together with {needed}"
-        if params.get("in_order") and params.get("reorder"):
-            yield "in_order: given together with reorder; allowed: one of them"
-        if params.get("in_order") and params.get("distribution") not in (None, "uniform"):
-            yield f"distribution: given {quoted(params['distribution'])} with in_order; allowed: uniform"
-        delay_s, jitter_s = params.get("delay") or 0.0, params.get("jitter") or 0.0
-        if delay_s and jitter_s > delay_s:
-            yield f"jitter: given {jitter_s:g} s; allowed: at most the delay, {delay_s:g} s"
-        if delay_s + jitter_s > MAX_DELAY_S:
-            yield f"delay: given {delay_s + jitter_s:g} s with its jitter; allowed: at most {MAX_DELAY_S:g} s"
-        asked = Impairment.of(params)
-        if asked.loss_burst and asked.burst_begin > 1:
-            least = asked.loss / (1 - asked.loss)
-            yield (
-                f"loss_burst: given {asked.loss_burst:g} together with a loss of {params['loss']:g} %; "
-                f"allowed: {least:.2f} or more"
-            )
-        if params.get("ports") and params.get("protocol", "tcp") == "icmp":
-            yield "protocol: given 'icmp' together with ports; allowed: tcp, udp"
+        return parameter_problems(params)
 
     @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:
@@ -339,7 +240,7 @@ class Link(Fault):
         """Take the times of a new context; the queue program's lease has a margin for a later end."""
         self.context = context
         self.end_s = context.end_wall_ns / 1e9
-        self._follower = self._new_follower()
+        self._tables.reschedule(self.end_s)
         return self
 
     def apply(self) -> None:
@@ -360,8 +261,8 @@ class Link(Fault):
         if self._ahead:
             window_s = (self.context.start_wall_ns // 10**9, self.context.end_wall_ns // 10**9)
         self.prepared_s = time.monotonic() - began_s
-        self._load(dataclasses.replace(self._rules, queue=self.queue, window_s=window_s))
-        self._start_following()
+        self._tables.load(queue=self.queue, window_s=window_s)
+        self._tables.start_following()
 
     def _measured_part(self) -> dict[str, Any]:
         """Return the program with the peers behind the first one's device, on which probes are captured."""
@@ -370,38 +271,13 @@ class Link(Fault):
         measured = {peer: at for peer, at in affected if device_of.get(at) == device_of.get(self.peers[0])}
         return {**self.program, "affected": measured}
 
-    def _load(self, rules: _queue_rules.Rules) -> None:
-        """Load the tables; raises if the kernel refuses that of IPv4."""
-        self._rules = rules
-        self._families = [_queue_rules.FAMILY]
-        self._refusals = []
-        _queue_rules.load(rules, self._timeout_ms())
-        if _has_ipv6(rules.devices):
-            try:
-                _queue_rules.load(rules, self._timeout_ms(), _queue_rules.FAMILY_6)
-            except (OSError, RuntimeError):
-                self._refusals.append("IPv6 (nftables refused its rules)")
-            else:
-                self._families.append(_queue_rules.FAMILY_6)
-
-    def _new_follower(self) -> Follower:
-        reach = self._reach
-        return Follower(reach.macs, reach.addresses, reach.floating, self._follow, self.end_s)
-
-    def _start_following(self) -> None:
-        if self._reach.macs:
-            self._follower.start()
-
-    def _follow(self, addresses: Collection[str]) -> None:
-        _queue_rules.follow(self.table, self._families, addresses, self._timeout_ms())
-
     def _applied_by_netem(self, began_s: float) -> bool:
         """Install netem; returns False if a device has another root qdisc by now."""
         taken = self._occupied()
         if taken and self.program.get("backend") != NETEM:
             self.reason = taken
             return False
-        self._load(dataclasses.replace(self._rules, netem_class=_netem.class_of(self.handle)))
+        self._tables.load(netem_class=_netem.class_of(self.handle))
         self.prepared_s = time.monotonic() - began_s
         installed = []
         try:
@@ -412,13 +288,13 @@ class Link(Fault):
             if installed:
                 _netem.remove(self.handle)
             _nfqueue.release_all()
-            _nft.delete_all(_families_of(self.table), self.table)
+            _nft.delete_all(families_of(self.table), self.table)
             if self.program.get("backend") == NETEM or not self._occupied():
                 raise
             self.reason = str(error)  # another fault was quicker
             return False
         self.served_by = NETEM
-        self._start_following()
+        self._tables.start_following()
         if self.measurement is not None:
             self.measurement.departures.headers_too = True
         return True
@@ -430,9 +306,6 @@ class Link(Fault):
 
     def _occupied(self) -> str:
         return next(filter(None, map(_netem.occupied, self._devices())), "")
-
-    def _timeout_ms(self) -> int:
-        return max(1, int((self.end_s - time.time() + TIMEOUT_MARGIN_S) * 1000))
 
     def observe(self) -> None:
         """Send probes to one of the peers, and measure how the earlier ones left; move netem's delay."""
@@ -447,7 +320,7 @@ class Link(Fault):
         """Return whether the fault is in place, what was counted, and the measured impairments."""
         if self.measurement is None:
             return {"present": False, "effective": False, "backend": self.served_by}
-        rules = _queue_rules.look(self._rules, self._families, is_running=time.time() < self.end_s)
+        rules = self._tables.look()
         if self.served_by == NETEM:
             ports = self.program.get("ports", [])
             filters = len(_netem.selectors(self.program.get("protocol"), ports)) * len(self.peers)
@@ -460,9 +333,6 @@ class Link(Fault):
             counted = _nfqueue.ask(self.table, "stats") or {}
             there = counted.get("queue", -1) == self.queue
         measured = self.measurement.result(alone=len(_nft.tables(_queue_rules.FAMILY)) == 1)
-        stays_open = [*self._refusals, *([MULTICAST_PASSED] if rules["multicast"] else [])]
-        if self._follower.failure:
-            stays_open.append(f"addresses that its peers have taken meanwhile ({self._follower.failure})")
         return {
             "present": rules["present"] and there,
             "effective": measured["effective"],
@@ -472,7 +342,7 @@ class Link(Fault):
             "packets": {"out": counted.get("dropped", 0)},
             "counted": {"matched": rules["packets"], **counted},
             "measured": measured,
-            **self._reach.evidence(stays_open),
+            **self._reach.evidence(self._tables.left_open(rules)),
             **({"note": PROBES_DROPPED} if self.firewall_drops_probes else self.peers_back.evidence()),
         }
 
@@ -480,7 +350,7 @@ class Link(Fault):
     def revert(undo: dict[str, Any]) -> None:
         """Remove the fault's rules, queue program and qdiscs."""
         table = undo["trace"]
-        families = _families_of(table)
+        families = families_of(table)
         queued = _queue_rules.FAMILY in families and _queue_rules.queues(table)
         for family in families:
             _nft.nft("flush", "table", family, table)
@@ -505,7 +375,7 @@ class Link(Fault):
 
     async def recovered(self) -> bool:
         """Whether every peer answers again within five seconds."""
-        self._follower.stop()
+        self._tables.stop_following()
         if self.measurement is not None:
             self.measurement.departures.close()
         if self.probe is not None:
@@ -514,44 +384,6 @@ class Link(Fault):
             with contextlib.suppress(subprocess.TimeoutExpired):
                 self.child.communicate(timeout=1)
         return await self.peers_back.answer(RECOVERY_S)
-
-
-def without_route(affected: Mapping[str, str]) -> list[str]:
-    """Return an error if some peers have a route and others have none."""
-    lost = [peer for peer, address in affected.items() if not device_to(address)]
-    if not lost or len(lost) == len(affected):
-        return []
-    return [
-        f"peers: given {', '.join(lost)}, without a route from this node; allowed: peers that it can reach"
-    ]
-
-
-def _families_of(table: str) -> list[str]:
-    return [family for family in _queue_rules.FAMILIES if table in _nft.tables(family)]
-
-
-def _has_ipv6(devices: Collection[str]) -> bool:
-    try:
-        addresses = Path("/proc/net/if_inet6").read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return False
-    return any(line.split()[-1] in devices for line in addresses.splitlines())
-
-
-def choose(program: Mapping[str, Any]) -> tuple[str, list[str]]:
-    """Return the backend that works for a program on this node, else the reasons; changes nothing."""
-    wanted = program.get("backend")
-    match = matches(program.get("protocol"), program.get("ports", []))
-    reasons = []
-    for backend in (NETEM, NFQUEUE):
-        if wanted in (None, backend):
-            problems = _queue_rules.reasons(match, queue=backend == NFQUEUE)
-            if backend == NETEM:
-                problems = problems or _netem.reasons(dict(program))
-            if not problems:
-                return backend, []
-            reasons += [f"{backend}: {reason}" for reason in problems]
-    return "", reasons
 
 
 def _seen(table: str) -> Optional[int]:

@@ -16,7 +16,12 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
-from ansible_collections.foundation.testbed.plugins.module_utils.faults import _departures, _measure, link
+from ansible_collections.foundation.testbed.plugins.module_utils.faults import (
+    _departures,
+    _link_backend,
+    _measure,
+    link,
+)
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.link import Link
 from ansible_collections.foundation.testbed.plugins.module_utils.packets import netem as _netem
 from ansible_collections.foundation.testbed.plugins.module_utils.packets import netlink as _netlink
@@ -299,7 +304,7 @@ def test_peers_may_be_behind_several_devices_but_need_a_route(monkeypatch, devic
     program = planned(loss=1)["n1"]
     of = dict(zip(program["affected"].values(), devices, strict=True))
     monkeypatch.setattr(link, "choose", lambda program: ("netem", []))
-    monkeypatch.setattr(link, "device_to", of.get)
+    monkeypatch.setattr(_link_backend, "device_to", of.get)
     reasons = Link.capable(program)
     assert len(reasons) == len(problem) and all(map(str.startswith, reasons, problem))
 
