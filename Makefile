@@ -153,7 +153,7 @@ bench: setup-dev ## Measure the figures of docs/figures.md (BENCH="agreement che
 bench-faults: setup-dev ## Try to leave every fault behind in every possible way, and run 100 random mixes (ONLY='disk: fail|mix 7$$')
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench faults
 
-bench-scale: setup-dev ## Measure and plot each step on 3 to 40 nodes, and extrapolate to 100 to 10,000
+bench-scale: setup-dev ## Measure each step on 3 to 40 nodes
 	PYTHONPATH=.collections python -m ansible_collections.foundation.testbed.tests.bench scale
 
 bench-search: setup-dev ## Search for each planted bug of minikv, and 1,000 episodes of the correct store (takes hours; ONLY=old_acks)

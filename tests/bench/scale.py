@@ -1,33 +1,25 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Measure each step on more and more nodes, and extrapolate to larger labs (`make bench-scale`)."""
+"""Measure each step on more and more nodes (`make bench-scale`)."""
 
 from __future__ import annotations
 
 import contextlib
-import re
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from pathlib import Path
 
-import numpy as np
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import kernel_limits
 from ansible_collections.foundation.testbed.tests.bench.lab import boot_seconds, must
-from ansible_collections.foundation.testbed.tests.integration.support import ROOT, Lab, record
-from ansible_collections.foundation.testbed.tests.support.chromium import chromium
-from bokeh.io import export_svg
-from bokeh.palettes import Category10
-from bokeh.plotting import figure
+from ansible_collections.foundation.testbed.tests.integration.support import Lab, record
 
 NODES = (3, 5, 10, 20, 40)
-FORETOLD = (100, 1000, 10_000)
 MEMBERS = 3
 FEW, MANY = 1, 20
 DURATION_S = 10.0
 PATIENCE = ("-e", "lab_container_timeout_s=300", "-e", "network_timeout_s=60")
-CHART = ROOT / "docs" / "images" / "scale.svg"
 
 Figures = dict[str, float]
 
@@ -105,35 +97,10 @@ def measured(nodes: int, folder: Path) -> Figures:
     return result
 
 
-def line_through(nodes: Sequence[int], seconds: Sequence[float]) -> tuple[float, float]:
-    """Fit a line and return its fixed seconds and its seconds per node."""
-    for_each, anyhow = np.polyfit(nodes, seconds, 1)
-    return float(anyhow), float(for_each)
-
-
-def draw(nodes: Sequence[int], expected: Sequence[Figures]) -> None:
-    """Draw wall time against the number of nodes, with a line for each step."""
-    plot = figure(width=760, height=420, x_axis_label="container nodes", y_axis_label="wall time, s",
-                  toolbar_location=None, output_backend="svg")  # fmt: skip
-    for colour, step in zip(Category10[10], expected[0], strict=False):
-        values = [each[step] for each in expected]
-        plot.line(nodes, values, color=colour, line_width=2, legend_label=step)
-        plot.scatter(nodes, values, color=colour, size=6, legend_label=step)
-    plot.legend.location = "top_left"
-    with tempfile.TemporaryDirectory() as profile, chromium(Path(profile)) as driver:
-        export_svg(plot, filename=str(CHART), webdriver=driver)
-    CHART.write_text(re.sub(r"\bp[0-9]{4,}\b", "scale", CHART.read_text(encoding="utf-8")), encoding="utf-8")
-
-
 def main() -> None:
-    """Measure, print and draw."""
+    """Print a table with a row for each step, and a column for each number of nodes."""
     with tempfile.TemporaryDirectory(prefix="testbed-bench-") as folder:
-        result = [measured(nodes, Path(folder)) for nodes in NODES]
-    head = "".join(f"{nodes:>9}" for nodes in (*NODES, "each", *FORETOLD))
-    print(f"{'wall time, s':<18}{head}")
-    for step in result[0]:
-        values = [each[step] for each in result]
-        anyhow, for_each = line_through(NODES, values)
-        foretold = "".join(f"{anyhow + for_each * nodes:9.0f}" for nodes in FORETOLD)
-        print(f"{step:<18}" + "".join(f"{value:9.1f}" for value in values) + f"{for_each:9.3f}{foretold}")
-    draw(NODES, result)
+        columns = [measured(nodes, Path(folder)) for nodes in NODES]
+    print(f"{'wall time, s':<18}" + "".join(f"{nodes:>9}" for nodes in NODES))
+    for step in columns[0]:
+        print(f"{step:<18}" + "".join(f"{seconds[step]:9.1f}" for seconds in columns))
