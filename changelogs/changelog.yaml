@@ -785,12 +785,27 @@ releases:
   0.10.0:
     changes:
       breaking_changes:
+        - 'A refused ``PUT``, ``DELETE`` or ``GET`` that writes is unknown if a proxy
+          may have repeated it. ``testbed new`` writes with ``POST``. Such a write
+          counts against availability; use ``POST``, or set ``proxy_repeats: false``.'
         - A run or an episode fails as ``crashed`` if a unit or a container dies by
           a signal or at its own memory limit, unless a process, power, memory or
           disk fault on its node explains that. It is unknown if the host's OOM killer
-          ended a process of a node.
+          ended a process of a node. ``allowed_crashes`` accepts known crashes. Earlier
+          runs are not judged for crashes or recovery.
         - After its faults, a run fails unless the system accepts a write and every
-          node serves reads and catches up, as nodes of its role did before.
+          node serves reads and catches up, as nodes of its role did before. A server
+          must be healthy within ``recovery_wait`` of the end, however long the final
+          read takes. A longer ``recovery_wait`` gives it more time.
+        - 'An HTTP write is unknown, not successful, if its answer has status 200
+          but reports an error or does not match its ``pattern``. Correct the ``pattern``,
+          or set ``errors_at: []``.'
+        - The time that a link fault needs to prepare counts as lateness. So does
+          the time by which the rules of a partition are loaded late. A run is ``unknown``
+          if one of them is more than 1 s late.
+        - '``promise: eventual`` waits for every acknowledged element and for late
+          duplicates. Writes that are still arriving at ``final_read_timeout`` are
+          ``unknown``, not lost.'
         - merge - a shard that is mostly void, has no episode, or has an open hang
           makes the merged campaign ``unknown``.
         - regress - longer and shifted versions of each plan run too, so a bug that
@@ -802,20 +817,12 @@ releases:
         - search - an episode that hangs is repeated while the other labs rest. A
           hang that is neither confirmed nor explained by a busy machine makes the
           campaign ``unknown``, and its records are kept.
+        - search - an episode whose faults ran in another order than planned is void.
       bugfixes:
-        - A refused ``PUT``, ``DELETE`` or ``GET`` that writes is unknown if a proxy
-          may have repeated it. ``testbed new`` writes with ``POST``.
-        - An HTTP write is unknown, not successful, if its answer has status 200 but
-          reports an error or does not match its ``pattern``.
         - The ``pattern`` of an HTTP operation without ``value`` applies to the body
           of the answer.
         - The scenario ``zookeeper_sync`` no longer claims linearizable reads, and
           the gallery states that Galera is serializable only within one node.
-        - The time that a link fault needs to prepare counts as lateness. So does
-          the time by which the rules of a partition are loaded late.
-        - '``promise: eventual`` waits for every acknowledged element and for late
-          duplicates. Writes that are still arriving at ``final_read_timeout`` are
-          ``unknown``, not lost.'
       minor_changes:
         - Campaigns and findings have format 4; those of earlier formats keep their
           verdicts.
@@ -833,8 +840,7 @@ releases:
         - search - a pass names every variant that was not drawn, and why. After ten
           episodes, variants that chance has left out are drawn first.
       release_summary: 'A pass now means that the system survived: no server crashed,
-        it recovered, no hang is open, and enough was tried. See docs/upgrading.md
-        for what no longer passes.'
+        it recovered, no hang is open, and enough was tried.'
     fragments:
       - crashes.yml
       - no-false-blame.yml
@@ -844,6 +850,11 @@ releases:
     release_date: '2026-12-28'
   0.11.0:
     changes:
+      breaking_changes:
+        - '``testbed search SYSTEM`` sends all of its workloads. To leave one out,
+          write ``promises: {WORKLOAD: null}``, or search a scenario with a ``rate``.'
+        - 'search - a slow system gets fewer episodes from the same budget. ``search:
+          {episode: 6s}`` keeps the earlier length.'
       bugfixes:
         - A container's power cut with ``lose_unsynced`` let syncs in flight finish,
           and did not hit all of its nodes at the same time.
@@ -907,6 +918,11 @@ releases:
     release_date: '2026-12-29'
   0.12.0:
     changes:
+      breaking_changes:
+        - 'A default search also sweeps crash points, and a pass needs each of the
+          system''s actions. The same budget may end as ``unknown``, and a search
+          of etcd may find a known panic. ``search: {crash_points: false}`` leaves
+          the sweep out; a search with ``faults`` draws the same faults as before.'
       bugfixes:
         - A partition is no longer unproved because a node dropped as many packets
           after its boot as before.
@@ -922,12 +938,25 @@ releases:
           up`` restarts each member once.
         - '``storage`` can flip bits in ``file: random``. A search draws that on a
           minority with ``faults: [damage]``.'
+        - search - a burst of load lasts up to 12 s instead of 6.
       release_summary: Crash points for unmodified servers, and the actions of operators.
     fragments:
       - crash_points.yml
     release_date: '2026-12-29'
   0.13.0:
     changes:
+      breaking_changes:
+        - 'A Compose system with services outside ``clients_use`` is usually searched
+          as an application. It sweeps crash points only with ``search: {crash_points:
+          true}``.'
+        - Two volumes with one ``name`` are one volume, so several services cannot
+          write to them.
+        - '``COMPOSE_FILE``, ``COMPOSE_PROFILES`` and every name of an override take
+          effect. ``testbed up`` erases the data of a system that gets further services
+          or overrides from them.'
+        - '``post_start`` no longer runs after a fault, and a reset waits for the
+          first health check. Containers learn new names at their next reset, and
+          only new nodes have ``eth0``.'
       bugfixes:
         - An action with ``in_container`` gets the container's variables.
         - Missing loop devices are created.
@@ -937,8 +966,6 @@ releases:
           platforms, the modes of folders and volumes with one ``name`` follow Docker.
         - The pauses and kills of an episode no longer wait for systemd before they
           start and end.
-        - '``COMPOSE_FILE``, ``COMPOSE_PROFILES`` and every name of an override take
-          effect.'
       minor_changes:
         - A search tries each service and connection of an application, and sweeps
           its crash points only on request. ``no_faults_on`` spares services. The
@@ -1025,74 +1052,86 @@ releases:
     release_date: '2026-12-30'
   0.16.0:
     changes:
-      bugfixes:
+      breaking_changes:
         - A Go program that exits with status 2 after SIGSEGV or a similar signal
           has crashed by that signal.
-        - A backlog inside a JSON object, or in JSON that a command prints, counts
-          as shrinking.
         - A command load must work at the end, even if it succeeded once after the
-          last fault.
+          last fault. A longer ``recovery_wait`` gives it more time.
         - A count of 0, ``false`` or an object of empty lists no longer satisfies
           ``sometimes``.
-        - A fault excuses errors in a node's log only while it lasts.
-        - A full stop in the name of a check no longer cuts the headline of its finding,
-          and a name in other letters no longer becomes ``unnamed``.
-        - A killed ``Lab`` reverts its faults even while a process that it has forked
-          lives on.
-        - A node no longer holds its journal in memory to collect it. A journal of
-          260 MB had killed the collector.
+        - A fault excuses errors in a node's log only while it lasts. A threshold
+          for ``log_errors`` accepts others.
+        - A named check shows the number and the texts of its errors with the verdict.
+          An ``always`` command or endpoint that reports an error which no fault explains
+          makes the run ``unknown``. Set ``violated_status`` if that error means a
+          violation.
         - A pause, a kill, a restart, a stop or a reboot no longer excuses a segfault.
+          The same holds for SIGBUS, SIGILL and SIGFPE. ``allowed_crashes`` accepts
+          known crashes.
         - A run is ``unknown`` if unanswered operations excuse nine in ten planted
-          losses.
+          losses. That includes most runs of a ``queue`` with faults; the verdict
+          names a better load.
+        - A search of a ``queue`` mostly sends only enqueues, and every search keeps
+          the scenario's ``detection_power``. An episode that misses it is void; lower
+          the threshold if you accept that.
         - After a run, every system of the cluster must be healthy again, not only
-          the scenario's. Each gets its own ``recovery_step``.
+          the scenario's. Each gets its own ``recovery_step``. A longer ``recovery_wait``
+          gives it more time.
         - After the faults, every replica must hold the load's own keys, as far as
           the promise demands. A replica that skipped what it had missed now fails
-          as ``replica differs``.
+          as ``replica differs``. If you accept that, set a longer ``recovery_wait``
+          or a weaker ``promise``.
         - After the faults, the load's keys must take writes again, through every
           node whose present role took writes before. The new failures are ``locked
           keys`` and ``refuses writes``. These writes are in the history, in phase
           ``rewrite``, but not in the load's figures.
         - An SQL check whose query never ran no longer holds. The rows of all its
-          statements count, and the clients use UTF-8.
-        - Control characters of a node no longer reach the page's table of the ledger.
-        - Damage to a minority no longer excuses the other nodes.
-        - From a subfolder of a project, the ``testbed`` command and the fixture ``lab``
-          use the project's cluster instead of the demo's, and name it.
-        - In ``testbed reset`` and ``testbed up``, a reset step whose ``{{ variables
-          }}`` differ between nodes no longer runs after the later steps.
+          statements count, and the clients use UTF-8. Write a query with a ``--``
+          comment as a literal block, and return only violations.
+        - Assertions are read from ``$ANTITHESIS_OUTPUT_DIR/sdk.jsonl``, from images
+          that have ``/usr/lib/libvoidstar.so``, and from the C++ SDK under a service's
+          ``user``. The run is ``unknown`` if they would be lost. ``testbed up`` recreates
+          the containers that report assertions.
+        - 'Damage to a minority no longer excuses the other nodes. With ``failover:
+          false``, it does.'
         - Needing the ``recovery_step`` is a failure, except after an outage or a
           fault under ``recovery_step_after``.
-        - Playbooks take the current folder from the process, not from ``PWD``.
         - The crash of a unit with ``ExecStart=-``, such as Debian's ``postgresql@.service``,
           is no longer taken for a clean exit.
         - The first process of a container now dies of its segfault while a crash
           point traces it.
         - '``log_errors`` is ``unknown`` if journald has rotated lines of the run
           away, has dropped some at its rate limit, or has lost them in a reboot because
-          it keeps them only in memory.'
+          it keeps them only in memory. Settings in ``journald.conf`` prevent that.'
         - '``log_errors`` now sees lines with control characters or invalid UTF-8,
           lines from the time when a fault had set the clock back, and the lines of
           a unit that ``units`` names by an alias. It no longer matches the checksum
-          line of a log.'
+          line of a log. Narrow the pattern if it matches too much.'
         - '``regress`` is ``unknown`` if the check or the log pattern of a finding
-          is gone.'
+          is gone. Delete such a finding.'
+      bugfixes:
+        - A backlog inside a JSON object, or in JSON that a command prints, counts
+          as shrinking.
+        - A full stop in the name of a check no longer cuts the headline of its finding,
+          and a name in other letters no longer becomes ``unnamed``.
+        - A killed ``Lab`` reverts its faults even while a process that it has forked
+          lives on.
+        - A node no longer holds its journal in memory to collect it. A journal of
+          260 MB had killed the collector.
+        - Control characters of a node no longer reach the page's table of the ledger.
+        - From a subfolder of a project, the ``testbed`` command and the fixture ``lab``
+          use the project's cluster instead of the demo's, and name it.
+        - In ``testbed reset`` and ``testbed up``, a reset step whose ``{{ variables
+          }}`` differ between nodes no longer runs after the later steps.
+        - Playbooks take the current folder from the process, not from ``PWD``.
       major_changes:
         - A search asks a hung system again, while the other labs are idle and before
           any reset. It no longer repeats the plan.
         - The judge is a list of rules. ``results.json`` has their ``judgements``,
           each with its excuse. An error in one rule makes only that rule ``unknown``.
       minor_changes:
-        - A named check shows the number and the texts of its errors with the verdict.
-          An ``always`` command or endpoint that reports an error which no fault explains
-          makes the run ``unknown``.
-        - A search of a ``queue`` mostly sends only enqueues, and every search keeps
-          the scenario's ``detection_power``.
         - A workload of your own can set ``can_be_revisited`` and define ``rewrite``
           to have its keys checked after the faults.
-        - Assertions are read from ``$ANTITHESIS_OUTPUT_DIR/sdk.jsonl``, from images
-          that have ``/usr/lib/libvoidstar.so``, and from the C++ SDK under a service's
-          ``user``. The run is ``unknown`` if they would be lost.
         - Campaigns and findings have format 7.
         - Large logs cost several times less CPU time to judge, to put on a page,
           and to print with ``testbed logs --merged``.
@@ -1107,7 +1146,6 @@ releases:
         - system.yml - shell syntax in a command that runs without a shell gets a
           warning with file and line, at the start and with the verdict.
       release_summary: One judge, made of rules, that excuses only what a fault explains.
-        ``docs/upgrading.md`` lists what no longer passes.
     fragments:
       - checks.yml
       - commands.yml
@@ -1117,6 +1155,12 @@ releases:
     release_date: '2026-12-30'
   0.17.0:
     changes:
+      breaking_changes:
+        - A search of an application is ``unknown`` until it has tried the needed
+          cells of its grid. Give it a larger budget, or set ``search.faults``.
+        - '``system_availability`` is ``unknown`` if users who wait for their answers
+          sent so little during an outage that it would fail by time. Send a URL or
+          a rate as the load, or lower the threshold.'
       bugfixes:
         - A command load to an address that floats between the nodes counts as load
           on the system.
@@ -1128,8 +1172,6 @@ releases:
           cover is listed under ``stays_open`` in its evidence, and in a note.
         - The ``unit`` of a fault may leave out ``.service`` even if its name has
           a dot, such as ``php8.2-fpm``.
-        - '``system_availability`` is ``unknown`` if users who wait for their answers
-          sent so little during an outage that it would fail by time.'
       major_changes:
         - A cluster can be a sealed twin of the site that an Ansible repository deploys
           (``twin`` in ``cluster.yml``), with its host names, groups, variables, addresses
@@ -1212,16 +1254,17 @@ releases:
     release_date: '2026-12-31'
   0.18.0:
     changes:
+      breaking_changes:
+        - A search with a grid no longer passes before it has tried the faults under
+          ``outage.also``. Give it a larger budget.
+        - A unit that fails again and again in ``ExecStartPre`` no longer counts as
+          running.
       bugfixes:
         - A reboot is proved by its new boot id, also if logins to the host hang while
           it is down.
-        - A search with a grid no longer passes before it has tried the faults under
-          ``outage.also``.
         - A single ``testbed run`` now finds the ``holder`` of a floating address.
           It used to wait 10 s and assume the first host, so the run was ``unknown``
           after a failover.
-        - A unit that fails again and again in ``ExecStartPre`` no longer counts as
-          running.
         - The failed checks of a role are listed under their own path, and no longer
           under ``roles/network/``.
         - With ``load.in``, the grid no longer cuts the load's own way to a floating
@@ -1259,6 +1302,12 @@ releases:
     release_date: '2026-12-31'
   0.19.0:
     changes:
+      breaking_changes:
+        - Through NFQUEUE, TCP messages took much longer than the requested delay,
+          in link faults and in topologies. A threshold that was set for the old figures
+          may now be too generous.
+        - '``network_latency`` keeps packets in order. For the earlier effect, write
+          a ``link`` with ``delay`` and ``jitter``. Stored plans keep their meaning.'
       bugfixes:
         - A link fault that the kernel does not start came some tenths of a second
           late.
@@ -1266,8 +1315,6 @@ releases:
           an outdated member list, and then failed to start or to join.
         - Criteria on memory are refused on attached hosts, where they were always
           ``unknown``.
-        - Through NFQUEUE, TCP messages took much longer than the requested delay,
-          in link faults and in topologies.
         - '``down`` could fail with ``No such file or directory`` when it removed
           the last lab of a machine without systemd, and left the lab''s keys.'
       minor_changes:
@@ -1303,12 +1350,20 @@ releases:
     release_date: '2026-12-31'
   0.20.0:
     changes:
+      breaking_changes:
+        - An episode with a power or disk fault synced whatever the server had left
+          unsynced at its start. After a reset, it now syncs before the start. So
+          a cut can lose a file of your own start script; let the script ``sync``
+          it.
+        - '``testbed search etcd`` and ``testbed search nats`` also send streams,
+          and can find two known bugs in etcd''s watches. A scenario keeps its workload.
+          A passing search of etcd needs the action ``compact_all`` too.'
+        - search - a failure that a starved machine has excused is repeated and listed.
+          It could be dropped. The search is ``unknown`` until a repeat has been judged.
       bugfixes:
         - A ``mkdir`` of an existing folder and an ``unlink`` of a missing file were
           listed as crash points.
         - A process whose first thread had ended was taken for dead.
-        - An episode with a power or disk fault synced whatever the server had left
-          unsynced at its start. After a reset, it now syncs before the start.
         - Lost writes that had only been read were counted as acknowledged. The verdict
           now gives both counts.
         - Temporary file names and counters in base 36 gave hundreds of crash points.
@@ -1316,8 +1371,6 @@ releases:
         - '``make scenarios`` ended with an error after its first run.'
         - '``openat2``, ``msync``, ``syncfs``, ``symlink``, ``mknod`` and changes
           of extended attributes gave no crash point.'
-        - search - a failure that a starved machine has excused is repeated and listed.
-          It could be dropped.
       minor_changes:
         - A search tries many crash points in each episode without listing them first,
           and bisects them after a failure.
@@ -1336,6 +1389,8 @@ releases:
         - etcd has the action ``compact_all``, which compacts at the newest revision.
         - mabeam - an operation needs less CPU time, and the pipeline's performance
           stage demands 1,000 a second.
+        - regress - a finding with a certificate of 6 runs is run 6 times; one with
+          10 was run 4 times.
         - search - ``--fail-fast`` (``fail_fast``) stops at the first confirmed finding.
         - search - a failure is confirmed at once, and certified when the search has
           looked around. A clear certificate stops after 6 runs, and 3 without each
@@ -1359,14 +1414,20 @@ releases:
     release_date: '2026-12-31'
   0.21.0:
     changes:
+      breaking_changes:
+        - 'A search of an application also breaks its calls, so it can find more,
+          and may need a larger budget for a pass. ``search: {calls: false}`` leaves
+          them out.'
+        - An SQL check asks the database that the image has named after ``POSTGRES_USER``,
+          even if the check has another ``user``. Its own ``database`` always wins.
+        - An entry of ``accepted_failures`` no longer hides another failure of a server
+          in the same episode.
       bugfixes:
         - A log line that named the failure's key could move ahead of other lines
           with the same time.
         - Ad hoc faults ignored ``ansible_ssh_host``.
         - An SQL check took the login from another database's variables, and ignored
           Bitnami's, ``PGUSER``, ``PGDATABASE`` and a random root password.
-        - An entry of ``accepted_failures`` no longer hides another failure of a server
-          in the same episode.
         - An unquoted comma in a query or a command between braces gave an error that
           did not say to quote it.
         - On Ubuntu, the testbed asked for a package of Compose that does not work,
