@@ -31,7 +31,10 @@ def _blocks(command: Command) -> Iterator[str]:
     yield f"`testbed {command.name} {' '.join(command.collect_usage_pieces(context))}`"
     yield from map(_prose, cleandoc(command.help or "").split("\n\n"))
     yield f"```sh\n{command.example_text}\n```"
-    if rows := [_row(option, context) for option in command.params if isinstance(option, click.Option)]:
+    for heading, options in command.options_by_heading(command.params).items():
+        if command.option_groups:
+            yield f"### {heading}"
+        rows = [_row(option, context) for option in options]
         yield "\n".join(["| option | what it does |", "|---|---|", *rows])
 
 

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every command's help has whole sentences, and examples that the command accepts."""
+"""Every command's help has all its options, whole sentences, and examples that the command accepts."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import shlex
 import click
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.reference.commands_page import commands_page
 from click.testing import CliRunner
 
 COMMANDS = command.testbed.commands
@@ -47,3 +48,35 @@ def test_each_command_has_an_example_and_whole_sentences(parse, name):
     assert subcommand.summary in parse("testbed --help").output
     for text in (subcommand.summary, *texts):
         assert re.fullmatch(r"(?!The |Only |Default)[A-Z]\w+( \S+){2,}\.", text)
+
+
+def flags_by_heading(help_text: str) -> dict[str, list[str]]:
+    sections = re.findall(r"^(\w.*):\n((?:  .*\n)+)", help_text, re.M)
+    return {heading: re.findall(r"^  (?:-\w, )?(--[\w-]+)", body, re.M) for heading, body in sections}
+
+
+def test_the_help_of_new_groups_its_options_by_way_in_with_the_twin_first(parse):
+    groups = flags_by_heading(parse("testbed new --help").output)
+    assert [(heading, flags[0]) for heading, flags in groups.items() if flags] == [
+        ("A twin of your Ansible repository", "--inventory"),
+        ("Hosts that already run", "--attach"),
+        ("A Compose file", "--compose"),
+        ("A role to edit", "--from"),
+        ("Other options", "--verbose"),
+    ]
+    assert groups["Other options"] == ["--verbose", "--extra", "--help"]
+
+
+def test_the_page_of_commands_has_the_same_groups_as_the_help(parse):
+    groups = flags_by_heading(parse("testbed new --help").output)
+    tables = dict(re.findall(r"^### (.*)\n\n((?:\|.*\n)+)", commands_page(), re.M))
+    for heading in COMMANDS["new"].option_groups:
+        assert re.findall(r"^\| (?:`-\w`, )?`(--[\w-]+)", tables[heading], re.M) == groups[heading]
+
+
+@pytest.mark.parametrize("name", COMMANDS)
+def test_the_help_lists_every_option(parse, name):
+    groups = flags_by_heading(parse(f"testbed {name} --help").output)
+    listed = {flag for flags in groups.values() for flag in flags}
+    options = [option for option in COMMANDS[name].params if isinstance(option, click.Option)]
+    assert listed == {"--help", *(max(option.opts, key=len) for option in options)}

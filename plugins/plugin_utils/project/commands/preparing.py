@@ -55,17 +55,27 @@ def doctor(inventory: Path, extra: Sequence[str]) -> None:
     "new",
     cls=Command,
     examples={
-        "Start from a working example": "testbed new kv",
-        "Test a Compose application": "testbed new shop --compose compose.yaml --load http://web/",
         "Test a twin of your site": "testbed new site -i inventories/staging --playbook site.yml",
         "Test hosts that already run": "testbed new site -i inventories/staging --attach",
+        "Test a Compose application": "testbed new shop --compose compose.yaml --load http://web/",
+        "Start from a working example": "testbed new kv",
     },
-)
+    option_groups={
+        "A twin of your Ansible repository": [
+            "--inventory", "--playbook", "--hosts-per-group", "--project", "--ansible-playbook", "--load",
+        ],
+        "Hosts that already run": [
+            "--attach", "--inventory", "--load-from", "--project", "--ansible-playbook", "--load",
+        ],
+        "A Compose file": ["--compose", "--profile", "--copy-from", "--build", "--load"],
+        "A role to edit": ["--from"],
+    },
+)  # fmt: skip
 @click.argument("system")
 @click.argument("arguments", metavar="[-- ARGUMENTS FOR ANSIBLE-PLAYBOOK]", nargs=-1)
 @click.option(
     "-i", "--inventory", "inventories", multiple=True, type=click.Path(readable=False),
-    help="Make a twin of this inventory's hosts. The default is the inventory in ansible.cfg.",
+    help="Take the hosts from this inventory. The default for a twin is the one in ansible.cfg.",
 )  # fmt: skip
 @click.option(
     "--playbook", "playbooks", multiple=True, type=click.Path(readable=False),
@@ -76,7 +86,7 @@ def doctor(inventory: Path, extra: Sequence[str]) -> None:
 @click.option(
     "--project", type=click.Path(), help="Run your Ansible in this folder. The default is the current one."
 )
-@click.option("--ansible-playbook", type=click.Path(), help="Run your playbooks with this program.")
+@click.option("--ansible-playbook", type=click.Path(), help="Use this program as your ansible-playbook.")
 @click.option(
     "--hosts-per-group", type=click.IntRange(1), metavar="N", help="Give the twin only N hosts of each group."
 )
@@ -104,9 +114,9 @@ def doctor(inventory: Path, extra: Sequence[str]) -> None:
 def new(load: str | None, attach: bool, load_from: str | None, **given: Any) -> None:
     """Write the files for testing a system.
 
-    SYSTEM is the name that you give it. Without options, you get a small working example to edit.
-    With --compose, you get the services of a Compose file. With --inventory or --playbook, you get a twin of
-    the site that your playbooks deploy.
+    SYSTEM is the name that you give it. With --inventory or --playbook, you get a twin of the site that your
+    playbooks deploy. With --attach, you test hosts that already run. With --compose, you get the services of
+    a Compose file. Without options, you get a small working role to edit.
     """
     twin = {key: given.pop(key) for key in TWIN_OPTIONS}
     arguments = given.pop("arguments")
