@@ -12,6 +12,7 @@ duration: 50s
 workload:
   type: register
   rate: 200
+  users: 400  # enough to keep the rate while requests to the minority wait for 1 s
   keys: 10
   operations_per_key: 200
   operation_timeout: 1s

@@ -108,12 +108,17 @@ def limited_by_users(plan: Plan, records: RunRecords) -> list[str]:
     if not held:
         return []
     dropped = sum(one.outcome == "drop" for one in held)
-    needed = sum(part.peak / part.generators * part.operation_timeout_s for part in parts.values())
     return [
         f"The load's own `users` were the limit: {dropped} never sent, {len(held) - dropped} sent late. "
         "These requests found all users waiting for answers, and count against the system. "
-        f"`users: {math.ceil(SPARE_USERS * needed)}` keeps the rate."
+        f"`users: {users_to_keep_rate(parts.values())}` keeps the rate."
     ]
+
+
+def users_to_keep_rate(parts: Iterable[PlannedLoad]) -> int:
+    """Return how many users keep the rate of these generators, even if every request times out."""
+    in_one_timeout = sum(part.peak / part.generators * part.operation_timeout_s for part in parts)
+    return math.ceil(SPARE_USERS * in_one_timeout)
 
 
 def may_have_measured_itself(plan: Plan, records: RunRecords) -> bool:

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.load_proof import users_to_keep_rate
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import (
     SCENARIOS_DIR,
     load_scenario,
@@ -26,6 +28,13 @@ def plan(name: str):
 def test_every_scenario_compiles_for_its_cluster_to_the_same_bytes(name):
     assert plan_text(plan(name)) == plan_text(plan(name))
     assert plan(name)["faults"] or name in (*PATTERNS, "trading_throughput")
+
+
+def test_the_demo_has_the_users_that_a_run_would_advise():
+    """Requests to the nodes that are cut off time out, and each occupies a user until then."""
+    load = Plan.model_validate(plan("etcd_majority_partition")).load
+    users = sum(group.connections for part in load for group in part.clients)
+    assert users >= users_to_keep_rate(load)
 
 
 PATTERNS = {
