@@ -102,12 +102,13 @@ def beyond(condition: PlannedAbort, samples: Sequence[Sample]) -> float | None:
 
 def silent_nodes(before: Sample, after: Sample) -> list[str]:
     """Return the nodes that received requests between two samples and answered none."""
-    return [
-        node
-        for node, counts in after["nodes"].items()
-        if counts["asked"] > before["nodes"].get(node, {}).get("asked", 0)
-        and counts["answered"] == before["nodes"].get(node, {}).get("answered", 0)
-    ]
+    silent = []
+    for node, counts in after["nodes"].items():
+        earlier = before["nodes"].get(node, {})
+        was_asked = counts["asked"] > earlier.get("asked", 0)
+        if was_asked and counts["answered"] == earlier.get("answered", 0):
+            silent.append(node)
+    return silent
 
 
 def error_rate(before: Sample, after: Sample) -> float | None:

@@ -46,11 +46,15 @@ def _is_trouble(entry: Entry) -> bool:
 def _down(node: NodeActs, boots: Sequence[NodeActs], resumed: Sequence[Entry]) -> tuple[Span, ...]:
     """Return when the node was down or booting during the fault, or just after it."""
     back_s = [number(entry.get("t_s"), math.inf) for entry in resumed if entry.get("node") == node.node]
-    cuts_s = (began_s for boot in boots if (began_s := _began_s(boot, node)) is not None)
-    spans = ((cut_s, min((at_s for at_s in back_s if at_s > cut_s), default=math.inf)) for cut_s in cuts_s)
-    return tuple(
-        sorted(span for span in spans if span[0] <= node.end_s + ACT_S and node.start_s <= span[1] + ACT_S)
-    )
+    spans = []
+    for boot in boots:
+        cut_s = _began_s(boot, node)
+        if cut_s is None:
+            continue
+        up_s = min((at_s for at_s in back_s if at_s > cut_s), default=math.inf)
+        if cut_s <= node.end_s + ACT_S and node.start_s <= up_s + ACT_S:
+            spans.append((cut_s, up_s))
+    return tuple(sorted(spans))
 
 
 def _began_s(boot: NodeActs, node: NodeActs) -> float | None:

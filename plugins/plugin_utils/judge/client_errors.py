@@ -30,11 +30,11 @@ TRACEBACK_LINES = 12
 
 def errors_by_message(operations: Iterable[Operation]) -> list[ClientError]:
     """Return the most common errors of unanswered operations."""
-    counts = Counter(
-        (one.f, one.error if one.complete_ns is not None else "still open at the end")
-        for one in operations
-        if one.phase == "main" and not one.answered
-    )
+    counts = Counter[tuple[str, str | None]]()
+    for operation in operations:
+        if operation.phase == "main" and not operation.answered:
+            error = "still open at the end" if operation.complete_ns is None else operation.error
+            counts[operation.f, error] += 1
     return [
         ClientError(f=printable(f, 40), error=_message(error), count=count)
         for (f, error), count in counts.most_common(MOST_ERRORS)
@@ -68,11 +68,11 @@ def untested(plan: Plan, operations: Sequence[Operation]) -> list[str]:
             successes[one.f] += 1
         else:
             errors[one.f][one.error] += 1
-    problems = [
-        f"{count} {_plural(f)}, none succeeded; most often {_message(errors[f].most_common(1)[0][0])}."
-        for f, count in attempts.items()
-        if count >= ENOUGH_ATTEMPTS and not successes[f]
-    ]
+    problems = []
+    for f, count in attempts.items():
+        if count >= ENOUGH_ATTEMPTS and not successes[f]:
+            commonest, _times = errors[f].most_common(1)[0]
+            problems.append(f"{count} {_plural(f)}, none succeeded; most often {_message(commonest)}.")
     if attempts and not problems and not set(successes) - read_only_operations(plan):
         problems.append("Nothing was written, so the reads prove nothing.")
     return problems

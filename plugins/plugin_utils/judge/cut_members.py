@@ -32,12 +32,17 @@ def without_majority(fault: PlannedFault, members: Sequence[str], applied: Colle
     if fault.when or partial:
         return []
     blocked = {name: set(programs.get(name, {}).get("blocked") or {}) for name in members}
-    return [
-        one
-        for one in members
-        if 2 * sum(other not in blocked[one] and one not in blocked[other] for other in members)
-        <= len(members)
-    ]
+    in_minority = []
+    for member in members:
+        has_majority = len(_reachable_from(member, members, blocked)) > len(members) / 2
+        if not has_majority:
+            in_minority.append(member)
+    return in_minority
+
+
+def _reachable_from(node: str, members: Sequence[str], blocked: Mapping[str, Collection[str]]) -> list[str]:
+    """Return the members with which a node's packets pass in both directions, including the node itself."""
+    return [peer for peer in members if peer not in blocked[node] and node not in blocked[peer]]
 
 
 def noticed_s(

@@ -40,13 +40,16 @@ def would_have_caught(plan: Plan, records: RunRecords) -> list[Detection]:
 def detections(planters: Iterable[Planter]) -> Iterator[list[Detection]]:
     """Plant a violation of each type in turn, and yield the counts after each round."""
     planters = list(planters)
-    planted, caught = Counter[str](), Counter[str]()
+    planted = {name: 0 for planter in planters for name in planter.violations}
+    caught = Counter[str]()
     for _ in range(ROUNDS):
         for planter in planters:
             for name, violation in planter.violations.items():
                 histories = planter.plant(violation)
-                planted[name] += bool(histories)
-                caught[name] += any(map(planter.is_wrong, histories))
+                if histories:
+                    planted[name] += 1
+                if any(map(planter.is_wrong, histories)):
+                    caught[name] += 1
         yield [
             Detection(violation=name, planted=count, caught=caught[name])
             for name, count in planted.items()

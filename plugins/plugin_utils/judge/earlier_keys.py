@@ -66,11 +66,11 @@ def _findings(source: EarlierKeys, workload: type[Workload], lacking: Sequence[L
         if (one.episode, one.workload) == (source.episode, source.load.workload):
             by_key[one.key].append(one)
     for key, answers in by_key.items():
-        losses = [
-            (loss, _as_operation(one, workload.final_read))
-            for one in answers
-            if (loss := workload.retention.loss(source.keys[key][1], one.value))
-        ]
+        _writes, expected = source.keys[key]
+        losses = []
+        for answer in answers:
+            if loss := workload.retention.loss(expected, answer.value):
+                losses.append((loss, _as_operation(answer, workload.final_read)))
         if losses:
             loss, read = min(losses, key=lambda each: each[0].writes)
             sentence = (

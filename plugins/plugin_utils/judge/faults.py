@@ -117,19 +117,23 @@ def _beside_others(
     steps = [
         (0.0, number(entry.get("t_s"), 0.0)) for entry in ledger if needed == UNIT and entry.get("in_run")
     ]
-    beside = [
-        replace(
+    alike = [acts for other in others if other.type == fault.type for acts in acts_of[other.id]]
+    beside = []
+    for node in own:
+        affected = replace(
             cut_as_planned(node, boots),
-            others=(
-                *(held_s for acts in silencers if acts.node in node.asked and (held_s := acts.held_s())),
-                *steps,
-            ),
+            others=(*_silenced_s(node, silencers), *steps),
             may_miss=fault.kind.may_be_refused and _is_disturbed(node, disturbing),
         )
-        for node in own
-    ]
-    alike = [acts for other in others if other.type == fault.type for acts in acts_of[other.id]]
-    return [_ended_behind(node, alike) for node in beside]
+        beside.append(_ended_behind(affected, alike))
+    return beside
+
+
+def _silenced_s(node: NodeActs, silencers: Sequence[NodeActs]) -> Iterator[tuple[float, float]]:
+    """Yield the spans in which other faults kept the targets of a node's probes from answering."""
+    for acts in silencers:
+        if acts.node in node.asked and (held_s := acts.held_s()):
+            yield held_s
 
 
 def _is_disturbed(node: NodeActs, disturbing: Sequence[NodeActs]) -> bool:
@@ -194,15 +198,15 @@ def _skew_ms(acts: Sequence[NodeActs], event: str) -> float | None:
     A node whose first check already found the change (`resolution_ms` null) has no exact time, and is left
     out.
     """
-    sharp = [
-        node
-        for node in acts
-        if "resolution_ms" not in (entry := node.first(event) or {}) or entry["resolution_ms"] is not None
-    ]
+    sharp = [node for node in acts if _has_exact_time(node.first(event) or {})]
     felt_ns = _felt(sharp, event)
     if len(_felt(acts, event)) != len(acts) or not felt_ns:
         return None
     return round((max(felt_ns) - min(felt_ns)) / 1e6, 3)
+
+
+def _has_exact_time(entry: Entry) -> bool:
+    return "resolution_ms" not in entry or entry["resolution_ms"] is not None
 
 
 def may_not_have_ended(fault: JudgedFault) -> bool:

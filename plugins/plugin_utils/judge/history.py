@@ -69,7 +69,8 @@ def _untested(history: History) -> str:
     revealing = {*workload.returns_value, *CONDITIONAL}.difference(IN_PAIRS)
     for one in history.operations:
         if one.outcome == "ok":
-            counts[one.key] += one.f in IN_PAIRS
+            if one.f in IN_PAIRS:
+                counts[one.key] += 1
             if one.f in revealing or counts[one.key] > 1:
                 return ""
         elif one.refused and workload.model:

@@ -71,12 +71,16 @@ def history_gaps(plan: Plan, records: RunRecords) -> list[str]:
 
 def altered(records: RunRecords) -> set[str]:
     """Return the generators whose history has all its lines but a wrong checksum: it cannot be trusted."""
-    wrote = {name: own.get("history") or {} for name, own in by_generator(records).items()}
-    return {
-        name
-        for name, part in records.history_parts.items()
-        if name in wrote and part["lines"] >= number(wrote[name].get("lines"), np.inf) and part != wrote[name]
-    }
+    reports = by_generator(records)
+    generators = set()
+    for name, stored in records.history_parts.items():
+        if name not in reports:
+            continue
+        written = reports[name].get("history") or {}
+        has_all_lines = stored["lines"] >= number(written.get("lines"), np.inf)
+        if has_all_lines and stored != written:
+            generators.add(name)
+    return generators
 
 
 def overloaded(plan: Plan, records: RunRecords) -> list[str]:
@@ -98,13 +102,14 @@ def limited_by_users(plan: Plan, records: RunRecords) -> list[str]:
     parts = {part.generator: part for part in plan.active_load if part.has_workload and not part.closed}
     longest_wait_ns = {name: _latest_ms(part) * 1e6 for name, part in parts.items()}
     own_delays = late_seconds(plan, records)
-    held = [
-        one
-        for one in records.operations
-        if one.invoke_ns - one.intended_ns > longest_wait_ns.get(one.generator, np.inf)
-        and one.phase == "main"
-        and one.intended_ns // 10**9 not in own_delays
-    ]
+    held = []
+    for operation in records.operations:
+        waited_ns = operation.invoke_ns - operation.intended_ns
+        if operation.phase != "main" or waited_ns <= longest_wait_ns.get(operation.generator, np.inf):
+            continue
+        generator_was_late = operation.intended_ns // 10**9 in own_delays
+        if not generator_was_late:
+            held.append(operation)
     if not held:
         return []
     dropped = sum(one.outcome == "drop" for one in held)
@@ -129,13 +134,14 @@ def may_have_measured_itself(plan: Plan, records: RunRecords) -> bool:
 
 def late_seconds(plan: Plan, records: RunRecords) -> set[int]:
     """Return the seconds of the run in which a generator took up operations too late."""
-    own = by_generator(records)
-    return {
-        int(at_s)
-        for part in plan.load
-        for at_s, late_ms in own.get(part.generator, {}).get("latest_ms") or ()
-        if late_ms > _latest_ms(part)
-    }
+    reports = by_generator(records)
+    seconds = set()
+    for part in plan.load:
+        report = reports.get(part.generator, {})
+        for at_s, late_ms in report.get("latest_ms") or ():
+            if late_ms > _latest_ms(part):
+                seconds.add(int(at_s))
+    return seconds
 
 
 def _latest_ms(part: PlannedLoad) -> float:

@@ -55,9 +55,14 @@ def _shares(
 def _growth(readings: Sequence[Entry], key: str) -> float:
     """Return by how much a counter grew; it starts from 0 again at a boot."""
     values = [max(number(reading.get(key), 0.0), 0.0) for reading in readings]
-    return sum(
-        after if after < before / 2 else max(after - before, 0.0) for before, after in pairwise(values)
-    )
+    growth = 0.0
+    for before, after in pairwise(values):
+        has_booted = after < before / 2
+        if has_booted:
+            growth += after
+        else:
+            growth += max(after - before, 0.0)
+    return growth
 
 
 def is_busy(load: MachineLoad | None) -> bool:

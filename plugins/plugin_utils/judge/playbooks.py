@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 import numpy as np
 
@@ -23,6 +24,13 @@ CLOCK_S = 0.25
 MAX_NAMED_HOSTS = 3
 QUICK_SHARE = 0.25
 """An answer is quick if it takes at most this share of `outage.slow`."""
+
+
+class SuspectRank(NamedTuple):
+    """How likely a task is to have stopped a unit. The highest rank is chosen."""
+
+    changed_something: bool
+    was_running: bool
 
 
 def is_redeploy(fault: PlannedFault) -> bool:
@@ -161,11 +169,21 @@ def notable_tasks(run: PlaybookRun, plan: Plan, records: RunRecords) -> list[Tas
         for stop in record.exits:
             if not stop.asked or any(fault.start_s - CLOCK_S <= stop.at_s <= fault.end_s for fault in others):
                 continue
-            near = [task for task in own if task.from_s - CLOCK_S <= stop.at_s <= task.to_s + CLOCK_S]
-            near.sort(key=lambda task: (task.status != "changed", not task.from_s <= stop.at_s <= task.to_s))
-            if near and short_name(stop.unit) not in near[0].stopped:
-                near[0].stopped.append(short_name(stop.unit))
+            stopper = _stopper(own, stop.at_s)
+            if stopper and short_name(stop.unit) not in stopper.stopped:
+                stopper.stopped.append(short_name(stop.unit))
     return [task for task in tasks if task.stopped or task.status not in ("ok", "ignored")]
+
+
+def _stopper(tasks: Iterable[TaskCost], at_s: float) -> TaskCost | None:
+    """Return the task that most likely stopped a unit at this time; None if no task ran near that time."""
+
+    def rank(task: TaskCost) -> SuspectRank:
+        was_running = task.from_s <= at_s <= task.to_s
+        return SuspectRank(changed_something=task.status == "changed", was_running=was_running)
+
+    near = [task for task in tasks if task.from_s - CLOCK_S <= at_s <= task.to_s + CLOCK_S]
+    return max(near, key=rank, default=None)
 
 
 def steps_of(tasks: Iterable[TaskCost]) -> list[list[TaskCost]]:

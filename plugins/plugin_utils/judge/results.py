@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..records.judgement import Doubt, Judgement, gravest, undecided
 from ..records.results import (
@@ -24,6 +24,13 @@ EXPLAIN_AN_EARLY_END = ("ending", "agent_reports")
 """The rules that say why a run was cut short; the doubts of the others only follow from that."""
 
 
+class NoteRank(NamedTuple):
+    """The place of a note. What was not checked comes first, and the exits that a fault caused come last."""
+
+    is_excused_exit: bool
+    leaves_no_doubt: bool
+
+
 def results_of(name: str, evidence: RunEvidence, figures: Mapping[str, Any]) -> Results:
     """Return the judgements, the lists that follow from them, and the `figures`."""
     plan = evidence.plan
@@ -32,7 +39,7 @@ def results_of(name: str, evidence: RunEvidence, figures: Mapping[str, Any]) -> 
     doubts = [judgement for judgement in judgements if judgement.verdict == "unknown"]
     if evidence.refusals or figures.get("aborted"):
         doubts = [judgement for judgement in doubts if judgement.rule in EXPLAIN_AN_EARLY_END]
-    notes = sorted((judgement for judgement in judgements if judgement.is_note), key=_importance)
+    notes = sorted((judgement for judgement in judgements if judgement.is_note), key=_note_rank)
     order = [f"expect {plan.expect}", *(criterion.name for criterion in plan.criteria)]
     return Results(
         run=name,
@@ -63,9 +70,9 @@ def without_plan(name: str, records: RunRecords, refusals: Sequence[str]) -> Res
     return Results(run=name, scenario=scenario, verdict="unknown", judgements=judgements, reasons=reasons)
 
 
-def _importance(note: Judgement) -> tuple[bool, bool]:
-    """Return the sort key that puts first what was not checked, and last the exits that a fault caused."""
-    return note.rule == "crashes" and note.excuse is not None, note.doubt is None
+def _note_rank(note: Judgement) -> NoteRank:
+    is_excused_exit = note.rule == "crashes" and note.excuse is not None
+    return NoteRank(is_excused_exit=is_excused_exit, leaves_no_doubt=note.doubt is None)
 
 
 def _sentences(judgements: Iterable[Judgement]) -> list[str]:

@@ -72,7 +72,9 @@ def command_problems(plan: Plan, records: RunRecords, faults: Sequence[JudgedFau
         return
     since_s, until_s = 0.0, -HELD_UP_S
     for (from_s, to_s), name in sorted((each.window(plan.fault(each.id)), each.id) for each in faults):
-        since_s, until_s = from_s if from_s >= until_s + HELD_UP_S else since_s, max(until_s, to_s)
+        if from_s >= until_s + HELD_UP_S:
+            since_s = from_s
+        until_s = max(until_s, to_s)
         runs = any(each.invoke_ns <= to_s * NS and (each.complete_ns or 0) >= from_s * NS for each in main)
         if not (runs and any(since_s - WAITING_S <= at_s <= to_s + LOOK_S for at_s in sent_s)):
             yield f"No operation was sent while fault {name} was active."

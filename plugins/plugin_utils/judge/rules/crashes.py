@@ -38,11 +38,12 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
 
 def _of_node(node: str, record: NodeExits, evidence: RunEvidence) -> Iterator[Judgement]:
     killers = [(kills, killer_of(kills, evidence.records.run.get("provider"))) for kills in record.oom_kills]
-    ends = [
-        (one, by_rules(cause, one, evidence.plan.exits))
-        for one in record.exits
-        if not _is_orderly_stop(one) and (cause := cause_of(one, killers))
-    ]
+    ends = []
+    for server_exit in record.exits:
+        if _is_orderly_stop(server_exit):
+            continue
+        if cause := cause_of(server_exit, killers):
+            ends.append((server_exit, by_rules(cause, server_exit, evidence.plan.exits)))
     singles = apply_excuses((_single(node, one, cause) for one, cause in ends), evidence)
     alike: dict[object, list[tuple[Judgement, Exit, Cause]]] = {}
     for judgement, (one, cause) in zip(singles, ends, strict=True):

@@ -78,7 +78,8 @@ def _faults_without_load(faults: Iterable[JudgedFault], plan: Plan, columns: Col
     problems, timeout_s = [], max((part.operation_timeout_s for part in plan.load), default=0.0)
     for fault in faults:
         from_s, to_s = fault.window(plan.fault(fault.id))
-        waits_s = np.where(columns.answered, 0.0, timeout_s * plan.fault(fault.id).takes_down)
+        unanswered_wait_s = timeout_s if plan.fault(fault.id).takes_down else 0.0
+        waits_s = np.where(columns.answered, 0.0, unanswered_wait_s)
         during = columns.sent & (columns.intended_s + waits_s >= from_s) & (columns.intended_s <= to_s)
         if not during.any():
             problems.append(f"No operation was sent while fault {fault.id} was active.")

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from ....module_utils.checks.sighting import ALWAYS, EVENTUALLY, FOUND, NOTHING, SOMETIMES, UNABLE, UNDECIDED
 from ....module_utils.words import counted, duration, listed
@@ -28,6 +29,14 @@ ONLY_CRASHES = "Only crashes and recovery were judged: system.yml has no check u
 # A system is still catching up if a check found less within this last share of its time.
 LAST_SHARE = 1 / 3
 MAX_ERROR_TEXTS = 5
+MAX_UNSEEN_NAMES = 10
+
+
+class ErrorRank(NamedTuple):
+    """The place of a kind of error among those of a check. The lowest rank is shown first."""
+
+    cannot_be_violation: bool
+    occurrences: int
 
 
 def judge(evidence: RunEvidence) -> Iterator[Judgement]:
@@ -114,8 +123,12 @@ def _error_texts(errors: Sequence[Seen]) -> list[str]:
     kinds: dict[str, list[Seen]] = {}
     for error in errors:
         kinds.setdefault(re.sub(r"\d+", "0", error.output), []).append(error)
-    rarest = sorted(kinds.values(), key=lambda kind: (not kind[0].may_be_violation, len(kind)))
+    rarest = sorted(kinds.values(), key=_error_rank)
     return [kind[0].start for kind in rarest[:MAX_ERROR_TEXTS]]
+
+
+def _error_rank(alike: Sequence[Seen]) -> ErrorRank:
+    return ErrorRank(cannot_be_violation=not alike[0].may_be_violation, occurrences=len(alike))
 
 
 def _error_notes(checks: Sequence[NamedCheck]) -> Iterator[Judgement]:
@@ -157,9 +170,11 @@ def check_notes(plan: Plan, checks: Sequence[NamedCheck], sightings: Sequence[Se
     if plan.runs_commands and not judges_more and all(each.rule == SOMETIMES for each in checks):
         yield note(ONLY_CRASHES)
     answered = {each.name for each in sightings if each.phase == DURING and each.result != UNABLE}
-    if late := [
-        f'"{each.name}"' for each in plan.checks.named if each.rule == ALWAYS and each.name not in answered
-    ]:
+    always = [check.name for check in plan.checks.named if check.rule == ALWAYS]
+    if late := [f'"{name}"' for name in always if name not in answered]:
         yield note(f"Without any answer during the load: {listed(late)}.", Doubt.NOT_CHECKED)
     if unseen := [f'"{each.name}"' for each in checks if each.verdict == "pass" and not each.is_seen]:
-        yield note(f"Not seen in this run: {listed(unseen[:10])}{' and more' * (len(unseen) > 10)}.")
+        names = listed(unseen[:MAX_UNSEEN_NAMES])
+        if len(unseen) > MAX_UNSEEN_NAMES:
+            names += " and more"
+        yield note(f"Not seen in this run: {names}.")
