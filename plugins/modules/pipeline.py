@@ -47,7 +47,6 @@ options:
     type: path
     required: true
 requirements:
-  - ansible-runner
   - pydantic
 seealso:
   - module: foundation.testbed.suite

@@ -8,11 +8,11 @@ Both write to the output of this process, which has no other children.
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import re
 import signal
 import subprocess
-import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -72,23 +72,10 @@ def run_command(command: Sequence[str], due: Callable[[], object]) -> int:
 def run_playbook(
     playbook: Path, inventory: str, variables: Mapping[str, Any], due: Callable[[], object]
 ) -> int:
-    """Run a playbook and return its exit status, or KILLED."""
-    from ansible_runner import Runner, RunnerConfig
-
-    with tempfile.TemporaryDirectory(prefix="testbed-pipeline-") as folder:
-        config = RunnerConfig(
-            private_data_dir=folder, playbook=str(playbook), inventory=inventory, extravars=dict(variables)
-        )
-        config.prepare()
-        # ansible-runner's own environment switches off the check of host keys, and its output plugin does not
-        # work with the callback `live`.
-        config.env, config.cwd = dict(os.environ), str(Path.cwd())
-        config.pexpect_timeout = LOOK_EVERY_S
-        runner = Runner(
-            config, event_handler=lambda _event: False, cancel_callback=Ending(due).must_be_killed
-        )
-        runner.run()
-    return KILLED if runner.rc is None else int(runner.rc)
+    """Run a playbook and return its exit status, or KILLED if a signal has ended it."""
+    command = ["ansible-playbook", "-i", inventory, "-e", json.dumps(dict(variables)), str(playbook)]
+    status = run_command(command, due)
+    return KILLED if status < 0 else status
 
 
 def end_playbooks(inventory: str) -> None:

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+import json
 import os
-import sys
 from types import SimpleNamespace
 from unittest.mock import MagicMock
 
@@ -110,19 +110,38 @@ def test_the_next_pipeline_removes_what_a_killed_one_left(tmp_path, monkeypatch)
     assert [(one.cluster, one.steps) for one in started] == [("/ci", [])]
 
 
-def test_a_playbook_gets_this_environment_and_its_status_is_returned(monkeypatch):
-    """Not that of ansible-runner, which accepts any host key."""
-    made = MagicMock()
-    made.RunnerConfig.return_value.env = {"ANSIBLE_HOST_KEY_CHECKING": "False"}
-    made.Runner.return_value.rc = 11
-    monkeypatch.setitem(sys.modules, "ansible_runner", made)
-    assert processes.run_playbook(stage.PLAYBOOKS / "run.yml", "/ci", {"a": 1}, lambda: False) == 11
-    assert made.RunnerConfig.return_value.env == dict(os.environ)
+@pytest.fixture
+def ansible_playbook(tmp_path, monkeypatch):
+    """A function that puts a shell script in the place of ansible-playbook."""
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+
+    def install(script):
+        (tmp_path / "ansible-playbook").write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / "ansible-playbook").chmod(0o755)
+
+    return install
+
+
+def test_a_playbook_has_the_stages_environment_and_log_and_returns_its_status(
+    ansible_playbook, monkeypatch, capfd
+):
+    monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "True")
+    ansible_playbook('printf "%s\\n" "$ANSIBLE_HOST_KEY_CHECKING" "$@"; exit 11')
+    playbook = stage.PLAYBOOKS / "run.yml"
+    variables = {"a": "it's b=1"}
+    assert processes.run_playbook(playbook, "/ci", variables, lambda: False) == 11
+    lines = capfd.readouterr().out.splitlines()
+    assert lines == ["True", "-i", "/ci", "-e", json.dumps(variables), str(playbook)]
+
+
+def test_a_playbook_that_ignores_signals_is_killed(ansible_playbook, monkeypatch):
+    monkeypatch.setattr(processes, "GRACE_S", 0.0)
+    ansible_playbook("trap '' INT TERM; sleep 60")
+    assert processes.run_playbook(stage.PLAYBOOKS / "run.yml", "/ci", {}, lambda: True) == processes.KILLED
 
 
 @pytest.mark.slow
-def test_ansible_runner_runs_a_playbook(tmp_path, monkeypatch):
-    pytest.importorskip("ansible_runner")
+def test_a_real_playbook_gets_its_variables(tmp_path, monkeypatch):
     (tmp_path / "ansible.cfg").touch()
     monkeypatch.setenv("ANSIBLE_CONFIG", str(tmp_path / "ansible.cfg"))
     playbook = tmp_path / "play.yml"
