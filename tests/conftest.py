@@ -10,7 +10,10 @@ import os
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils import workload
 from ansible_collections.foundation.testbed.plugins.module_utils.load import client_variables
-from ansible_collections.foundation.testbed.plugins.plugin_utils.system import systems
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    LoadedCluster,
+    hand_over,
+)
 from hypothesis import HealthCheck, settings
 
 COMMON = settings(
@@ -36,7 +39,7 @@ def pytest_collection():
 @pytest.fixture(autouse=True)
 def _forget_the_cluster():
     yield
-    systems.CLUSTER_SYSTEMS.clear()
+    hand_over(LoadedCluster())
     client_variables.VALUES.clear()
 
 

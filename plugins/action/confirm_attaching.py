@@ -12,7 +12,7 @@ from ansible.utils.display import Display
 
 from ..module_utils.values import quoted
 from ..plugin_utils.ansible_adapter.erasing import ask_person
-from ..plugin_utils.attached.site import ATTACHED_SITES
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.inputs.exit_status import ExitStatus
 
 HEADLINE = "This installs the testbed's agent. Until `testbed down`, runs and searches may then do this:"
@@ -24,7 +24,11 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         self.validate_argument_spec({})
-        Display().display("\n".join([HEADLINE, *ATTACHED_SITES[task_vars["testbed_id"]].terms.lines]))
+        terms = loaded_cluster().terms
+        if terms is None:
+            message = "inventory: given none with attached hosts; allowed: a cluster.yml with `attach`"
+            return {**result, "failed": True, "msg": message, "testbed_exit": int(ExitStatus.BAD_INPUT)}
+        Display().display("\n".join([HEADLINE, *terms.lines]))
         if self._task.check_mode or boolean(task_vars.get("testbed_consent", False), strict=False):
             return {**result, "changed": False}
         answer = ask_person("Type yes to go on:", Display())

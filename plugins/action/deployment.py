@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.node_task import ask_agent, checked_arguments
 from ..plugin_utils.engine.hosts import Settings
 from ..plugin_utils.inputs.exit_status import ExitStatus
@@ -38,7 +39,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             request = {"testbed_id": given["testbed_id"], "values": settings.client_values}
             if (kept := ask_agent(self, "keep_variables", request)).get("failed"):
                 return {**result, **kept}
-        roles = settings.roles(role_checksums(systems))
+        roles = settings.roles(role_checksums(systems, loaded_cluster().systems))
         given |= {"node": settings.checksums.get("node"), "roles": {name: roles[name] for name in systems}}
         if settings.tiers:
             given["own_parts"] = settings.tiers

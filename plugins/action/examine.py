@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.project.doctor.controller import examine_controller, examine_files
 from ..plugin_utils.project.doctor.host import ExaminedHost
 
@@ -24,7 +25,11 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         place = task_vars["ansible_play_hosts_all"].index(name)
         stem = Path(task_vars["testbed_answers_folder"], f"{place:05}")
         if name == "localhost":
-            examinations = [examine_files(variables["testbed_id"]), examine_controller(variables, hostvars)]
+            loaded = loaded_cluster()
+            examinations = [
+                examine_files(loaded.systems.values(), loaded.twin),
+                examine_controller(variables, hostvars),
+            ]
         else:
             examinations = [ExaminedHost(self, name, variables, stem.with_suffix(".keys")).examine(task_vars)]
         for number, examination in enumerate(examinations):

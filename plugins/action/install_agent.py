@@ -9,6 +9,7 @@ from hashlib import sha256
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.paths import CHECKSUM
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.node_command import run_command
 from ..plugin_utils.packing.agent_archive import INSTALL, agent_archive
 
@@ -18,7 +19,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
-        archive = agent_archive()
+        archive = agent_archive(loaded_cluster().systems)
         checksum = sha256(archive).hexdigest()
         present = run_command(self, f"cat {CHECKSUM}")["stdout"]
         if present == checksum or self._task.check_mode:

@@ -12,6 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.node_task import ask_agent, checked_arguments
 from ..plugin_utils.cluster.checksums import role_checksum
 from ..plugin_utils.packing.agent_archive import ROOT, agent_checksum, role_checksums
@@ -44,7 +45,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 def _inputs(variables: Mapping[str, Any], systems: list[str]) -> str:
     values = {name: _text(variables, name) for name in variables if not name.startswith(IGNORED)}
     preparing = [role_checksum(ROOT / "roles" / name) for name in PREPARING_ROLES]
-    inputs = [values, preparing, role_checksums(systems), agent_checksum()]
+    described = loaded_cluster().systems
+    inputs = [values, preparing, role_checksums(systems, described), agent_checksum(described)]
     return sha256(json.dumps(inputs, sort_keys=True).encode()).hexdigest()
 
 

@@ -9,13 +9,14 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.cluster.service_nodes import remember_services
 from ..plugin_utils.images.apparmor import profile_warnings
 from ..plugin_utils.images.building import NOTHING_TO_BUILD, build_images
 from ..plugin_utils.images.store import store_for
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.system.systems import CLUSTER_SYSTEMS, all_systems
+from ..plugin_utils.system.systems import all_systems
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -24,7 +25,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: None = None, task_vars: Any = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         _validation, given = self.validate_argument_spec({"build": {"type": "bool", "default": False}})
-        of_systems = [each.containers for each in CLUSTER_SYSTEMS.values() if each.containers]
+        systems = loaded_cluster().systems
+        of_systems = [each.containers for each in systems.values() if each.containers]
         runs_here = task_vars["testbed_provider"] == "container"
         try:
             store = store_for(task_vars, self._templar)
@@ -42,7 +44,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                         Display().warning(warning)
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
-        for name, system in CLUSTER_SYSTEMS.items():
+        for name, system in systems.items():
             if system.compose and not self._task.check_mode:
                 remember_services(system, all_systems()[name])
         return {**result, "changed": False}

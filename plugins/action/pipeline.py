@@ -16,9 +16,9 @@ from ansible.vars.manager import VariableManager
 
 from ..plugin_utils.ansible_adapter import main_process
 from ..plugin_utils.ansible_adapter.conclude import STATUS_OF_VERDICT, write_summary
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.provider_faults import lab_of
 from ..plugin_utils.cluster.description import parse_cluster
-from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.source_file import read_source
 from ..plugin_utils.inputs.validation import InputError
@@ -91,7 +91,7 @@ class ActionModule(ActionBase):
             raise InputError([f"{inventory}: is not a valid inventory"]) from None
         variables = VariableManager(loader=self._loader, inventory=manager)
         hostvars = {host.name: variables.get_vars(host=host) for host in manager.get_hosts()}
-        return cluster_view({"groups": manager.get_groups_dict(), "hostvars": hostvars})
+        return loaded_cluster().view({"groups": manager.get_groups_dict(), "hostvars": hostvars})
 
 
 def _existing(job):

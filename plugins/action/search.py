@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ..plugin_utils.ansible_adapter.campaign_action import CampaignAction
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.episode import scenario_text
 from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
@@ -66,7 +67,7 @@ class ActionModule(CampaignAction):
         space = Space(subject, self.cluster)
         budget_s = beginning.parse_budget(self.options["budget"], space)
         deployed = [
-            role_checksums(self.cluster.workloads),
+            role_checksums(self.cluster.workloads, loaded_cluster().systems),
             read_system(subject.parsed.system).model_dump(exclude_defaults=True, warnings=False),
             [self.variables["hostvars"][name]["testbed_checksums"]["variables"] for name in space.members],
         ]

@@ -9,7 +9,7 @@ import socket
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.ansible_adapter.connections import connected
-from ..plugin_utils.cluster.view import loose_view
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.scripting.holder import Holder
 from ..plugin_utils.scripting.serving import serve
 
@@ -22,7 +22,7 @@ class ActionModule(ActionBase):
         _validation, arguments = self.validate_argument_spec(
             {"descriptor": {"type": "int", "required": True}}
         )
-        cluster = loose_view({**task_vars, "ansible_play_hosts": []})
+        cluster = loaded_cluster().loose_view({**task_vars, "ansible_play_hosts": []})
         names = [name for name in cluster.nodes if "testbed_id" in task_vars["hostvars"][name]]
         if not names:
             return {

@@ -22,8 +22,8 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.ansible_adapter import main_process
 from ..plugin_utils.ansible_adapter.compiling import importing
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.suite_engine import WAITS_FOR_ROLES, engine_runner
-from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.validation import InputError
 from ..plugin_utils.records import run_folder
@@ -54,7 +54,7 @@ class ActionModule(ActionBase):
         )
         try:
             folder = options["scenarios_dir"] and Path(options["scenarios_dir"])
-            cluster, how = cluster_view(task_vars), importing(options)
+            cluster, how = loaded_cluster().view(task_vars), importing(options)
             chosen = suite.choose(options["scenarios"], cluster, folder, how, options["repeat"])
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}

@@ -11,11 +11,11 @@ from ansible.utils.display import Display
 
 from ..module_utils.lab.command import LabError
 from ..plugin_utils.ansible_adapter.connections import connected
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.main_process import interrupted
 from ..plugin_utils.ansible_adapter.power_client import power_client
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.ansible_adapter.twin_restorer import restorer_of
-from ..plugin_utils.cluster.view import cluster_view
 from ..plugin_utils.engine.admission import Admission, refuse_living
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
@@ -38,7 +38,7 @@ class ActionModule(TwinAction):
         has_nothing_to_do = state == "started" and not (self.paths.home / UNFINISHED).exists()
         if self._task.check_mode or has_nothing_to_do:
             return {"changed": state in ("kept", "restored"), "needs_playbooks": False}
-        cluster = cluster_view(self.variables)
+        cluster = loaded_cluster().view(self.variables)
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
             restorer = restorer_of(self.variables, cluster, hosts)
             if state == "started":

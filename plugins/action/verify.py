@@ -13,6 +13,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
 from ..plugin_utils.ansible_adapter.main_process import is_quiet
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.system.systems import all_systems, roles_path
@@ -49,7 +50,10 @@ class ActionModule(ActionBase):
             return {**result, "changed": False, "msg": "no system of the site has checks"}
         if task_vars.get("testbed_is_twin"):
             command_for = partial(verify_command, folders)
-            complaint = _shown_complaint(run_sealed(command_for, junit, environment, task_vars, TIMEOUT_S))
+            twin = loaded_cluster().require_twin(task_vars)
+            complaint = _shown_complaint(
+                run_sealed(twin, command_for, junit, environment, task_vars, TIMEOUT_S)
+            )
         else:
             complaint = complaint_of(verify_command(folders, junit), environment)
         if complaint:

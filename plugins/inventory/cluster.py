@@ -211,7 +211,8 @@ from ansible import constants, context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
-from ..plugin_utils.attached.site import attach_hosts, system_problems
+from ..plugin_utils.ansible_adapter.loaded_cluster import LoadedCluster, hand_over
+from ..plugin_utils.attached.site import attach_hosts, attached_vars, system_problems
 from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
 from ..plugin_utils.cluster.description import parse_cluster
@@ -230,7 +231,7 @@ from ..plugin_utils.cluster.service_nodes import (
     service_addresses,
     with_services,
 )
-from ..plugin_utils.cluster.twin_hosts import TWIN_LABS, twin_lab
+from ..plugin_utils.cluster.twin_hosts import twin_lab
 from ..plugin_utils.cluster.variable_files import check_variable_files
 from ..plugin_utils.cluster.vm import hypervisors
 from ..plugin_utils.images.notes import new_notes
@@ -242,7 +243,7 @@ from ..plugin_utils.project.settings import HOSTS_ONLY, PLUGIN
 from ..plugin_utils.system.monitoring import monitoring_vars
 from ..plugin_utils.system.placed_commands import PlacedCommands
 from ..plugin_utils.system.system_model import System
-from ..plugin_utils.system.systems import CLUSTER_SYSTEMS, all_systems, read_system, role_name
+from ..plugin_utils.system.systems import all_systems, read_system, role_name
 from ..plugin_utils.system.tiers import tier_problems
 
 
@@ -283,10 +284,10 @@ class InventoryModule(BaseInventoryPlugin):
             Display().warning(source.located(f"plugin: is missing; add the line `plugin: {PLUGIN}`"))
         for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
             Display().warning(warning)
-        CLUSTER_SYSTEMS.update({short_name(name): system for name, system in systems.items()})
+        twin = None
         if cluster.site:
             own_roles = [roles[name] for name in systems]
-            TWIN_LABS[cluster.testbed_id] = twin_lab(cluster, cluster.site, path, own_roles, str(original_id))
+            twin = twin_lab(cluster, cluster.site, path, own_roles, str(original_id))
         lab = {**lab_vars(cluster), **provider_lab_vars(cluster, folder), **monitoring_vars(systems)}
         lab["testbed_roles"] = {short_name(name): role_name(name) for name in systems}
         if cluster.twin and not any(system.reset for system in systems.values()):
@@ -294,10 +295,14 @@ class InventoryModule(BaseInventoryPlugin):
         lab["testbed_monitored"] = lab["testbed_has_metrics"] and LAB_COPY not in os.environ
         lab["testbed_has_images"] = any(system.containers for system in systems.values())
         lab["testbed_has_fixed_addresses"] = any(fixed.values())
+        attached = None
         if cluster.attach:
             system = None if is_stopping(data) else next(iter(systems.values()))
-            lab |= attach_hosts(hosts, cluster, system, folder, source)
-        add_checksums(hosts, lab, cluster, folder)
+            attached = attach_hosts(hosts, cluster, system, folder, source)
+            lab |= attached_vars(cluster.attach, attached)
+        add_checksums(hosts, lab, cluster, folder, twin)
+        by_short_name = {short_name(name): system for name, system in systems.items()}
+        hand_over(LoadedCluster(by_short_name, twin, attached))
         for name, value in lab.items():
             inventory.set_variable("all", name, value)
         for group in ("nodes", "observers", f"provider_{cluster.provider}"):

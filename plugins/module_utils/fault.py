@@ -65,6 +65,7 @@ class ClusterView:
     - `site_interfaces`: by node of a twin, the names of its interfaces.
     - `holders`: by floating address, the node that has it now, as far as that is known.
     - `terms`: the `Terms` on which the hosts are attached; None if they are the testbed's own.
+    - `ansible_folder`: where the user runs Ansible for a twin or attached hosts; None for other clusters.
     """
 
     testbed_id: str
@@ -117,6 +118,7 @@ class ClusterView:
     holders: Mapping[str, str] = field(default_factory=dict)
     terms: Any = None
     has_metrics: bool = True
+    ansible_folder: Optional[str] = None
 
     @property
     def jobs(self) -> set[str]:

@@ -38,7 +38,7 @@ def put(lab: Lab, node: str, path: str, content: bytes) -> None:
 
 def install_agent(lab: Lab, node: str) -> None:
     """Install this checkout's agent on a node, as the role `node` does."""
-    lab.on(node, f"base64 -d | ({INSTALL})", stdin=base64.b64encode(agent_archive()).decode())
+    lab.on(node, f"base64 -d | ({INSTALL})", stdin=base64.b64encode(agent_archive({})).decode())
 
 
 def state_of(lab: Lab, node: str) -> dict[str, list[str]]:

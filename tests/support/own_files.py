@@ -21,7 +21,9 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
 from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    loaded_cluster,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import (
     Compiled,
     Importing,
@@ -56,9 +58,15 @@ def read_inventory(**keys: Any) -> dict[str, Any]:
     return {"groups": inventory.get_groups_dict(), "hostvars": hostvars}
 
 
+def read_view(**keys: Any) -> ClusterView:
+    """Write `cluster.yml` in the current folder, and return the view that a task gets of it."""
+    variables = read_inventory(**keys)
+    return loaded_cluster().view(variables)
+
+
 def view_of(**keys: Any) -> ClusterView:
     """Return the view of a `cluster.yml` with these keys; all its nodes have this machine's address."""
-    view = cluster_view(read_inventory(**keys))
+    view = read_view(**keys)
     return replace(view, nodes=dict.fromkeys(view.nodes, "127.0.0.1"))
 
 

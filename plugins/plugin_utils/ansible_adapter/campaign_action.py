@@ -27,7 +27,6 @@ from ..campaign.episode import LabUnusable, ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
 from ..campaign.room import labs_in_memory, labs_on_processors
-from ..cluster.view import cluster_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..records import run_folder
@@ -35,6 +34,7 @@ from ..system.client_values import hide_client_values, require_client_values
 from . import main_process
 from .campaign_lab import opened_lab
 from .erasing import confirm_erasing
+from .loaded_cluster import loaded_cluster
 
 GALLERY = Path(__file__).resolve().parents[3] / "gallery"
 CLEANING_UP_S = 90.0
@@ -58,7 +58,7 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         self.variables, self.user, self._ansible = task_vars, main_process.ansible_user(), os.getppid()
         self.live, self.runs_dir = Live(self.user), Path(self.options["runs_dir"]).resolve()
         try:
-            self.cluster = cluster_view(task_vars)
+            self.cluster = loaded_cluster().view(task_vars)
             require_client_values(task_vars)
             hide_client_values(task_vars)
             self._counts = self._lab_counts()

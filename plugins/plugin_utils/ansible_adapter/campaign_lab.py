@@ -32,7 +32,6 @@ from ..campaign.episode import Lab, LabUnusable, ScenarioData
 from ..campaign.recovery_guard import RecoveryGuard
 from ..campaign.twin_reset import TwinReset
 from ..cluster.hosts import LAB_COPY
-from ..cluster.view import cluster_view
 from ..engine.resetting import ResetStep
 from ..engine.session import EXIT_S
 from ..engine.user import User
@@ -46,6 +45,7 @@ from ..system.systems import read_system
 from . import main_process
 from .compiling import shared_state
 from .connections import connected
+from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
 from .twin_restorer import restorer_of
 
@@ -83,7 +83,7 @@ def opened_lab(
     with contextlib.ExitStack() as stack:
         if number > 1:
             variables = stack.enter_context(_copy(action, variables, number))
-        cluster = cluster_view(variables)
+        cluster = loaded_cluster().view(variables)
         if number > 1:
             parsed = parse_model(Scenario, scenario, "")
             _play(

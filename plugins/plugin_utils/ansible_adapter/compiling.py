@@ -17,7 +17,6 @@ from ansible.release import __version__ as ansible_version
 
 from ...module_utils.fault import ClusterView
 from ..cluster.power_switches import unreadable_settings
-from ..cluster.view import cluster_view
 from ..engine.hosts import Hosts
 from ..engine.user import Output
 from ..inputs.validation import InputError
@@ -34,6 +33,7 @@ from ..report.timeline import overview, timeline
 from ..system.client_values import require_client_values
 from ..twin.holders import with_present_holders
 from ..version import VERSION
+from .loaded_cluster import loaded_cluster
 
 OVERRIDES = ("seed", "time_scale")
 
@@ -57,7 +57,7 @@ def create_run(
     It needs to `connect` to the nodes only if the scenario names the holder of a floating address.
     """
     began_wall_ns = time.time_ns()
-    cluster = cluster_view(task_vars)
+    cluster = loaded_cluster().view(task_vars)
     path = find_runnable(scenario, cluster)
     read = compiled(path, cluster, how)
     if read.plan.holders and runs_dir:
@@ -95,10 +95,11 @@ def create_run(
 
 def shared_state(cluster: ClusterView) -> RunState:
     """Return the part of a run's state that does not depend on its scenario."""
+    systems = loaded_cluster().systems
     return RunState(
-        agent_sha256=sha256(agent_archive()).hexdigest(),
+        agent_sha256=sha256(agent_archive(systems)).hexdigest(),
         core_sha256=core_checksum(),
-        roles_sha256=role_checksums(cluster.workloads),
+        roles_sha256=role_checksums(cluster.workloads, systems),
         warnings=system_caveats(cluster),
         provider=next(iter(cluster.provider.values())),
         versions={"testbed": VERSION, "ansible": ansible_version, "python": sys.version.split()[0]},

@@ -8,6 +8,7 @@ import contextlib
 import resource
 import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import cache, partial
 from typing import Any
 
 from ansible import constants
@@ -24,9 +25,11 @@ from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
 from ..packing.agent_archive import agent_archive
-from ..users_tests.playbooks import UsersPlaybooks
+from ..users_ansible.playbooks import UsersPlaybooks
 from ..users_tests.running import UsersTests
 from . import main_process
+from .launchers import choose_launcher
+from .loaded_cluster import loaded_cluster
 from .node_command import prepared_sudo, terminal_choices
 from .provider import InventoryProvider
 from .task_host import TaskHost
@@ -49,10 +52,15 @@ def connected(
         name: _host(action, name, task_vars["hostvars"][name], logins, interrupted)
         for name in dict.fromkeys(names)
     }
-    playbooks = UsersPlaybooks(task_vars)
+    loaded = loaded_cluster()
+    launcher = cache(partial(choose_launcher, loaded, task_vars))
     try:
         yield Hosts(
-            hosts, InventoryProvider(task_vars), agent_archive, playbooks, UsersTests(task_vars, playbooks)
+            hosts,
+            InventoryProvider(task_vars),
+            partial(agent_archive, loaded.systems),
+            UsersPlaybooks(launcher),
+            UsersTests(launcher, loaded.systems),
         )
     finally:
         for host in hosts.values():

@@ -17,7 +17,6 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.fault import ClusterView, Fault, Targets, fault_class, fault_id
 from ...module_utils.values import Parser, choice, not_allowed, parse_testbed_id, whole
-from ..cluster.view import loose_view
 from ..inputs.exit_status import ExitStatus
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import InputError, joined, parse_model, reasons_of
@@ -25,6 +24,7 @@ from ..plan.attached_limits import require_allowed
 from ..plan.cut_scope import CutScope
 from ..plan.faults import at_most
 from ..scenario.conditions import Condition
+from .loaded_cluster import loaded_cluster
 from .node_task import ask_agent
 
 SHARED = ("testbed_id", "state", "for", "id", "seed")
@@ -141,7 +141,7 @@ class FaultAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             }
             if asked.state == "absent":
                 return {**result, **self.revert(common, task_vars)}
-            cluster = loose_view(task_vars)
+            cluster = loaded_cluster().loose_view(task_vars)
             if cluster.terms:
                 common["consent"] = cluster.terms.checksum
             host = task_vars["inventory_hostname"]

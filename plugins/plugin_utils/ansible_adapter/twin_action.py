@@ -16,11 +16,12 @@ from ansible.utils.display import Display
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.linux.parent_death import die_with_parent
-from ..cluster.twin_hosts import TWIN_LABS, TwinLab
+from ..cluster.twin_hosts import TwinLab
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..twin.inputs import Inputs, read_inputs, store
 from ..users_ansible.installation import UsersAnsible
+from .loaded_cluster import loaded_cluster
 
 ANSWER_S = 600
 
@@ -38,9 +39,7 @@ class TwinAction(ActionBase):  # type: ignore[misc]
         # If Ansible is killed, this worker must not keep a playbook running and the proxy open.
         die_with_parent()
         try:
-            if task_vars.get("testbed_id") not in TWIN_LABS:
-                raise InputError(["inventory: given none with a twin; allowed: a cluster.yml with `twin`"])
-            self.lab: TwinLab = TWIN_LABS[task_vars["testbed_id"]]
+            self.lab: TwinLab = loaded_cluster().require_twin(task_vars)
             state_dir = Path(task_vars["testbed_state_dir"])
             self.paths = LabPaths(state_dir, str(task_vars["testbed_id"]))
             self.original = LabPaths(state_dir, self.lab.original_id)

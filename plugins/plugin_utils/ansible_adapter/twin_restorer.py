@@ -10,10 +10,10 @@ from typing import Any
 from ...module_utils.containers.deployed_disks import DeployedDisks
 from ...module_utils.fault import ClusterView
 from ...module_utils.lab.cgroup import Limits
-from ..cluster.twin_hosts import TWIN_LABS
 from ..engine.hosts import Hosts
 from ..engine.trying_load import loads_of
 from ..twin.restoring import Restorer
+from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
 
 
@@ -24,7 +24,7 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
     has_containers = set(cluster.provider.values()) == {"container"}
     return Restorer(
         folder=paths.home,
-        checksum=TWIN_LABS[cluster.testbed_id].checksum,
+        checksum=loaded_cluster().require_twin(variables).checksum,
         hosts=hosts,
         names=names,
         disks=DeployedDisks(paths, names) if has_containers else None,

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Turn the hosts of a cluster into attached ones, and tell this process's plugins about them."""
+"""Turn the hosts of a cluster into attached ones."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ..cluster.attach import Attach
-from ..cluster.attached_terms import ATTACHED_TERMS, Terms, terms_of
+from ..cluster.attached_terms import Terms, terms_of
 from ..cluster.baremetal import Power
 from ..cluster.description import Cluster
 from ..inputs.validation import Source
@@ -41,10 +41,6 @@ class AttachedSite:
         return [*self.inventory.arguments, f"--limit={','.join(self.terms.addresses)},localhost"]
 
 
-ATTACHED_SITES: dict[str, AttachedSite] = {}
-"""The attached sites that this process has read, by `testbed_id`."""
-
-
 def system_problems(system: System, role: Path) -> Iterator[str]:
     """Yield a problem for each part of a system that would install, deploy or erase something."""
     keys = [key for key in DEPLOYING_KEYS if getattr(system, key)]
@@ -55,10 +51,10 @@ def system_problems(system: System, role: Path) -> Iterator[str]:
 
 def attach_hosts(
     hosts: list[dict[str, Any]], cluster: Cluster, system: System | None, folder: Path, source: Source
-) -> dict[str, Any]:
-    """Give the hosts their logins, and return the variables that they share; raises InputError.
+) -> AttachedSite | None:
+    """Give the hosts their logins, and return their site; raises InputError.
 
-    `folder` is that of `cluster.yml`. A command that only heals or detaches needs no `system`.
+    `folder` is that of `cluster.yml`. A command that only heals or detaches has no `system`, and so no site.
     """
     attach: Attach = cluster.attach  # type: ignore[assignment]
     home = (folder / Path(attach.folder).expanduser()).resolve()
@@ -82,11 +78,13 @@ def attach_hosts(
         host["groups"].append("testbed_attached_hosts")
         if host["name"] == attach.load_from:
             host["groups"].append("observers")
-    if terms:
-        ATTACHED_TERMS[cluster.testbed_id] = terms
-        ATTACHED_SITES[cluster.testbed_id] = AttachedSite(inventory, terms)
+    return AttachedSite(inventory, terms) if terms else None
+
+
+def attached_vars(attach: Attach, site: AttachedSite | None) -> dict[str, Any]:
+    """Return the variables that attached hosts share."""
     return {
         "testbed_attached": True,
-        "testbed_terms_checksum": terms.checksum if terms else "unknown",
+        "testbed_terms_checksum": site.terms.checksum if site else "unknown",
         "testbed_floating_addresses": attach.floating_addresses,
     }

@@ -77,10 +77,6 @@ class Terms:
         return words
 
 
-ATTACHED_TERMS: dict[str, Terms] = {}
-"""The terms of the attached sites that this process has read, by `testbed_id`."""
-
-
 def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> Terms:
     """Return the terms of a cluster with its only system; raises ValueError for an unknown name."""
     layout = layout_of(system, cluster.members(cluster.system_names()[0]), cluster.node_groups())

@@ -14,7 +14,7 @@ import yaml
 
 from ..inputs.fields import short_name
 from .description import Cluster
-from .twin_hosts import TWIN_LABS
+from .twin_hosts import TwinLab
 
 DEPLOYED_PARTS = ("defaults", "files", "handlers", "meta", "tasks", "templates", "vars")
 # The variables that only provisioning applies.
@@ -26,12 +26,12 @@ OF_A_NODE = (
 
 
 def add_checksums(
-    hosts: list[dict[str, Any]], lab: Mapping[str, Any], cluster: Cluster, folder: Path
+    hosts: list[dict[str, Any]], lab: Mapping[str, Any], cluster: Cluster, folder: Path, twin: TwinLab | None
 ) -> None:
     """Give each host the checksums of its `node` settings and of the `variables` that its roles may read."""
     files = _files_checksum(folder, _files(folder, ("group_vars", "host_vars")))
-    if cluster.twin:
-        files += TWIN_LABS[cluster.testbed_id].checksum
+    if twin:
+        files += twin.checksum
     overrides = {node.name: node.config_overrides for node in cluster.node_specs()}
     for host in hosts:
         variables = {**lab, **host["vars"]}

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Turn the hosts of a lab into those of a twin, and tell this process's plugins about the twin."""
+"""Turn the hosts of a lab into those of a twin."""
 
 from __future__ import annotations
 
@@ -39,10 +39,6 @@ class TwinLab:
     checksum: str
     """That of the user's repository."""
     original_id: str
-
-
-TWIN_LABS: dict[str, TwinLab] = {}
-"""The twins that this process has read, by `testbed_id`. As variables, their texts would become templates."""
 
 
 def twin_lab(cluster: Cluster, site: Site, file: Path, roles: Iterable[Path], original_id: str) -> TwinLab:

@@ -20,13 +20,18 @@ from ..system.placed_commands import PlacedCommands
 from ..system.system_model import System
 from ..system.systems import read_system
 from ..system.tiers import layout_of, serving_nodes
-from .attached_terms import ATTACHED_TERMS
+from .attached_terms import Terms
 from .power_switches import switch_name
-from .twin_hosts import TWIN_LABS
+from .twin_hosts import TwinLab
 
 
-def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
-    """Build the compiler's view; raises InputError if the inventory has no testbed."""
+def cluster_view(
+    task_vars: Mapping[str, Any], twin: TwinLab | None = None, terms: Terms | None = None
+) -> ClusterView:
+    """Build the compiler's view; raises InputError if the inventory has no testbed.
+
+    The variables have neither the description of a `twin` nor the `terms` of attached hosts.
+    """
     groups, hostvars = task_vars["groups"], task_vars["hostvars"]
     nodes, observers = groups.get("nodes") or [], groups.get("observers") or []
     if not nodes or not observers:
@@ -45,9 +50,12 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
     layouts = {system: layout_of(descriptions[system], members[system], node_groups) for system in used}
     tiers = {system: layout.tiers for system, layout in layouts.items() if layout.tiers is not None}
 
-    terms = ATTACHED_TERMS[first["testbed_id"]] if first.get("testbed_attached") else None
+    if first.get("testbed_attached") and terms is None:  # no fault would be held to them
+        raise InputError(
+            ["inventory: given attached hosts without their terms; allowed: a cluster.yml with `attach`"]
+        )
     restores = bool(first.get("testbed_restores"))
-    twin = TWIN_LABS.get(str(first["testbed_id"])) if "testbed_site" in first else None
+    site = twin or terms
     deployed_by = twin.site.twin.playbooks if twin else []
     return ClusterView(
         testbed_id=str(first["testbed_id"]),
@@ -70,6 +78,7 @@ def cluster_view(task_vars: Mapping[str, Any]) -> ClusterView:
         chaining=[system for system, each in descriptions.items() if _chains(each, restores)],
         restores=restores,
         terms=terms,
+        ansible_folder=str(site.folder) if site else None,
         promises={system: each.promises for system, each in descriptions.items()},
         sized={system: each.sized_with({}) for system, each in descriptions.items()},
         secrets=scenario_secrets(hostvars[name] for name in (*nodes, *observers)),
@@ -167,7 +176,9 @@ def _groups(groups: Mapping[str, list[str]], nodes: list[str]) -> dict[str, list
     return {name: members for name, members in sorted(present.items()) if members}
 
 
-def loose_view(task_vars: Mapping[str, Any]) -> ClusterView:
+def loose_view(
+    task_vars: Mapping[str, Any], twin: TwinLab | None = None, terms: Terms | None = None
+) -> ClusterView:
     """Build a view for a single fault, with a testbed's inventory or any other.
 
     Without the testbed's variables, every host of the inventory is a node, and only one may be down at once.
@@ -175,7 +186,7 @@ def loose_view(task_vars: Mapping[str, Any]) -> ClusterView:
     groups, hostvars = task_vars["groups"], task_vars["hostvars"]
     nodes = groups.get("nodes") or []
     if nodes and groups.get("observers") and all("testbed_provider" in hostvars[name] for name in nodes):
-        return cluster_view(task_vars)
+        return cluster_view(task_vars, twin, terms)
     hosts = dict.fromkeys([*groups["all"], *task_vars["ansible_play_hosts"]])
     return ClusterView(
         testbed_id=str(task_vars.get("testbed_id", "")),

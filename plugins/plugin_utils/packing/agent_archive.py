@@ -8,7 +8,7 @@ The providers' power program is packed the same way.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from pathlib import Path, PurePosixPath
 
@@ -17,7 +17,7 @@ from ...module_utils.remote_shell import PYTHON
 from ...module_utils.workload import ADDED_ROLES, role_folders, workload_class
 from ..cluster.checksums import role_checksum
 from ..system.client_source import client_source
-from ..system.systems import CLUSTER_SYSTEMS
+from ..system.system_model import System
 from .python_archive import packed
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -50,19 +50,20 @@ sys.exit(main(sys.argv[1:]))
 """
 
 
-def agent_files() -> dict[str, bytes]:
-    """Return the archive's files by path."""
+def agent_files(systems: Mapping[str, System]) -> dict[str, bytes]:
+    """Return the archive's files by path. Without a cluster's `systems`, it has the clients of all roles."""
     files, roles = _sources(PACKAGES), role_folders()
-    names = list(CLUSTER_SYSTEMS or roles)
+    names = list(systems or roles)
     for name in names:
         own = _role_files(name, roles[name])
         files |= own
-        names += sorted(_needed_by(name, own.values()) & set(roles) - set(names))
+        names += sorted(_needed_by(name, systems.get(name), own.values()) & set(roles) - set(names))
     added = [name for name in names if name in ADDED_ROLES]
-    files |= {f"roles/{name}/checksum": each.encode() for name, each in role_checksums(added).items()}
+    for name, checksum in role_checksums(added, systems).items():
+        files[f"roles/{name}/checksum"] = checksum.encode()
     shipped = {
         str(NAMESPACE / "roles" / name / path.relative_to(roles[name])): path.read_bytes()
-        for name, system in CLUSTER_SYSTEMS.items()
+        for name, system in systems.items()
         for path in system.shipped
     }
     return _program(files, "agent.cli") | shipped | {CORE_CHECKSUM.name: core_checksum().encode()}
@@ -78,9 +79,9 @@ def _role_files(name: str, role: Path) -> dict[str, bytes]:
     return files
 
 
-def _needed_by(name: str, sources: Iterable[bytes]) -> set[str]:
+def _needed_by(name: str, system: System | None, sources: Iterable[bytes]) -> set[str]:
     """Return the roles whose modules a role's code imports, or whose workloads its system uses."""
-    workloads = CLUSTER_SYSTEMS[name].workloads if name in CLUSTER_SYSTEMS else ()
+    workloads = system.workloads if system else ()
     modules = (workload_class(each, name).__module__.encode() for each in workloads)
     return {"observer", *map(bytes.decode, NAMES_ROLE.findall(b"\n".join([*sources, *modules])))}
 
@@ -99,15 +100,18 @@ def _checksum(files: dict[str, bytes]) -> str:
     return sha256(b"".join(name.encode() + files[name] for name in sorted(files))).hexdigest()
 
 
-def role_checksums(systems: Iterable[str]) -> dict[str, str]:
-    """Return the checksum of each system's role, with its containers."""
+def role_checksums(names: Iterable[str], systems: Mapping[str, System]) -> dict[str, str]:
+    """Return the checksum of each named role, with the containers that it has among a cluster's `systems`."""
     folders = role_folders()
-    return {name: role_checksum(folders[name]) + _of_containers(name) for name in systems if name in folders}
+    return {
+        name: role_checksum(folders[name]) + _containers_checksum(systems.get(name))
+        for name in names
+        if name in folders
+    }
 
 
-def _of_containers(name: str) -> str:
-    containers = name in CLUSTER_SYSTEMS and CLUSTER_SYSTEMS[name].containers
-    return containers.checksum if containers else ""
+def _containers_checksum(system: System | None) -> str:
+    return system.containers.checksum if system and system.containers else ""
 
 
 def _sources(packages: Iterable[str]) -> dict[str, bytes]:
@@ -129,14 +133,14 @@ def _program(sources: dict[str, bytes], main: str) -> dict[str, bytes]:
     }
 
 
-def agent_archive() -> bytes:
+def agent_archive(systems: Mapping[str, System]) -> bytes:
     """Return the archive's bytes."""
-    return packed(agent_files())
+    return packed(agent_files(systems))
 
 
-def agent_checksum() -> str:
+def agent_checksum(systems: Mapping[str, System]) -> str:
     """Return a checksum of the archive's files, which is quicker than packing them."""
-    return _checksum(agent_files())
+    return _checksum(agent_files(systems))
 
 
 def rescue_archive() -> bytes:

@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 import yaml
 
 from ...module_utils.fault import ClusterView
-from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.text import read_text
 from ..inputs.validation import InputError
 from ..scenario.scenario import find_scenario
@@ -56,7 +55,7 @@ def named_playbook(path: Path, cluster: ClusterView) -> NamedPlaybook | None:
             return named
     if not _is_playbook(path):
         return None
-    folder = _ansibles_folder(cluster)
+    folder = Path(cluster.ansible_folder or Path.cwd())
     for named in actions:
         declared = cluster.actions[named.system][named.action]
         if [(folder / name).resolve() for name in declared["playbook"]] == [path] and not declared[
@@ -100,13 +99,6 @@ def scenario_of(named: NamedPlaybook) -> dict[str, Any]:
         criteria["data_consistency"] = 1.0
         return {**scenario, "workload": workload}
     return scenario
-
-
-def _ansibles_folder(cluster: ClusterView) -> Path:
-    if cluster.terms:
-        return Path(cluster.terms.folder)
-    is_twin = any(cluster.site_interfaces.values())
-    return TWIN_LABS[cluster.testbed_id].folder if is_twin else Path.cwd()
 
 
 def _playbook_actions(cluster: ClusterView) -> list[NamedPlaybook]:

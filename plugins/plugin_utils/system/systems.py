@@ -29,10 +29,6 @@ GALLERY_DIR = ROLES_DIR.with_name("gallery")
 DEPRECATED_KEYS = {"observer_packages": "client_packages"}
 
 
-CLUSTER_SYSTEMS: dict[str, System] = {}
-"""The systems of the cluster file that this process has read; none with another kind of inventory."""
-
-
 def roles_path() -> list[Path]:
     """Return where roles are searched: beside the playbook, in this folder, on Ansible's roles path."""
     arguments = context.CLIARGS.get("args") or ()

@@ -15,7 +15,7 @@ from typing import Any
 
 from ...module_utils.lab.command import LabError, run
 from ...module_utils.lab.paths import LabPaths
-from ..cluster.twin_hosts import TWIN_LABS, TwinLab
+from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
 from ..users_ansible import task_events
@@ -215,9 +215,8 @@ def without_task_selection(arguments: Sequence[str]) -> list[str]:
     return kept
 
 
-def running_twin(variables: Mapping[str, Any]) -> Deployment:
-    """Return the twin in a task's variables, which may be a search's copy; raises InputError or LabError."""
-    lab = TWIN_LABS[variables["testbed_id"]]
+def running_twin(lab: TwinLab, variables: Mapping[str, Any]) -> Deployment:
+    """Return a twin, or a search's copy of one, with a task's variables; raises InputError or LabError."""
     state_dir = Path(variables["testbed_state_dir"])
     inputs = stored(LabPaths(state_dir, lab.original_id).secrets)
     if inputs is None:

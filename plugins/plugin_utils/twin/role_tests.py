@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.lab.paths import LabPaths
-from ..cluster.twin_hosts import TWIN_LABS
+from ..cluster.twin_hosts import TwinLab
 from ..inputs.environment import WITHOUT_USERS_FILES
 from . import entering, logins
 from .seal import open_seal
@@ -18,6 +18,7 @@ from .serving import serving
 
 
 def run_sealed(
+    lab: TwinLab,
     command_for: Callable[[Path], Sequence[str]],
     junit: Path,
     environment: Mapping[str, str],
@@ -25,7 +26,6 @@ def run_sealed(
     timeout_s: float,
 ) -> subprocess.CompletedProcess[str]:
     """Run the command for a JUnit file, and copy that file out of the seal; raises LabError or OSError."""
-    lab = TWIN_LABS[variables["testbed_id"]]
     paths = LabPaths(Path(variables["testbed_state_dir"]), str(variables["testbed_id"]))
     addresses = [str(variables["hostvars"][name]["testbed_lab_address"]) for name in lab.site.hosts]
     command = ["timeout", "--verbose", f"{timeout_s:g}", *command_for(entering.INSIDE / junit.name)]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Run the user's tests against a cluster. The engine has this as `hosts.verifier`.
 
-Tests reach the hosts as the user's playbooks do: `choose_launcher` decides on the inventory and the seal.
+Tests reach the hosts as the user's playbooks do: the launcher decides on the inventory and the seal.
 """
 
 from __future__ import annotations
@@ -12,9 +12,7 @@ import os
 import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
-from functools import cached_property
 from pathlib import Path
-from typing import Any
 
 from ...module_utils.lab.command import LabError
 from ...module_utils.values import quoted
@@ -23,12 +21,12 @@ from ..inputs.validation import InputError, Source
 from ..records.plan import Plan, PlannedVerify
 from ..records.verifications import Suite
 from ..system.own_tests import is_playbook
-from ..system.systems import CLUSTER_SYSTEMS
+from ..system.system_model import System
 from ..twin.playbooks import Deployment
 from ..twin.sealed_pytest import sealed_pytest
-from ..users_ansible.outcome import Playbook, PlaybookRunner
+from ..users_ansible.outcome import Playbook
 from ..users_ansible.plain import PlainLauncher
-from .playbooks import Launcher, choose_launcher
+from ..users_ansible.playbooks import UsersPlaybooks
 from .results import TIMED_OUT, suite_of_playbook, suite_of_pytest
 
 PLUGIN = "foundation_testbed_events"
@@ -50,20 +48,16 @@ KEPT_IN_A_SEAL = ("ANSIBLE_REMOTE_USER", "ANSIBLE_BECOME")
 
 
 class UsersTests:
-    """Runs tests against the cluster in a task's variables."""
+    """Runs tests against one cluster. `launcher` is called only if one is needed, as that is slow."""
 
-    def __init__(self, variables: Mapping[str, Any], playbooks: PlaybookRunner):
-        self._variables = variables
-        self._playbooks = playbooks
-
-    @cached_property
-    def _launcher(self) -> Launcher:
-        return choose_launcher(self._variables)
+    def __init__(self, launcher: Callable[[], Deployment | PlainLauncher], systems: Mapping[str, System]):
+        self._launcher = launcher
+        self._systems = systems
 
     def mistakes(self, plan: Plan) -> list[str]:
         """Return an error for each file under `verify` that does not exist. Changes nothing."""
         try:
-            folder = self._launcher.ansible.folder
+            folder = self._launcher().ansible.folder
         except (InputError, LabError, OSError) as error:
             return [str(error)]
         verify = plan.checks.verify
@@ -76,7 +70,7 @@ class UsersTests:
             problems.append(
                 f"verify.python: given {quoted(verify.python)}; allowed: a program, from {folder}"
             )
-        system = CLUSTER_SYSTEMS.get(plan.scenario.system)
+        system = self._systems.get(plan.scenario.system)
         return list(map((system.source if system else Source("system.yml")).located, problems))
 
     def run(
@@ -85,7 +79,8 @@ class UsersTests:
         """Run one path under `verify`, and `show` each line of its output, which may have secrets."""
         limit_s = plan.checks.verify.timeout_s
         if is_playbook(path):
-            return suite_of_playbook(path, self._playbooks.run(Playbook([path]), limit_s, interrupted, show))
+            outcome = UsersPlaybooks(self._launcher).run(Playbook([path]), limit_s, interrupted, show)
+            return suite_of_playbook(path, outcome)
         deadline_s = time.monotonic() + limit_s
 
         def must_stop() -> bool:
@@ -103,7 +98,7 @@ class UsersTests:
         self, plan: Plan, path: str, must_stop: Callable[[], bool], show: Callable[[str], None]
     ) -> tuple[int, str]:
         """Return pytest's exit status, and what its plugin has recorded."""
-        launcher = self._launcher
+        launcher = self._launcher()
         ansible = launcher.ansible
         command = pytest_command(plan.checks.verify, path, ansible.folder)
         if isinstance(launcher, Deployment):
@@ -112,8 +107,6 @@ class UsersTests:
             with sealed_pytest(launcher, show) as pytest:
                 _add_plugin(pytest.seal.shared, plan)
                 return pytest.run(["env", *kept, *command], must_stop), pytest.seal.read_file(EVENTS)
-        if not isinstance(launcher, PlainLauncher):
-            raise LabError("testinfra cannot reach this kind of cluster")
         settings = settings_of(launcher.arguments)
         if key := settings.get("ANSIBLE_PRIVATE_KEY_FILE"):
             command.append(f"--ssh-identity-file={key}")

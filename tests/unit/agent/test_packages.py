@@ -53,6 +53,6 @@ def test_no_module_imports_one_that_imports_it():
 
 
 def test_the_agent_contains_no_check_so_editing_one_needs_no_deployment():
-    files = agent_files()
+    files = agent_files({})
     assert [name for name, text in files.items() if b"JudgedCheck" in text] == []
     assert any(name.endswith("mabeam/workloads/_rules.py") for name in files)

@@ -98,10 +98,10 @@ def test_an_answer_that_is_none_is_a_failure_in_one_line(stdout):
 
 def test_an_installed_agent_is_compiled_and_replaces_the_previous_one(tmp_path):
     archive, target = tmp_path / "agent.pyz", tmp_path / "agent"
-    archive.write_bytes(agent_archive())
+    archive.write_bytes(agent_archive({}))
     (target / "of_the_previous_one").mkdir(parents=True)
     install(archive, target)
-    assert (target / "checksum").read_text() == sha256(agent_archive()).hexdigest()
+    assert (target / "checksum").read_text() == sha256(agent_archive({})).hexdigest()
     assert list(target.rglob("agent/__pycache__/cli.*.pyc"))
     assert sorted(path.name for path in tmp_path.iterdir()) == ["agent", "agent.pyz"]
     done = subprocess.run([sys.executable, "-I", target, "x"], capture_output=True, text=True, check=False)

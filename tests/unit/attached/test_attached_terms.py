@@ -14,7 +14,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached import site
 from ansible_collections.foundation.testbed.plugins.plugin_utils.attached.logins import Login
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
@@ -27,7 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcom
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
-from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
+from ansible_collections.foundation.testbed.tests.support.own_files import read_view
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import simulate
 
 HOSTS = ("db1", "lb1", "lb2", "web1", "web2", "ci1")
@@ -41,8 +40,6 @@ def _without_users_ansible(project, monkeypatch):
     ansible = SimpleNamespace(environment={}, folder=Path(), settings={})
     monkeypatch.setattr(site, "find_ansible", lambda *_arguments: ansible)
     monkeypatch.setattr(site.UsersInventory, "logins", lambda *_arguments, **_named: logins)
-    yield
-    site.ATTACHED_SITES.clear()
 
 
 def attached(system=None, cluster=None, **attach):
@@ -54,7 +51,7 @@ def attached(system=None, cluster=None, **attach):
         {"name": name, "address": f"10.0.0.{i}", "groups": [name[:-1]]} for i, name in enumerate(HOSTS, 1)
     ]
     attach = {"inventories": "hosts", "load_from": "ci1", **attach}
-    return cluster_view(read_inventory(node_count=len(nodes), nodes=nodes, attach=attach, **(cluster or {})))
+    return read_view(node_count=len(nodes), nodes=nodes, attach=attach, **(cluster or {}))
 
 
 def compiled(cluster, *conditions, **keys):

@@ -11,6 +11,12 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.launchers import (
+    choose_launcher,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    LoadedCluster,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import verifying
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.user import User
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
@@ -168,7 +174,7 @@ def verifier(tmp_path, monkeypatch):
     Path("pytest.ini").write_text("[pytest]\naddopts = -x\n")
     Path("hosts").write_text("observer1\nn1\nn2\n[all:vars]\nansible_connection=local\n")
     Path("test_it.py").write_text(TESTS)
-    return UsersTests({"ansible_inventory_sources": ["hosts"]}, Mock())
+    return UsersTests(lambda: choose_launcher(LoadedCluster(), {"ansible_inventory_sources": ["hosts"]}), {})
 
 
 def test_pytest_reports_each_test_of_each_node_without_its_message(verifier):

@@ -13,7 +13,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.chain import can_be_chained
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     parse_model,
@@ -37,7 +36,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
-from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
+from ansible_collections.foundation.testbed.tests.support.own_files import read_view
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
@@ -65,7 +64,7 @@ def site(**keys):
     Path("roles/own").mkdir(exist_ok=True)
     Path("roles/own/system.yml").write_text(yaml.safe_dump(system, sort_keys=False))
     nodes = [{"name": name, "groups": [name[:-1]]} for name in HOSTS]
-    return cluster_view(read_inventory(node_count=5, nodes=nodes, partition_tolerance=1, twin=TWIN))
+    return read_view(node_count=5, nodes=nodes, partition_tolerance=1, twin=TWIN)
 
 
 def campaign_of(cluster, shard=(1, 1)):

@@ -16,6 +16,9 @@ from ansible_collections.foundation.testbed.plugins.module_utils.load.client_var
     VALUES,
     with_values,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    loaded_cluster,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.server_address import find_server
@@ -169,7 +172,8 @@ def test_a_secret_reaches_the_server_but_no_error_plan_or_agent(redis):
     plan = compile_scenario(workload={"rate": 1, "clients": [{"to": "any", "options": options}]})
     (done,) = send(WRITE, **plan.plan.load[0].clients[0].options)
     assert redis.received == [["AUTH", SECRET]]
-    assert done.error.endswith("wrong password (hidden)") and SECRET not in plan.text + repr(agent_files())
+    assert done.error.endswith("wrong password (hidden)")
+    assert SECRET not in plan.text + repr(agent_files(loaded_cluster().systems))
 
 
 @pytest.mark.parametrize(

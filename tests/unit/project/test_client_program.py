@@ -12,6 +12,9 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    loaded_cluster,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.client_errors import program_errors
 from ansible_collections.foundation.testbed.plugins.plugin_utils.packing.agent_archive import agent_files
 from ansible_collections.foundation.testbed.roles.observer.files import client_process, client_program
@@ -124,10 +127,14 @@ def test_the_children_of_a_program_end_when_its_generator_is_killed(tmp_path):
         assert alive.read() == ""
 
 
+def files_of_agent():
+    return agent_files(loaded_cluster().systems)
+
+
 def test_the_agent_has_the_program_and_no_system_of_another_cluster(program):
     program("")
     read_inventory()
-    files = [name.partition("/roles/")[2] for name in agent_files()]
+    files = [name.partition("/roles/")[2] for name in files_of_agent()]
     assert "own/files/main.py" in files
     assert {name.split("/")[0] for name in files if "/" in name} == {"own", "observer"}
 
@@ -135,7 +142,7 @@ def test_the_agent_has_the_program_and_no_system_of_another_cluster(program):
 def test_the_agent_has_the_roles_whose_code_or_workloads_a_system_uses(project):
     write_system(workloads=["registry"], client={"type": "program", "command": "x"})
     read_inventory()
-    assert any(name.endswith("/roles/service/files/client.py") for name in agent_files())
+    assert any(name.endswith("/roles/service/files/client.py") for name in files_of_agent())
 
 
 def test_a_link_among_the_files_of_a_client_is_followed_once(project):
@@ -146,7 +153,7 @@ def test_a_link_among_the_files_of_a_client_is_followed_once(project):
         Path(link).symlink_to(project / "real")
     write_system(client_files=["lib"], client={"type": "program", "command": "x"})
     read_inventory()
-    assert [name.partition("/files/")[2] for name in agent_files() if ".js" in name] == ["lib/link/a.js"]
+    assert [name.partition("/files/")[2] for name in files_of_agent() if ".js" in name] == ["lib/link/a.js"]
 
 
 VALUES = st.none() | st.booleans() | st.integers() | st.floats() | st.sampled_from(["ok", "info", "x", []])

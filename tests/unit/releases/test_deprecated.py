@@ -87,7 +87,7 @@ def test_a_system_may_use_the_workload_of_another_one(role):
 
 def test_a_client_with_the_old_import_works_in_the_agent(role, project):
     assert "import roles.observer.files.client_connection" in read_system("old").warnings[1]
-    (project / "agent.zip").write_bytes(agent_archive())
+    (project / "agent.zip").write_bytes(agent_archive({}))
     script = f"import sys; sys.path[:0] = ['agent.zip']; import {COLLECTION}.roles.old.files.client as c"
     command = [sys.executable, "-I", "-S", "-c", f"{script}; print(c.Client.__name__)"]
     assert subprocess.run(command, capture_output=True, text=True, check=True).stdout == "StickyClient\n"

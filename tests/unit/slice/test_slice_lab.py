@@ -123,14 +123,14 @@ def test_a_run_that_does_not_exist_is_one_error_with_those_that_do(tmp_path):
 
 def test_the_agent_is_the_same_file_each_time_and_runs_alone(tmp_path):
     """Python runs it without the testbed on its path, as on a node."""
-    assert agent_archive() == agent_archive()
+    assert agent_archive({}) == agent_archive({})
     path = tmp_path / "agent.pyz"
-    path.write_bytes(agent_archive())
+    path.write_bytes(agent_archive({}))
     done = subprocess.run(
         [sys.executable, "-I", str(path), "nonsense"], capture_output=True, text=True, check=False
     )
     assert done.returncode == 2 and "allowed: install, task, run, resume, load" in done.stderr
-    names = zipfile.ZipFile(io.BytesIO(agent_archive())).namelist()
+    names = zipfile.ZipFile(io.BytesIO(agent_archive({}))).namelist()
     assert "ansible_collections/foundation/testbed/roles/etcd/files/client.py" in names
     assert not any("/lab/" in name or "plugin_utils" in name for name in names)
 

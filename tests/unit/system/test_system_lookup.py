@@ -70,7 +70,7 @@ def test_a_system_comes_with_its_workloads_and_contracts(project, monkeypatch, n
     assert role_name(name) == (name if "." in name else str(project / place))
     assert load_scenario(find_scenario("mine")).system == "kv"
     assert contract_files(["kv"]) == [project / place / "contracts/api.yml"]
-    assert f"{NAMESPACE}/roles/kv/workloads/carts.py" in agent_files()
+    assert f"{NAMESPACE}/roles/kv/workloads/carts.py" in agent_files({})
 
 
 def test_a_broken_workload_is_one_error_of_its_own_system_only(project):
@@ -105,8 +105,8 @@ def test_a_broken_system_does_not_disable_the_emergency_stop(project, monkeypatc
 def test_a_changed_role_is_not_run_before_it_is_deployed(project):
     write_role(project / "roles/kv")
     read_system("kv")
-    before = agent_files()
+    before = agent_files({})
     write(project, {"roles/kv/files/__pycache__/client.pyc": "", "roles/kv/tasks/.main.yml.swp": ""})
-    assert agent_files() == before
+    assert agent_files({}) == before
     write(project, {"roles/kv/tasks/main.yml": ""})
-    assert agent_files() != before
+    assert agent_files({}) != before

@@ -18,7 +18,9 @@ from ansible_collections.foundation.testbed.plugins.module_utils.services import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.campaign_lab import (
     reset_steps,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    loaded_cluster,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import read_exits
@@ -59,7 +61,8 @@ def inventory(cluster=None, **keys):
 
 
 def view(cluster=None, **keys):
-    return cluster_view(inventory(cluster, **keys))
+    variables = inventory(cluster, **keys)
+    return loaded_cluster().view(variables)
 
 
 def fault(cluster, seed=1, **keys):
@@ -122,7 +125,7 @@ def test_the_groups_of_a_twin_may_have_any_name_as_they_stay_out_of_the_inventor
     variables = inventory({"twin": TWIN, "nodes": nodes, "node_count": 3}, units={"a": ["x"]})
     assert variables["groups"]["nodes"] == variables["groups"]["own"] == ["a", "b", "c"]
     assert "a" not in variables["groups"]
-    cluster = cluster_view(variables)
+    cluster = loaded_cluster().view(variables)
     assert cluster.units_on("b") == ["x.service"]
     assert fault(cluster, type="link", delay="1ms", nodes={"group": "nodes"}).targets == ["a"]
     assert fault(cluster, type="link", delay="1ms", nodes={"group": "a"}).targets == ["a", "b"]
@@ -236,7 +239,7 @@ def test_the_load_the_checks_and_the_actions_run_in_groups():
 
 def test_a_reset_kills_only_the_units_that_a_node_has():
     variables = inventory(reset=["kill", {"command": "true", "in": "lb"}])
-    kill, command = (step.commands for step in reset_steps(variables, cluster_view(variables)))
+    kill, command = (step.commands for step in reset_steps(variables, loaded_cluster().view(variables)))
     assert {node: words[4:] for node, words in kill.items()} == {LB: OF_LB, WEB: OF_WEB, BOTH: OF_LB + OF_WEB}
     assert list(command) == [LB, BOTH]
 

@@ -10,13 +10,19 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.launchers import (
+    choose_launcher,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
+    LoadedCluster,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.playbooks import without_task_selection
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible import guard
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.outcome import (
     Playbook,
     parse_tasks,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.playbooks import UsersPlaybooks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.playbooks import UsersPlaybooks
 
 PLAY = """
 - hosts: all
@@ -33,7 +39,8 @@ def test_a_playbook_reports_the_tasks_of_each_node_without_secrets(tmp_path, mon
     monkeypatch.chdir(tmp_path)
     Path("hosts").write_text("n3\n[nodes]\nn1\nn2\nother\n[all:vars]\nansible_connection=local\n")
     Path("play.yml").write_text(PLAY)
-    playbooks = UsersPlaybooks({"ansible_inventory_sources": ["hosts"]})
+    launcher = choose_launcher(LoadedCluster(), {"ansible_inventory_sources": ["hosts"]})
+    playbooks = UsersPlaybooks(lambda: launcher)
     outcome = playbooks.run(Playbook(["play.yml"], ["-l", "n?"]), 300, show=print)
     assert outcome.status == "failed"
     assert set(outcome.by_host("changed")) == {"n1", "n2"}

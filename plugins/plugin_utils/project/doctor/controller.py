@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import shlex
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -18,9 +18,10 @@ from ....module_utils.doctor.readiness import WantedLab, lab_notes, lab_shortfal
 from ....module_utils.lab.privileges import NEEDS_ROOT
 from ....module_utils.linux.tools import missing_packages
 from ....module_utils.shortfall import Shortfall, package_shortfalls
-from ...cluster.twin_hosts import TWIN_LABS
+from ...cluster.twin_hosts import TwinLab
 from ...inputs.validation import InputError
-from ...system.systems import CLUSTER_SYSTEMS, ROLES_DIR
+from ...system.system_model import System
+from ...system.systems import ROLES_DIR
 from ...twin.inputs import missing_playbooks
 from ...users_ansible.installation import find_ansible
 from .examination import THIS_MACHINE, Examination, project_examination
@@ -34,15 +35,15 @@ NO_LIBVIRT = Shortfall(
 )
 
 
-def examine_files(testbed_id: str) -> Examination:
+def examine_files(systems: Iterable[System], twin: TwinLab | None) -> Examination:
     """Check that the images and playbooks of the project exist; no registry is asked."""
     problems: list[str] = []
-    for containers in filter(None, (system.containers for system in CLUSTER_SYSTEMS.values())):
+    for containers in filter(None, (system.containers for system in systems)):
         problems += map(containers.source.located, [*containers.unbuilt(), *containers.absent()])
-    if lab := TWIN_LABS.get(testbed_id):
-        problems += missing_playbooks(lab)
+    if twin:
+        problems += missing_playbooks(twin)
         try:
-            find_ansible(lab.folder, lab.site.twin.ansible_playbook)
+            find_ansible(twin.folder, twin.site.twin.ansible_playbook)
         except InputError as error:
             problems += error.problems
     return project_examination(problems)

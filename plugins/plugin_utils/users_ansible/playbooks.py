@@ -5,23 +5,15 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
-from functools import cached_property
-from typing import Any, Protocol
-
-from ansible import context
+from collections.abc import Callable
+from typing import Protocol
 
 from ...module_utils.lab.command import LabError
-from ..attached.site import ATTACHED_SITES
-from ..cluster.twin_hosts import TWIN_LABS
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
-from ..twin.playbooks import running_twin
-from ..users_ansible.installation import UsersAnsible
-from ..users_ansible.lab_ansible import lab_ansible, lab_arguments
-from ..users_ansible.outcome import Playbook, PlaybookOutcome, TaskResult
-from ..users_ansible.output import never
-from ..users_ansible.plain import PlainLauncher
+from .installation import UsersAnsible
+from .outcome import Playbook, PlaybookOutcome, TaskResult
+from .output import never
 
 
 class Launcher(Protocol):
@@ -37,31 +29,16 @@ class Launcher(Protocol):
         """Run a playbook, and return its exit status and its tasks."""
 
 
-def choose_launcher(variables: Mapping[str, Any]) -> Launcher:
-    """Return how playbooks reach the cluster in a task's variables; raises InputError or LabError."""
-    if variables.get("testbed_id") in TWIN_LABS:
-        return running_twin(variables)
-    if site := ATTACHED_SITES.get(variables.get("testbed_id", "")):
-        return PlainLauncher(site.inventory.ansible, site.playbook_arguments, site.inventory.passwords)
-    return PlainLauncher(
-        lab_ansible(), lab_arguments(variables["ansible_inventory_sources"], context.CLIARGS)
-    )
-
-
 class UsersPlaybooks:
-    """Runs playbooks against the cluster in a task's variables. Finding Ansible is slow, and is done once."""
+    """Runs playbooks against one cluster. `launcher` is called only if one is needed, as that is slow."""
 
-    def __init__(self, variables: Mapping[str, Any]):
-        self._variables = variables
-
-    @cached_property
-    def _launcher(self) -> Launcher:
-        return choose_launcher(self._variables)
+    def __init__(self, launcher: Callable[[], Launcher]):
+        self._launcher = launcher
 
     def problem(self, playbook: Playbook) -> str:
         """Return why a playbook cannot start; empty if it can. Changes nothing."""
         try:
-            ansible = self._launcher.ansible
+            ansible = self._launcher().ansible
             _ = ansible.settings
         except (InputError, LabError, OSError) as error:
             return printable(error)
@@ -89,7 +66,7 @@ class UsersPlaybooks:
             return interrupted() or time.monotonic() >= deadline_s
 
         try:
-            exit_status, tasks = self._launcher.launch(playbook, limit_s, must_stop, show)
+            exit_status, tasks = self._launcher().launch(playbook, limit_s, must_stop, show)
         except (InputError, LabError, OSError) as error:
             return PlaybookOutcome("not started", problem=printable(error))
         if exit_status == 0:
