@@ -18,15 +18,14 @@ from ..inputs.arguments import split_option
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import Terminal
 from ..inputs.validation import InputError
-from ..twin import entering
 from ..twin.kernel_limits import beyond_containers, settings_without_effect
 from ..twin.playbooks import Deployment
-from ..twin.sealed_pytest import sealed_pytest
+from ..users_tests.places import sealed_as_user
+from ..users_tests.runner import JUNIT, PytestCall, run_pytest
 from .lab import MoleculeLab, NoLab
 from .scenario import MoleculeScenario
 
 INTERRUPTED = 130
-JUNIT = "junit.xml"
 
 
 def take_step(scenario: MoleculeScenario, action: str, command: Sequence[str]) -> int:
@@ -69,15 +68,13 @@ def _run_testinfra(scenario: MoleculeScenario, arguments: Sequence[str]) -> int:
     junit_files, arguments = split_option(arguments, "--junit-xml", "--junitxml")
     of_playbooks = scenario.config["ansible"]["executor"]["args"]["ansible_playbook"]
     lab = MoleculeLab(scenario, [*(f"--inventory={source}" for source in inventories), *of_playbooks])
-    if junit_files:
-        arguments.append(f"--junit-xml={entering.INSIDE / JUNIT}")
-    with sealed_pytest(lab.deployment(), _show) as pytest:
-        status = pytest.run(["pytest", *arguments])
-        for name in junit_files:
-            file = scenario.folder / name
-            file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_text(pytest.seal.read_file(JUNIT), encoding="utf-8")
-    return status
+    call = PytestCall(["pytest"], arguments, JUNIT if junit_files else None)
+    outcome = run_pytest(call, sealed_as_user(lab.deployment(), _show), _show)
+    for name in junit_files:
+        file = scenario.folder / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(outcome.result, encoding="utf-8")
+    return outcome.exit_status
 
 
 def _show(line: str) -> None:

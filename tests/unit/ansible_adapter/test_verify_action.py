@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
-import subprocess
 from types import SimpleNamespace
 from unittest.mock import MagicMock
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.action import verify
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.places import guarded_as_testbed
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.role_checks import role_checks
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.runner import run_pytest
 
 SECOND_SOURCE = "all: {children: {kv: {hosts: {n1: {ansible_connection: local, answer: 42}}}}}\n"
 CHECK = """
@@ -70,13 +72,25 @@ def test_checks_that_do_not_end_are_one_clear_error(health, tmp_path, monkeypatc
     assert not (tmp_path / "verify.xml").exists()
 
 
-def test_a_failed_check_is_listed_under_its_own_role(tmp_path):
+def test_a_failed_check_is_listed_under_its_own_role(tmp_path, monkeypatch):
     folders = [tmp_path / ".venv/lib/python3.11/roles/network/tests", tmp_path / "site/roles/shop/tests"]
     for folder, holds in zip(folders, (True, False), strict=True):
         folder.mkdir(parents=True)
         (folder / "test_it.py").write_text(f"def test_it(): assert {holds}")
-    command = verify.verify_command(folders, tmp_path / "verify.xml")
-    environment = verify.checks_environment([])
-    done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
-    assert "FAILED site/roles/shop/tests/test_it.py::test_it" in done.stdout
-    assert "1 failed, 1 passed" in done.stdout
+    monkeypatch.chdir(tmp_path)
+    lines = []
+    run_pytest(role_checks(folders, [], 600), guarded_as_testbed(), lines.append)
+    output = "\n".join(lines)
+    assert "FAILED site/roles/shop/tests/test_it.py::test_it" in output
+    assert "1 failed, 1 passed" in output
+
+
+def test_checks_run_commands_in_the_way_that_survives_login_scripts(health, tmp_path):
+    check = """
+from testinfra.backend.ssh import SshBackend
+
+def test_framing():
+    assert SshBackend.run.__module__.endswith(".pytest_framing")
+"""
+    result = health(check, sources(tmp_path))
+    assert not result.get("failed"), result

@@ -38,15 +38,13 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.o
     PlaybookOutcome,
     TaskResult,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.places import settings_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.results import (
     TIMED_OUT,
     suite_of_playbook,
     suite_of_pytest,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.running import (
-    UsersTests,
-    settings_of,
-)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_tests.running import UsersTests
 from hypothesis import given
 from hypothesis import strategies as st
 
