@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from ipaddress import IPv4Interface
+from typing import NamedTuple
 
 from ...module_utils.checks.floating import floating_among
 from ...module_utils.remote_shell import framed, unframed
@@ -47,6 +48,18 @@ class RunningHost:
     ports: frozenset[int]
 
 
+class SenderRank(NamedTuple):
+    """How much the grid loses if a host sends the load and gets no faults. The lowest rank is chosen.
+
+    A host's tier is all hosts that run the same services.
+    """
+
+    runs_services: bool
+    tier_has_floating_address: bool
+    has_replicas: bool
+    minus_tier_size: int
+
+
 def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
     """Return a host from the outputs of `COMMANDS`; any other line is ignored."""
     connection, text = map(unframed, outputs)
@@ -59,18 +72,25 @@ def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
     units = re.findall(r"^ *([A-Za-z0-9][A-Za-z0-9:_.@\\-]{0,200}\.service) +loaded ", text, re.MULTILINE)
     services = [short_unit(unit) for unit in units if not Unit(name=unit).is_base]
     ports = re.findall(r"^ *\d+: [0-9A-F]+:([0-9A-F]{4}) \S+ 0A ", text, re.MULTILINE)
+    reached = connection.split()[2:3]  # the server's address in $SSH_CONNECTION
     return RunningHost(
         groups=[group for group in groups if group != "ungrouped"],
-        fixed=sorted(first.values(), key=lambda address: address not in connection.split()[2:3]),
+        fixed=sorted(first.values(), key=lambda address: address not in reached),
         floating=floating_among(addresses, first.values(), ()),
-        services=[name for name in services if not any(fnmatchcase(name, own) for own in HOUSEKEEPING)],
+        services=[name for name in services if not _is_housekeeping(name)],
         ports=frozenset(int(port, 16) for port in ports),
     )
 
 
+def _is_housekeeping(service: str) -> bool:
+    return any(fnmatchcase(service, pattern) for pattern in HOUSEKEEPING)
+
+
 def own_addresses(hosts: Mapping[str, RunningHost]) -> dict[str, str]:
     """Return for each host an address that no other has, unlike Vagrant's or Docker's; raises InputError."""
-    holders = Counter(address for host in hosts.values() for address in set(host.fixed))
+    holders: Counter[str] = Counter()
+    for host in hosts.values():
+        holders.update(set(host.fixed))
     addresses = {}
     for name, host in hosts.items():
         own = [address for address in host.fixed if holders[address] == 1]
@@ -94,11 +114,16 @@ def choose_sender(hosts: Mapping[str, RunningHost]) -> str:
     replicas = Counter(frozenset(host.services) for host in hosts.values())
     with_floating = {frozenset(host.services) for host in hosts.values() if host.floating}
 
-    def cost(name: str) -> tuple[bool, bool, bool, int]:
+    def rank(name: str) -> SenderRank:
         services = frozenset(hosts[name].services)
-        return bool(services), services in with_floating, replicas[services] > 1, -replicas[services]
+        return SenderRank(
+            runs_services=bool(services),
+            tier_has_floating_address=services in with_floating,
+            has_replicas=replicas[services] > 1,
+            minus_tier_size=-replicas[services],
+        )
 
-    return min(reversed(list(hosts)), key=cost)
+    return min(reversed(list(hosts)), key=rank)
 
 
 def guess_url(hosts: Mapping[str, RunningHost]) -> str:

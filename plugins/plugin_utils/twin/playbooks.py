@@ -167,7 +167,8 @@ class Deployment:
         Returns the sources for Ansible. Only the first has hosts; the last has the testbed's variables.
         """
         originals = [self.lab.folder / source for source in self.lab.site.twin.inventories]
-        folders = [source if source.is_dir() else source.parent for source in originals if source.exists()]
+        existing = [source for source in originals if source.exists()]
+        folders = [source if source.is_dir() else source.parent for source in existing]
         sources = [
             folder / INVENTORY_COPY for folder in dict.fromkeys(folders or [entering.INSIDE / "listed"])
         ]

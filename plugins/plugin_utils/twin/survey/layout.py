@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
+from itertools import chain
+from typing import NamedTuple
 
 from ...cluster.twin import MAX_NETWORKS
 from ..logins import CLEARED_VARIABLES
@@ -64,38 +66,51 @@ class Surroundings:
     """The addresses in a Vagrantfile."""
 
 
+class NetworkRank(NamedTuple):
+    """The order of a twin's networks. The first one gets the observers, and the hosts without an address."""
+
+    has_no_floating_address: bool
+    minus_known_addresses: int
+
+
 def lay_out(hosts: Sequence[Host], left_out: Sequence[Host], around: Surroundings) -> Layout:
     """Return the addresses of a twin of `hosts`; the inventory's hosts that are `left_out` keep theirs."""
     everyone = [*hosts, *left_out[:MAX_COMPARED]]
     kinds = one_of_each_kind(everyone)
     floating_by_host = floating_addresses(everyone, kinds)
-    all_floating = {address for addresses in floating_by_host.values() for address in addresses}
-    floating = list(dict.fromkeys(address for host in hosts for address in floating_by_host[host.name]))
-    found = own_addresses(everyone, around.hints, all_floating)
-    used = {one for kind in {kinds[host] for host in hosts} for one in _addresses_used_by(kind)}
-    mentioned = {
-        *around.mentioned,
-        *used,
-        *_addresses_in_inventory([*hosts, *left_out]),
-        *(IPv4Interface(one.address) for own in found.values() for one in own),
-    }
+    all_floating = set(chain.from_iterable(floating_by_host.values()))
+    floating = list(dict.fromkeys(chain.from_iterable(floating_by_host[host.name] for host in hosts)))
+    by_host = own_addresses(everyone, around.hints, all_floating)
 
-    known = [*floating, *(one.address for host in hosts for one in found[host.name])]
-    unaddressed = sum(not found[host.name] for host in hosts)
-    plan = _Plan(networks_around(known, mentioned, unaddressed), mentioned, floating, around)
+    used: set[IPv4Interface] = set()
+    for kind in {kinds[host] for host in hosts}:
+        used.update(_addresses_used_by(kind))
+    mentioned = {*around.mentioned, *used, *_addresses_in_inventory([*hosts, *left_out])}
+    for of_host in by_host.values():
+        mentioned.update(IPv4Interface(own.address) for own in of_host)
+
+    known = list(floating)
+    for host in hosts:
+        known += [own.address for own in by_host[host.name]]
+    unaddressed = [host for host in hosts if not by_host[host.name]]
+    plan = _Plan(networks_around(known, mentioned, len(unaddressed)), mentioned, floating, around)
     if not plan.networks:
         plan.networks.append(
             _likeliest_network(used, mentioned, len(hosts)) or plan.spare_network(len(hosts))
         )
     population = Counter(map(plan.network_of, known))
     of_floating = {plan.network_of(address) for address in floating}
-    plan.networks.sort(key=lambda network: (network not in of_floating, -population[network]))
+    plan.networks.sort(
+        key=lambda network: NetworkRank(
+            has_no_floating_address=network not in of_floating, minus_known_addresses=-population[network]
+        )
+    )
 
     uses = _interface_uses(hosts, kinds)
-    site_uses = list(dict.fromkeys(use for host in hosts for use in uses[host]))
+    site_uses = list(dict.fromkeys(chain.from_iterable(uses[host] for host in hosts)))
     named = {}
     for host in hosts:
-        addresses = plan.complete(found[host.name], floating_by_host[host.name])
+        addresses = plan.complete(by_host[host.name], floating_by_host[host.name])
         named[host.name] = plan.name(addresses, uses[host], site_uses)
     return plan.finish(named, gateways_of(hosts), {one.ip for one in used if one.network.prefixlen == 32})
 
@@ -129,7 +144,7 @@ class _Plan:
         number = self._around.number + offset
         size = host_count + LAB_SPARE_ADDRESSES
         choices = [[*self.networks, *narrow, *avoided], [*self.networks, *avoided], self.networks, []]
-        return next(subnet for used in choices for subnet in free_subnets(used, number, size))
+        return next(chain.from_iterable(free_subnets(used, number, size) for used in choices))
 
     def complete(self, found: Sequence[OwnAddress], floating: Sequence[IPv4Address]) -> list[OwnAddress]:
         """Return one address of a host in each of its networks, and in those of its floating addresses."""
@@ -172,6 +187,9 @@ class _Plan:
             self._invented.add(address)
         return address
 
+    def _is_usable(self, address: IPv4Address) -> bool:
+        return any(is_usable(address, network) for network in self.networks)
+
     def finish(
         self,
         named: Mapping[str, Mapping[str, IPv4Address]],
@@ -179,18 +197,16 @@ class _Plan:
         used: Collection[IPv4Address],
     ) -> Layout:
         """Return the layout with these interfaces; `used` has the addresses that the playbooks mention."""
-        claimed = {*self._floating, *(address for host in named.values() for address in host.values())}
+        claimed = set(self._floating)
+        for of_host in named.values():
+            claimed.update(of_host.values())
         routers = {}
         for network in self.networks:
             named_routers = (one for one in gateways if is_usable(one, network) and one not in claimed)
             routers[network] = next(named_routers, None) or other_router(network, claimed, self._taken)
         claimed.update(filter(None, routers.values()))
         reserved = addresses_to_reserve(self.networks[0], claimed, self._taken)
-        missing = [
-            address
-            for address in sorted(set(used) - claimed)
-            if any(is_usable(address, network) for network in self.networks)
-        ]
+        missing = [address for address in sorted(set(used) - claimed) if self._is_usable(address)]
         lab_subnet = self.spare_network(len(named) + 1, self._around.routes, offset=0)
         return Layout(named, routers, self._floating, reserved, self._invented, missing, lab_subnet)
 
