@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import shutil
 from pathlib import Path
-from unittest.mock import MagicMock
+from unittest.mock import MagicMock, patch
 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import beginning, journal, resuming
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
@@ -26,6 +26,15 @@ ARCHIVES = sorted(
 def unpack(archive, folder):
     shutil.unpack_archive(archive, folder)
     return folder
+
+
+def is_part(old, new):
+    """Whether data has every value of older data."""
+    if isinstance(old, dict):
+        return all(is_part(old[key], new[key]) for key in old)
+    if isinstance(old, list):
+        return len(old) == len(new) and all(map(is_part, old, new))
+    return old == new
 
 
 class SimulatedLabs:
@@ -53,5 +62,8 @@ def resume(scenario, system, episodes):
     fresh = beginning.new_summary(space, (1, 1), None, "the system of this release")
     summary = resuming.resumed(fresh, earlier, 3600, len(journal.read_episodes(folder)))
     summary.run = folder.name
-    Search(space, summary, folder, MagicMock()).run(SimulatedLabs(system, episodes, Path("episode")), bool)
+    labs = SimulatedLabs(system, episodes, Path("episode"))
+    # While the clock stands still, an episode costs its estimate, however busy this machine is.
+    with patch(f"{Search.__module__}.time", monotonic=lambda: 0.0):
+        Search(space, summary, folder, MagicMock()).run(labs, bool)
     return folder, Summary.read(folder)

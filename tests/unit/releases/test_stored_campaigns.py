@@ -5,7 +5,8 @@
 `campaigns/format-2.tar.xz` was recorded on containers by the commit 5ee32e94, release 0.8.0;
 `format-3.tar.xz` by 27741fa5, release 0.9.0; `format-4.tar.xz` by 5bec9cf5, release 0.10.0;
 `format-5.tar.xz` by be270c31, release 0.12.0; `format-6.tar.xz` by cfad11f8, release 0.15.0;
-`format-9.tar.xz` by 894cbc28, release 0.19.0; `format-10.tar.xz` by 98422063, release 0.20.0.
+`format-9.tar.xz` by 894cbc28, release 0.19.0; `format-10.tar.xz` by 98422063, release 0.20.0;
+`format-11.tar.xz` by bd8f4e64, release 0.22.1.
 The shards of the first have certified findings; the first, and those from format 6 on, have a finding's file.
 """
 
@@ -24,7 +25,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.version import VERSION
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of, system_with
-from ansible_collections.foundation.testbed.tests.support.stored_campaigns import ARCHIVES, resume, unpack
+from ansible_collections.foundation.testbed.tests.support.stored_campaigns import (
+    ARCHIVES,
+    is_part,
+    resume,
+    unpack,
+)
 
 FAILING, PASSING = "minikv_early_commit", "minikv"
 HAS_A_CUT = system_with(lost=lambda plan: any(fault.variant in ("cut", "isolate") for fault in plan.faults))
@@ -51,15 +57,6 @@ def campaign(scenario):
 
 def written(folder):
     return json.loads((folder / "campaign.json").read_text())
-
-
-def is_part(old, new):
-    """Whether data has every value of older data."""
-    if isinstance(old, dict):
-        return all(is_part(old[key], new[key]) for key in old)
-    if isinstance(old, list):
-        return len(old) == len(new) and all(map(is_part, old, new))
-    return old == new
 
 
 def test_every_campaign_opens_whole_with_its_verdict_and_all_episodes():

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The runs of every released format are judged again to the same verdict, and their plans run again.
 
-The archives in `runs/` were recorded on containers by the commits 6b88768 (format 1), 4614d57 (format 2)
-and cfad11f8 (release 0.15.0).
+The archives in `runs/` were recorded on containers by the commits 6b88768 (format 1), 4614d57 (format 2),
+cfad11f8 (release 0.15.0) and bd8f4e64 (release 0.22.1).
 """
 
 from __future__ import annotations
