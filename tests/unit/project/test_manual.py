@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Links into the manual lead somewhere, and `make search` ends as the README says."""
+"""Links into the manual lead somewhere, and `make search` ends as the manual says."""
 
 from __future__ import annotations
 
