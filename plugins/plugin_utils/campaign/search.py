@@ -99,7 +99,9 @@ class Search:
         summary.promised = promised_variants(space)
         summary.runs_commands = space.subject.parsed.workload.runs_commands
         self._save()
-        effect = "It stops if the site does not recover" if space.cluster.terms else "This erases the data"
+        effect = (
+            "This erases the data" if space.profile.resets_system else "It stops if the site does not recover"
+        )
         start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. {effect}."
         self._live.say("\n".join([start, *words.notes(summary), minimum_words(space, summary)]))
 

@@ -17,7 +17,7 @@ from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
 from ..strategy.findings.statistics import Tally, rate_ruled_out
 from ..strategy.outcome import as_failure
-from ..strategy.stages.grid import COMPOSE_SHARE
+from ..strategy.profile import APPLICATION_GRID_SHARE
 from . import grid_words
 from .summary import Certificate, CertifiedFault, OpenHang, Summary
 
@@ -136,7 +136,7 @@ def _budget_advice(summary: Summary) -> str:
     """Return the budget with which a search that is short would reach its minimum, at its pace so far."""
     totals, shards = summary.totals, len(summary.shards)
     episodes = (summary.min_episodes - totals.passed) / shards
-    for_cells = len(summary.missing_cells) / COMPOSE_SHARE
+    for_cells = len(summary.missing_cells) / APPLICATION_GRID_SHARE  # no profile gives its grid less
     episodes = max(episodes, (for_cells + len(summary.unjudged)) / shards)
     if summary.missing_variants:
         episodes = max(episodes, max(FREE_EPISODES - totals.searched / shards, 0) + summary.missing_variants)

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...module_utils.fault import ClusterView
-from ..plan.own_tests import is_application, load_hosts, tests_of
+from ..plan.own_tests import load_hosts, tests_of
+from .profile import Profile
 from .subject import Subject
 
 Pair = tuple[str, str]
@@ -16,7 +17,7 @@ Pair = tuple[str, str]
 
 @dataclass(frozen=True)
 class Services:
-    """`names` has the service of each node, if the system is an application. No fault hits a `spared` one."""
+    """`names` has the service of each node, if the profile tells them apart. No fault hits a `spared` one."""
 
     names: dict[str, str]
     spared: frozenset[str]
@@ -26,7 +27,7 @@ class Services:
     """The node first seen with each floating address, by the name that aims a fault at its holder."""
 
     @classmethod
-    def of(cls, subject: Subject, cluster: ClusterView) -> Services:
+    def of(cls, subject: Subject, cluster: ClusterView, profile: Profile) -> Services:
         """Return the services of a subject's system; raises InputError."""
         scenario, system = subject.parsed, subject.parsed.system
         layout = cluster.layout(system)
@@ -40,7 +41,7 @@ class Services:
         if not set(layout.running) - set(spared):
             given = "given only nodes that run the load or are in no_faults_on"
             raise subject.source.refused([f"search: {given}; allowed: at least one other"])
-        names = layout.service_names() if is_application(system, cluster) else {}
+        names = layout.service_names() if profile.tells_services_apart else {}
         return cls(names, frozenset(spared) & set(cluster.nodes))
 
     def having_seen(self, connections: Iterable[Pair]) -> Services:

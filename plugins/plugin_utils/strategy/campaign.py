@@ -17,6 +17,7 @@ from .findings.failure_kind import FailureKind
 from .findings.finding import Finding
 from .findings.short_waits import ShortWaits, with_wait
 from .grid.grid_results import MAX_CELLS, GridResults
+from .profile import StageName
 from .space import Space
 from .stages.accepting import Accepting
 from .stages.calls import Calls, FirstCalls
@@ -33,15 +34,15 @@ from .stages.sweeping import Sweeping
 from .stages.turns import Turns
 from .sweep.sweep import Sweep
 from .totals import Totals
-from .trial import Episode, Purpose, derive_seed
+from .trial import Episode, derive_seed
 
 
 class Campaign:
     """Chooses each episode of a search from the outcomes so far.
 
-    The stages make the decisions. A free lab goes to the first stage that wants it, and every stage learns
-    from every finished episode. The campaign keeps only what they share: the space, the totals, the failures,
-    the chains and the time spent.
+    The stages make the decisions, and the profile of the space lists them. A free lab goes to the first stage
+    that wants it, and every stage learns from every finished episode. The campaign keeps only what they
+    share: the space, the totals, the failures, the chains and the time spent.
 
     All state follows from the episodes that were recorded, so recording them again resumes a campaign.
     `shard` is `(k, n)` for the k-th of n shards. `certified` are the kinds of failure that another release
@@ -71,26 +72,32 @@ class Campaign:
         self._random_search = RandomSearch(
             self.space, shard, self.totals, self.failures.keys(), self._has_known_cause
         )
-        searching: dict[Purpose, Stage] = {
-            "single": SingleFaults(self.space, self.totals),
-            "sweep": Sweeping(self.space, self._budget, self.sweep),
-            "search": self._random_search,  # last, because it always has an episode
-        }
-        surveys: list[Stage] = [FirstCalls(self.calls), self.grid]
-        if space.subject.parsed.system in space.cluster.tiers:  # a site is searched for its outages first
-            surveys.reverse()
-        self._stages: tuple[Stage, ...] = (
-            self.accepting,
-            self.suspects,
-            self.inherited,
-            self.measuring,
-            *surveys,
-            ServiceSurvey(self.space, self._budget),
-            self._work_on_findings,
-            self.hangs,
-            self.calls,
-            *(searching.values() if self.space.is_application else [Turns(self._budget, searching)]),
+        stages = self._stages_by_name()
+        self._stages = [stages[name] for name in space.profile.stages]
+
+    def _stages_by_name(self) -> dict[StageName, Stage]:
+        """Return every stage that a profile can list."""
+        single_faults = SingleFaults(self.space, self.totals)
+        sweeping = Sweeping(self.space, self._budget, self.sweep)
+        turns = Turns(
+            self._budget, {"single": single_faults, "sweep": sweeping, "search": self._random_search}
         )
+        return {
+            StageName.ACCEPTING: self.accepting,
+            StageName.SUSPECTS: self.suspects,
+            StageName.INHERITED_FINDINGS: self.inherited,
+            StageName.MEASURING: self.measuring,
+            StageName.FIRST_CALLS: FirstCalls(self.calls),
+            StageName.GRID: self.grid,
+            StageName.SERVICE_SURVEY: ServiceSurvey(self.space, self._budget),
+            StageName.WORK_ON_FINDINGS: self._work_on_findings,
+            StageName.HANGS: self.hangs,
+            StageName.CALLS: self.calls,
+            StageName.SINGLE_FAULTS: single_faults,
+            StageName.SWEEPING: sweeping,
+            StageName.RANDOM_SEARCH: self._random_search,
+            StageName.TURNS: turns,
+        }
 
     @property
     def findings(self) -> list[Finding]:

@@ -11,9 +11,9 @@ from typing import Any
 from ...module_utils.fault import ClusterView, fault_class, fault_kinds
 from ...module_utils.fault_variant import AT_A_CALL, LISTS_CALLS, OFTEN, Cell, Variant
 from ...module_utils.words import plain
-from ..plan.own_tests import is_application
 from ..scenario.conditions import FaultClass
 from ..scenario.search import Search
+from .profile import Profile
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,9 @@ class Choice:
         return fault_class(self.type)
 
 
-def choices_for(search: Search, cluster: ClusterView, system: str, providers: set[str]) -> dict[str, Choice]:
+def choices_for(
+    search: Search, cluster: ClusterView, system: str, providers: set[str], profile: Profile
+) -> dict[str, Choice]:
     """Return the choices by name, including those of the sweep; raises ValueError."""
     every = [
         Choice(kind, each)
@@ -44,9 +46,7 @@ def choices_for(search: Search, cluster: ClusterView, system: str, providers: se
     )
     key = "search.crash_points" * bool(search.crash_points)
     swept = [
-        replace(each, key=key)
-        for each in every
-        if each.variant.in_sweep and not unswept(search, cluster, system)
+        replace(each, key=key) for each in every if each.variant.in_sweep and not unswept(search, profile)
     ]
     return {each.variant.name: each for each in (*(_asked(search, every) or defaults), *swept)}
 
@@ -62,30 +62,24 @@ def is_of_calls(variant: Variant) -> bool:
     return isinstance(variant, Cell) and not {LISTS_CALLS, AT_A_CALL}.isdisjoint(variant.part)
 
 
-def why_no_calls(search: Search, cluster: ClusterView, system: str) -> str:
+def why_no_calls(search: Search, profile: Profile) -> str:
     """Return why a search leaves the calls between nodes alone; empty if it breaks them."""
     if search.calls is not None:
         return "" if search.calls else "search.calls is off"
-    if not is_application(system, cluster):
-        return "among equal servers only with search.calls"
-    return _why_only_on_request("calls", search, cluster, system)
+    return profile.why_no_calls or _why_only_on_request("calls", search)
 
 
-def unswept(search: Search, cluster: ClusterView, system: str) -> str:
+def unswept(search: Search, profile: Profile) -> str:
     """Return why a search has no sweep; empty if it has one."""
     if search.crash_points is not None:
         return "" if search.crash_points else "search.crash_points is off"
-    if is_application(system, cluster):
-        return "in an application only with search.crash_points"
-    return _why_only_on_request("crash_points", search, cluster, system)
+    return profile.why_no_sweep or _why_only_on_request("crash_points", search)
 
 
-def _why_only_on_request(key: str, search: Search, cluster: ClusterView, system: str) -> str:
-    if any(cluster.provider[name] == "baremetal" for name in cluster.members(system)):
-        return f"on existing hosts only with search.{key}"
-    return (
-        f"beside search.faults or episode only with search.{key}" if search.faults or search.episode else ""
-    )
+def _why_only_on_request(key: str, search: Search) -> str:
+    if search.faults or search.episode:
+        return f"beside search.faults or episode only with search.{key}"
+    return ""
 
 
 def weaker_names(variant: Variant) -> Iterator[str]:

@@ -41,7 +41,7 @@ def not_drawn(space: Space) -> str:
 
 
 def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
-    if reason := unswept(space.subject.search, space.cluster, space.subject.parsed.system):
+    if reason := unswept(space.subject.search, space.profile):
         yield SWEEP, reason
     for name, action in space.cluster.actions.get(space.subject.parsed.system, {}).items():
         if "playbook" in action and not (action.get("in_grid") and space.columns):
@@ -50,7 +50,7 @@ def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
         variants = fault_class(kind).variants_for(space.cluster, space.subject.parsed.system)
         chosen = (choice for choice in space.choices.values() if not redeploys(choice.variant))
         if any(map(is_of_calls, fault_class(kind).cells)):
-            if reason := why_no_calls(space.subject.search, space.cluster, space.subject.parsed.system):
+            if reason := why_no_calls(space.subject.search, space.profile):
                 yield CALLS, reason
         elif not variants and all(choice.type != kind for choice in chosen):
             own = "drawn only with your own parameters in search.faults"

@@ -48,7 +48,8 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
         load for name in space.subject.workloads for load in loads_of(name, space.subject, space.cluster)
     ]
     yield from common_service_plans(space)
-    faults = list(_common_faults_and_outages(space, _harshest_first(space, variants), loads))
+    in_order = _harshest_first(variants) if space.profile.tries_harshest_first else variants
+    faults = list(_common_faults_and_outages(space, in_order, loads))
     special_cases = chain(_contention_plans(space, variants[0], loads), _first_start_plans(space, faults))
     for turn in zip_longest((synced_first(plan, space) for plan in faults), special_cases):
         yield from filter(None, turn)
@@ -75,10 +76,8 @@ def promised_variants(space: Space) -> list[str]:
     return [name for name in names if not space.columns or space.is_requested(name)]
 
 
-def _harshest_first(space: Space, variants: list[Variant]) -> list[Variant]:
+def _harshest_first(variants: list[Variant]) -> list[Variant]:
     """Put the harshest variant of each family first. Shrinking weakens a fault that was too harsh."""
-    if space.is_application:
-        return variants
     weaker = {variant.name: list(weaker_names(variant)) for variant in variants}
     included = {name for names in weaker.values() for name in names}
     return sorted(variants, key=lambda variant: 0 if variant.name in included else -len(weaker[variant.name]))
@@ -94,7 +93,7 @@ def _common_faults_and_outages(
     """Yield a plan for each of these variants. The workloads take turns, each in its usual shape."""
     usual_loads = cycle([load for load in loads if load == Load(load.type)] or [USUAL])
     # Without a leader to aim at, the common faults would only repeat those on each service.
-    is_surveyed = space.is_application and not space.has_leader
+    is_surveyed = space.profile.tells_services_apart and not space.has_leader
     for variant in variants:
         is_common = variant.chance >= OFTEN or space.is_promised(variant.name)
         if variant.is_outage or (is_common and not is_surveyed):
@@ -126,7 +125,7 @@ def _contention_plans(space: Space, variant: Variant, loads: list[Load]) -> Iter
 
 def _service_variants(space: Space) -> list[Variant]:
     """Return the variants that hit one service or one connection of an application, in their order."""
-    if not space.is_application or space.pace.episode_ms:
+    if not space.profile.tells_services_apart or space.pace.episode_ms:
         return []
     variants = []
     for variant in _drawn_variants(space):

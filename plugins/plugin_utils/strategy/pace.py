@@ -16,10 +16,6 @@ AFTER_MS = 200
 """The shortest load after the last fault."""
 MIN_FAILOVER_MS = 400
 """A faster failover counts as this long, or faults would be too short to prove."""
-DEFAULT_FAILOVER_MS = 1000
-"""What is assumed if no failover was measured."""
-APPLICATION_TIMEOUT_MS = 2000
-"""An application has no failover; its services are assumed to wait for each other for about so long."""
 MAX_BEYOND_FAILOVER_MS = 30_000
 """No fault outlasts a failover by more, unless `search.longest_fault` says so."""
 PATIENCE_S = 30
@@ -91,11 +87,9 @@ def fixed_pace(episode_ms: int, longest_ms: int) -> Pace:
     )
 
 
-def measured_pace(
-    timing: Timing, longest_ms: int, has_peers: bool = True, is_application: bool = False
-) -> Pace:
+def measured_pace(timing: Timing, longest_ms: int, assumed_reaction_ms: int, has_peers: bool = True) -> Pace:
     """Return the pace that suits a system's timing; `longest_ms` is 0 if the scenario sets no limit."""
-    failover_ms = _failover_ms(timing, has_peers, is_application)
+    failover_ms = _failover_ms(timing, assumed_reaction_ms, has_peers)
     restart_ms = _rounded_ms(timing.restart_s)
     patience_s = 3 * (failover_ms + restart_ms) // 1000
     return Pace(
@@ -108,11 +102,10 @@ def measured_pace(
     )
 
 
-def _failover_ms(timing: Timing, has_peers: bool, is_application: bool) -> int:
+def _failover_ms(timing: Timing, assumed_ms: int, has_peers: bool) -> int:
     """Return how long the system takes to react. Without a failover, peers wait for about a restart."""
     if timing.failover_s is not None:
         return max(_rounded_ms(timing.failover_s), MIN_FAILOVER_MS)
-    assumed_ms = APPLICATION_TIMEOUT_MS if is_application else DEFAULT_FAILOVER_MS
     return max(assumed_ms, _rounded_ms(timing.restart_s)) if has_peers else assumed_ms
 
 

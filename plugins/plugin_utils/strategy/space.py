@@ -27,6 +27,7 @@ from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan, L
 from .loads import workload_of
 from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, MAX_PATIENCE_S, Pace, fixed_pace, measured_pace
+from .profile import StageName, choose_profile
 from .redeploying import redeploys, with_time_limit
 from .series import points_words
 from .subject import Subject
@@ -69,7 +70,7 @@ class Space:
     can run; `left_out` says why the others cannot. The space knows no rule about which faults may overlap on
     which nodes: it writes a plan as a scenario, and asks the compiler.
 
-    An application also has the `columns` of its grid among the choices, unless they are `refused_columns`.
+    If the `profile` has a grid, its `columns` are among the choices, unless they are `refused_columns`.
 
     A campaign updates `timing` and `services` with what it measures and sees. The `pace` follows from them.
 
@@ -79,9 +80,10 @@ class Space:
     def __init__(self, subject: Subject, cluster: ClusterView):
         self.subject = subject
         self.cluster = cluster
+        self.profile = choose_profile(subject.parsed.system, cluster)
         self.timing = Timing()
         """What has been measured so far."""
-        self.services = Services.of(subject, cluster)
+        self.services = Services.of(subject, cluster, self.profile)
         self._system = subject.parsed.system
         self._running = [str(name) for name in cluster.members(self._system) if name not in cluster.jobs]
         self.members = [name for name in self._running if name not in self.services.spared]
@@ -99,21 +101,21 @@ class Space:
 
         self._check_longest_fault()
         try:
-            self.choices = choices_for(subject.search, cluster, self._system, self.providers)
+            self.choices = choices_for(subject.search, cluster, self._system, self.providers, self.profile)
         except ValueError as error:
             raise subject.source.refused([str(error)]) from None
         self.columns: list[Cell] = []
         self.refused_columns: dict[str, str] = {}
-        if self.is_application and not (subject.search.faults or subject.search.episode):
+        if StageName.GRID in self.profile.stages and not (subject.search.faults or subject.search.episode):
             cells = cell_choices()
             self.choices |= cells
             self.columns = [choice.variant for choice in cells.values() if isinstance(choice.variant, Cell)]
-        if not why_no_calls(subject.search, cluster, self._system):
+        if not why_no_calls(subject.search, self.profile):
             key = "search.calls" if subject.search.calls else ""
             self.choices |= {
                 name: replace(cell, key=key) for name, cell in cell_choices(of_calls=True).items()
             }
-        if self._system in cluster.tiers:
+        if self.profile.tells_units_apart:
             self.choices = {name: self._among_fit_nodes(name) for name in self.choices}
         if cluster.terms:
             self.choices = {name: self._among_allowed_nodes(name) for name in self.choices}
@@ -210,23 +212,18 @@ class Space:
 
     def _why_too_few_nodes(self, name: str) -> str:
         choice = self.choices[name]
-        is_connection = choice.variant.is_pair and self.is_application
+        is_connection = choice.variant.is_pair and self.profile.tells_services_apart
         min_members = 2 if is_connection else choice.variant.fewest_members
         members = self.members if choice.kind.may_take_down() else self._running
         if len(members) < min_members:
             return f"at least {min_members} members are needed"
         if 0 < choice.variant.count(len(self.members)) <= len(self.nodes_for(name)):
             return ""
-        if self._system in self.cluster.tiers:
+        if self.profile.tells_units_apart:
             return "too many nodes have no unit for it, or are kept from faults"
         return "too many nodes are kept from faults"
 
     # What a variant can hit
-
-    @property
-    def is_application(self) -> bool:
-        """Whether the system consists of different services, rather than of equal servers."""
-        return bool(self.services.names)
 
     def nodes_for(self, name: str) -> list[str]:
         """Return the nodes on which a variant can be drawn. A connection may lead to a spared one."""
@@ -308,7 +305,7 @@ class Space:
         if episode_s:
             return fixed_pace(round(1000 * episode_s), self._longest_fault_ms)
         has_peers = len(self.members) > 1
-        return measured_pace(self.timing, self._longest_fault_ms, has_peers, self.is_application)
+        return measured_pace(self.timing, self._longest_fault_ms, self.profile.assumed_reaction_ms, has_peers)
 
     @property
     def short_ms(self) -> int:

@@ -23,6 +23,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved impo
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome, _connections
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profile import SITE, choose_profile
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
@@ -184,6 +185,12 @@ def test_a_setting_that_cannot_take_effect_is_refused(keys, words, capsys):
     with pytest.raises(SystemExit):
         attached(**keys)
     assert words in capsys.readouterr().err
+
+
+def test_attached_hosts_are_searched_as_a_site_that_is_never_reset():
+    profile = choose_profile("own", attached())
+    assert profile.stages == SITE.stages
+    assert SITE.resets_system and not profile.resets_system
 
 
 def test_a_search_fills_the_allowed_cells_and_draws_only_plans_that_compile():

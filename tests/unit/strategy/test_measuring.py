@@ -102,7 +102,8 @@ def test_the_common_faults_then_hit_the_leader_alone_for_longer_than_a_failover(
 def test_any_measurement_gives_lengths_in_order_and_within_the_limit(
     answers_s, failover_s, restart_s, longest_ms
 ):
-    pace = measured_pace(Timing(answers_s=answers_s, failover_s=failover_s, restart_s=restart_s), longest_ms)
+    timing = Timing(answers_s=answers_s, failover_s=failover_s, restart_s=restart_s)
+    pace = measured_pace(timing, longest_ms, assumed_reaction_ms=1000)
     limit_ms = longest_ms or 1500 * max(failover_s or 0, restart_s or 0, 1) + MAX_BEYOND_FAILOVER_MS
     assert all(0 <= each.min_ms <= each.max_ms <= limit_ms for each in pace.bands)
 

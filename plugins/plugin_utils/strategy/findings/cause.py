@@ -29,7 +29,8 @@ def cause_of(plan: FaultPlan, space: Space) -> Cause:
     for fault in plan.faults:
         nodes = servers if fault.nodes == LEADER else fault.nodes
         if callee := dict(fault.extra_parameters).get("peers"):
-            hits.add(Hit(space.choices[fault.variant].type, callee if space.is_application else ""))
+            service = callee if space.profile.tells_services_apart else ""
+            hits.add(Hit(space.choices[fault.variant].type, service))
         for node in nodes:
             for fault_type in (space.choices[fault.variant].type, *implied_types(fault)):
                 hits.add(Hit(fault_type, space.services.name([node])))

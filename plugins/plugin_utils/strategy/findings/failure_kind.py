@@ -19,7 +19,7 @@ MAX_FINDINGS = 6
 MAX_FINDINGS_PER_SERVICE = 3
 """The most of them on the same services: one bug often shows under faults of many types."""
 HEAD_START_RUNS = CLEAR.runs + CLEAR.without
-"""The fresh runs of a first finding before a second one starts, unless the system is an application."""
+"""The fresh runs of a first finding before a second one starts, if the profile gives it a head start."""
 
 
 class Sighting(NamedTuple):
@@ -153,8 +153,8 @@ class FailureKind:
 
     @property
     def _first_has_head_start(self) -> bool:
-        """Whether further findings wait. Among equal servers, another cause is often the same bug."""
-        if self._space.is_application or not self._started:
+        """Whether further findings wait for the first one."""
+        if not self._space.profile.gives_first_finding_head_start or not self._started:
             return False
         return self._started[0].fresh_run_count < HEAD_START_RUNS
 

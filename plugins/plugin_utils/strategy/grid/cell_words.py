@@ -56,7 +56,9 @@ def cell_detail(episode: Episode, recheck: Episode | None, space: Space) -> str:
     if outcome.failures and recheck is None:
         sentences.append("It was not tried again.")
     elif recheck and not recheck.outcome.failures:
-        sentences.append("The second time, it held." if space.cluster.terms else "After a reset, it held.")
+        sentences.append(
+            "After a reset, it held." if space.profile.resets_system else "The second time, it held."
+        )
     return " ".join(filter(None, sentences))
 
 

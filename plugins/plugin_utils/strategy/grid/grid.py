@@ -124,7 +124,7 @@ def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
             yield cell("connections", name, aimed)
         elif not column.hits_unit:
             yield cell("hosts", name, aimed)
-        elif space.subject.parsed.system not in space.cluster.tiers:
+        elif not space.profile.tells_units_apart:
             yield cell("units", name, aimed)
         else:
             for unit in space.cluster.layout(space.subject.parsed.system).units_on(nodes[0]):

@@ -16,9 +16,6 @@ from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot
 
-COMPOSE_SHARE = 0.5
-"""The share of the budget that the grid of a Compose application may take."""
-
 
 class Grid:
     """Tries each cell once, and each broken one again from a reset. It goes before the work on findings.
@@ -43,10 +40,7 @@ class Grid:
         """Return the second run of a broken cell, or else the first of the next cell."""
         if not self._space.columns or slot.is_measuring or not self._budget.spent_s:
             return None
-        has_tiers = self._space.subject.parsed.system in self._space.cluster.tiers
-        # Once something has failed, the calls count towards this share, so that findings keep theirs.
-        spent_s = self._spent_s + (self._calls_s if self._seen_kinds else 0.0)
-        if not has_tiers and spent_s >= COMPOSE_SHARE * self._budget.total_s(slot.left_s):
+        if self._has_had_its_share(slot):
             return None
         running = [*slot.running_plans("cell"), *slot.running_plans("recheck")]
         taken = {key_of(plan.faults, self._space) for plan in running}
@@ -76,6 +70,14 @@ class Grid:
         if not self._space.columns:
             return GridResults()
         return GridResults(cells=[self._result(cell) for cell in cells_of(self._space)][:MAX_CELLS])
+
+    def _has_had_its_share(self, slot: Slot) -> bool:
+        share = self._space.profile.shares.grid
+        if share is None:
+            return False
+        # Once something has failed, the calls count towards this share, so that findings keep theirs.
+        spent_s = self._spent_s + (self._calls_s if self._seen_kinds else 0.0)
+        return spent_s >= share * self._budget.total_s(slot.left_s)
 
     def _wanted(self) -> Iterator[Trial]:
         # A failure is a fault's own only once it is known what the system does without any.

@@ -17,8 +17,6 @@ from ..timing import Timing
 from ..trial import Episode, Trial
 from .stage import Slot
 
-MAX_SHARE = 0.3
-"""The share of the budget that measuring may take."""
 WAITS_MS = (4000, 14_000, 48_000)
 """The system gets each of these times to react, until one is enough."""
 LEAD_MS = 2000
@@ -49,7 +47,7 @@ class Measuring:
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return a measurement that is still missing, if it fits into the share of this stage."""
-        share_s = MAX_SHARE * self._budget.total_s(slot.left_s)
+        share_s = self._space.profile.shares.measuring * self._budget.total_s(slot.left_s)
         for plan in self._wanted_plans():
             trial = Trial("measure", plan)
             is_affordable = self._spent_s + self._budget.cost_s(plan) <= share_s
@@ -129,10 +127,10 @@ class Measuring:
 
     @property
     def _can_fail_over(self) -> bool:
-        """Whether another node can take over. In an application, that needs a leader."""
+        """Whether another node can take over."""
         if len(self._space.members) < 2:
             return False
-        return self._space.has_leader or not self._space.is_application
+        return self._space.has_leader or self._space.profile.times_failover_without_leader
 
 
 def _reaction_s(timing: Timing, reaction: str) -> float | None:

@@ -17,8 +17,6 @@ from ..trial import Episode, Trial
 from .stage import Slot
 
 MAX_VOID_RUNS = 3
-SURVEY_SHARE = 0.5
-"""The first share of the budget, in which the survey of an application goes before its findings."""
 
 
 class _Checklist:
@@ -59,7 +57,7 @@ class ServiceSurvey:
     """Tries the common faults on each service and each used connection of an application without a grid.
 
     It goes before the work on findings: what it finds has only one fault, so shrinking can wait. After
-    `SURVEY_SHARE` of the budget it leaves its remaining plans to `SingleFaults`, which comes after that work.
+    its share of the budget it leaves its remaining plans to `SingleFaults`, which comes after that work.
     """
 
     def __init__(self, space: Space, budget: Budget):
@@ -69,7 +67,8 @@ class ServiceSurvey:
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the next common fault on a service or connection, while the survey has time."""
-        if self._space.columns or self._budget.spent_s >= SURVEY_SHARE * self._budget.total_s(slot.left_s):
+        share_s = self._space.profile.shares.service_survey * self._budget.total_s(slot.left_s)
+        if self._space.columns or self._budget.spent_s >= share_s:
             return None
         return self._checklist.first_untried(common_service_plans(self._space), slot)
 
