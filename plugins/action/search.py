@@ -17,6 +17,8 @@ from ..plugin_utils.inputs.secrets import scenario_without_secrets
 from ..plugin_utils.packing.agent_archive import role_checksums
 from ..plugin_utils.strategy.coverage import MOST_MIN_EPISODES
 from ..plugin_utils.strategy.draw import draw_plan
+from ..plugin_utils.strategy.drawable import build_space
+from ..plugin_utils.strategy.episode_scenario import scenario_of
 from ..plugin_utils.strategy.fault_plan import FaultPlan
 from ..plugin_utils.strategy.space import Space
 from ..plugin_utils.strategy.subject import read_subject
@@ -42,14 +44,14 @@ class ActionModule(CampaignAction):
             self.user.output.warning(warning)
         if self._task.check_mode:
             seed = summary.seed + summary.shards[0]
-            first = scenario_without_secrets(scenario_text(space.scenario(draw_plan(space, seed), seed)))
+            first = scenario_without_secrets(scenario_text(scenario_of(draw_plan(space, seed), seed, space)))
             self.live.say("\n".join([*notes_of(space), minimum_words(space, summary), "An episode:", first]))
             return {"changed": False}
         self.confirm_erasing()
         shard = f"-{summary.shards[0]}-of-{summary.of_shards}" * (summary.of_shards > 1)
         folder = folder or self.new_folder(f"search-{summary.scenario}{shard}")
         summary.run, summary.inventory = folder.name, self.inventory_option
-        with self.labs(folder, space.scenario(FaultPlan(space.short_ms), 1)) as labs:
+        with self.labs(folder, scenario_of(FaultPlan(space.short_ms), 1, space)) as labs:
             Search(space, summary, folder, self.live, self.options["fail_fast"]).run(labs, self.interrupted)
         from ..plugin_utils.campaign import publish  # a large import would slow down every fork
 
@@ -64,7 +66,7 @@ class ActionModule(CampaignAction):
         if self.options["resume"]:
             folder, earlier = resuming.find_earlier(self.runs_dir, subject.name, shard)
             subject.parsed.seed = earlier.seed if seed is None else seed
-        space = Space(subject, self.cluster)
+        space = build_space(subject, self.cluster)
         budget_s = beginning.parse_budget(self.options["budget"], space)
         deployed = [
             role_checksums(self.cluster.workloads, loaded_cluster().systems),

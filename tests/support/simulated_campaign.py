@@ -16,12 +16,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
     certificates,
     open_hangs,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
     FaultPlan,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.placed_commands import PlacedCommands
@@ -57,7 +57,7 @@ def space_of(nodes=3, cluster=None, **keys):
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "s.yml")
         path.write_text(yaml.safe_dump(SCENARIO | keys, sort_keys=False), encoding="utf-8")
-        return Space(read_subject(str(path), view, None), view)
+        return build_space(read_subject(str(path), view, None), view)
 
 
 def cut_then_kill(plan):

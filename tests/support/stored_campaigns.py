@@ -12,7 +12,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import scenario_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
 
@@ -58,7 +58,7 @@ def resume(scenario, system, episodes):
     """Continue the newest search of a scenario in the current folder; returns its folder and its summary."""
     subject = read_subject(scenario, cluster_of(3), None)
     folder, earlier = resuming.find_earlier(Path("runs"), subject.name, (1, 1))
-    space = Space(subject, cluster_of(3))
+    space = build_space(subject, cluster_of(3))
     fresh = beginning.new_summary(space, (1, 1), None, "the system of this release")
     summary = resuming.resumed(fresh, earlier, 3600, len(journal.read_episodes(folder)))
     summary.run = folder.name

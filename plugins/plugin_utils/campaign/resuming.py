@@ -18,6 +18,7 @@ from ..inputs.validation import InputError
 from ..records.run_state import RunState
 from ..strategy.campaign import Campaign
 from ..strategy.fault_plan import FaultPlan
+from ..strategy.fitting import fits
 from ..strategy.space import Space
 from . import journal
 from .beginning import differences
@@ -93,5 +94,5 @@ def _plan_of(
     with contextlib.suppress(OSError, LookupError, ValueError):
         name = RunState.read(folder / RECORDS / finding.records).scenario
         episode = by_number[int(name.rpartition("-")[2])].episode(space)
-        return episode.plan if space.fits(episode.plan) else None
+        return episode.plan if fits(episode.plan, space) else None
     return None

@@ -14,10 +14,14 @@ from ..scenario.search import SWEEPING
 from ..strategy.campaign import Campaign
 from ..strategy.chains import draw_length
 from ..strategy.coverage import not_drawn, variants_needed
+from ..strategy.drawable import leave_out, left_out_words
+from ..strategy.durations import sample_plan
+from ..strategy.episode_scenario import scenario_of
 from ..strategy.findings.short_waits import after_short_wait
 from ..strategy.first_start import synced_first
 from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome, as_failure, finding_name
+from ..strategy.plan_words import plan_words
 from ..strategy.real_times import with_real_times
 from ..strategy.space import Space
 from ..strategy.sweep.traced_states import TracedStates
@@ -53,7 +57,8 @@ class Search:
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
         """Search, and complete the summary. Raises InputError or LabUnusable if nothing can be started."""
         space, summary = self._campaign.space, self._summary
-        space.leave_out(labs.check({name: space.scenario(space.sample(name), 1) for name in space.choices}))
+        samples = {name: scenario_of(sample_plan(name, space), 1, space) for name in space.choices}
+        leave_out(labs.check(samples), space)
         self._begin()
         try:
             labs.carry_out(self, interrupted)
@@ -135,7 +140,7 @@ class Search:
         name = f"{self._summary.scenario}-{episode.number}"
         chain = draw_length(campaign.space, episode)
         self._doing[name] = (
-            f"{episode.trial.purpose}: {campaign.space.plan_words(episode.plan) or 'no fault'}"
+            f"{episode.trial.purpose}: {plan_words(episode.plan, campaign.space) or 'no fault'}"
         )
         return Job(name, campaign.scenario(episode), episode, plant, chain, campaign.is_exploring(episode))
 
@@ -205,4 +210,4 @@ def notes_of(space: Space) -> list[str]:
         )
     if spared := sorted(space.services.spared):
         drawn += f" No fault hits {listed(spared)}."
-    return [*space.subject.notes, drawn, *filter(None, [space.left_out_words])]
+    return [*space.subject.notes, drawn, *filter(None, [left_out_words(space)])]

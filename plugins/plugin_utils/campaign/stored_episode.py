@@ -11,6 +11,7 @@ from pydantic import BaseModel, TypeAdapter
 
 from ...module_utils.fault_variant import Cell
 from ...module_utils.record_format import CAMPAIGN_FORMAT
+from ..strategy.durations import sample_plan
 from ..strategy.fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from ..strategy.first_start import SYNC_FIRST
 from ..strategy.grid.grid import CELL_PARAMETERS
@@ -45,7 +46,7 @@ class StoredFault(BaseModel):
     def drawn(self, space: Space) -> DrawnFault:
         """Return the fault at the level that has its values; raises LookupError if the space has none."""
         nodes = LEADER if self.nodes == "leader" else tuple(self.nodes)
-        (sample,) = space.sample(self.variant).faults
+        (sample,) = sample_plan(self.variant, space).faults
         extra = tuple(
             (key, self.parameters[key]) for key, _value in sample.extra_parameters if key in self.parameters
         )

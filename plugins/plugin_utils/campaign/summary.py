@@ -25,6 +25,7 @@ from ..records.run_records import write_json
 from ..report.found_rows import FoundRows
 from ..strategy.campaign import Campaign
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
+from ..strategy.episode_scenario import stretch_of
 from ..strategy.fault_plan import FaultPlan
 from ..strategy.findings.cause import Hit
 from ..strategy.findings.failure_kind import FailureKind
@@ -36,6 +37,7 @@ from ..strategy.hangs import Hang
 from ..strategy.limits import MOST, Amount, Count
 from ..strategy.loads import load_words
 from ..strategy.outcome import as_failure, finding_name, title_of
+from ..strategy.plan_words import fault_words, has_length, plan_words
 from ..strategy.set_aside import Accepted, Suspect
 from ..strategy.space import Space
 from ..strategy.sweep.sweep_results import SweepResults
@@ -393,7 +395,7 @@ def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> l
 def open_hangs(campaign: Campaign, inherited: Iterable[OpenHang] = ()) -> list[OpenHang]:
     """Return the hangs that prevent a pass."""
     own = (
-        OpenHang(**dict(hang), plan=campaign.space.plan_words(plan), records=hang_records_name(plan))
+        OpenHang(**dict(hang), plan=plan_words(plan, campaign.space), records=hang_records_name(plan))
         for plan, hang in campaign.hangs.open.items()
     )
     return [*inherited, *own][:MOST_ITEMS]
@@ -403,8 +405,8 @@ def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certif
     plan, (origin, replayed) = finding.plan, finding.origin
     faults = [
         CertifiedFault(
-            id=fault.id, words=space.words(fault), at_s=fault.at_ms / 1000, for_s=fault.for_ms / 1000,
-            has_length=space.has_length(fault), without=finding.certified(fault.number),
+            id=fault.id, words=fault_words(fault, space), at_s=fault.at_ms / 1000, for_s=fault.for_ms / 1000,
+            has_length=has_length(fault, space), without=finding.certified(fault.number),
         )
         for fault in plan.faults
     ]  # fmt: skip
@@ -416,6 +418,6 @@ def _certificate(finding: Finding, failure: FailureKind, space: Space) -> Certif
         replayed=replayed, load=load_words(plan.load, space.subject),
         is_shrunk=finding.is_shrunk, is_complete=not finding.wants_runs,
         duration_s=plan.duration_ms / 1000, faults=faults, rate=finding.certified(),
-        default_timers=finding.at_default_timers, stretch=space.stretch(plan),
+        default_timers=finding.at_default_timers, stretch=stretch_of(plan, space),
         records=records_name(finding.kind, plan),
     )  # fmt: skip

@@ -17,7 +17,7 @@ from ..contracts.reading import contract_files
 from ..inputs.validation import InputError, Source
 from ..plan.importing import Importing
 from ..scenario.scenario import ALL
-from ..strategy.space import Space
+from ..strategy.drawable import build_space
 from ..strategy.subject import read_subject
 from ..suites.suite import choose
 from .file import Pipeline, Stage
@@ -113,6 +113,6 @@ def _check_campaign(step: Step, view: ClusterView) -> None:
     if step.kind == "search":
         subject = read_subject(given["scenario"], view, None)
         require_reset(subject.parsed.system, view)
-        parse_budget(given["budget"], Space(subject, view))
+        parse_budget(given["budget"], build_space(subject, view))
     else:
         regress.choose(given["findings"], Path(given["testbed_findings_dir"]), view, regress.MISS)

@@ -11,6 +11,7 @@ from ...module_utils.fault_variant import AT_A_CALL, LISTS_CALLS, Cell
 from ...module_utils.values import parse_duration
 from .calls import CountedCall
 from .choices import cell_choices
+from .durations import needed_ms
 from .fault_plan import DrawnFault, FaultPlan
 from .space import Space
 
@@ -116,7 +117,7 @@ class CallPlans:
             at_ms = plan.end_ms + GAP_MS
             if self._space.takes_down(fault.variant):
                 at_ms += pace.restart_ms
-        return plan._replace(duration_ms=self._space.needed_ms(plan))
+        return plan._replace(duration_ms=needed_ms(plan, self._space))
 
     def _service(self, node: str) -> str:
         """Return a node's service if a scenario can name it, and else the node."""

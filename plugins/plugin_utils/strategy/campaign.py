@@ -11,6 +11,7 @@ from typing import Any
 
 from .budget import Budget
 from .chains import Chains
+from .episode_scenario import scenario_of
 from .fault_plan import FaultPlan
 from .findings.cause import cause_of
 from .findings.failure_kind import FailureKind
@@ -18,6 +19,7 @@ from .findings.finding import Finding
 from .findings.short_waits import ShortWaits, with_wait
 from .grid.grid_results import MAX_CELLS, GridResults
 from .profile import StageName
+from .promised_faults import judges_outage
 from .space import Space
 from .stages.accepting import Accepting
 from .stages.calls import Calls, FirstCalls
@@ -145,12 +147,12 @@ class Campaign:
 
     def scenario(self, episode: Episode) -> dict[str, Any]:
         """Return the scenario of an episode."""
-        scenario = self.space.scenario(episode.plan, episode.seed)
+        scenario = scenario_of(episode.plan, episode.seed, self.space)
         return with_wait(scenario, episode.short_wait_s) if episode.short_wait_s else scenario
 
     def is_exploring(self, episode: Episode) -> bool:
         """Return whether the faults of an episode may come late. That would shorten a measured outage."""
-        measures_outage = episode.trial.purpose == "cell" or self.space.judges_outage(episode.plan)
+        measures_outage = episode.trial.purpose == "cell" or judges_outage(episode.plan, self.space)
         return episode.trial.searches and not measures_outage
 
     def _has_known_cause(self, plan: FaultPlan) -> bool:

@@ -8,6 +8,7 @@ import random
 
 from .fault_plan import FaultPlan, joined
 from .first_start import risks_first_start, without_sync
+from .fitting import fits
 from .loads import within_bytes
 from .space import Space
 from .trial import Episode
@@ -23,7 +24,7 @@ OPEN_CHAINS = 256
 
 def draw_length(space: Space, episode: Episode) -> int:
     """Return the most episodes of a chain that starts with this one; 1 if it needs resets around it."""
-    may_chain = episode.trial.searches and space.subject.parsed.system in space.cluster.chaining
+    may_chain = episode.trial.searches and space.system in space.cluster.chaining
     tests_first_start = episode.trial.purpose == "single" and risks_first_start(episode.plan, space)
     if not may_chain or tests_first_start:
         return 1
@@ -52,13 +53,13 @@ class Chains:
 def replays(chain: list[Episode], space: Space) -> dict[FaultPlan, int]:
     """Return the plans that replay the end of a chain, and their numbers of episodes; shortest first."""
     plans = [episode.plan for episode in chain]
-    if space.subject.parsed.system in space.cluster.with_recovery_step:
+    if space.system in space.cluster.with_recovery_step:
         # That step runs only after the last fault of a plan, so nothing can follow an outage.
         outages = [place for place, plan in enumerate(plans[:-1], 1) if space.is_outage(plan)]
         plans = plans[max(outages, default=0) :]
     counts = sorted({min(count, len(plans)) for count in REPLAYED} - {1})
     joined_plans = {_replay(plans[-count:], space): count for count in counts}
-    return {plan: count for plan, count in joined_plans.items() if space.fits(plan)}
+    return {plan: count for plan, count in joined_plans.items() if fits(plan, space)}
 
 
 def _replay(plans: list[FaultPlan], space: Space) -> FaultPlan:

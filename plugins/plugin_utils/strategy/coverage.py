@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from ...module_utils.fault import fault_class, fault_kinds
 from ..scenario.search import fault_names
 from .choices import is_of_calls, unswept, why_no_calls
+from .drawable import CALLS, SWEEP, not_drawn_sentence
 from .redeploying import redeploys
-from .space import CALLS, SWEEP, Space, not_drawn_sentence
+from .space import Space
 
 MIN_EPISODES = 20
 """The judged episodes that a pass needs by default."""
@@ -43,11 +44,11 @@ def not_drawn(space: Space) -> str:
 def _not_chosen(space: Space) -> Iterator[tuple[str, str]]:
     if reason := unswept(space.subject.search, space.profile):
         yield SWEEP, reason
-    for name, action in space.cluster.actions.get(space.subject.parsed.system, {}).items():
+    for name, action in space.cluster.actions.get(space.system, {}).items():
         if "playbook" in action and not (action.get("in_grid") and space.columns):
             yield name, "a playbook; give its name to `testbed run`"
     for kind in fault_kinds():
-        variants = fault_class(kind).variants_for(space.cluster, space.subject.parsed.system)
+        variants = fault_class(kind).variants_for(space.cluster, space.system)
         chosen = (choice for choice in space.choices.values() if not redeploys(choice.variant))
         if any(map(is_of_calls, fault_class(kind).cells)):
             if reason := why_no_calls(space.subject.search, space.profile):

@@ -14,7 +14,9 @@ import random
 from collections.abc import Sequence
 from itertools import permutations
 
+from .durations import sample_plan, with_duration
 from .fault_plan import LEADER, DrawnFault, FaultPlan, Load
+from .fitting import fits
 from .loads import draw_load, within_bytes
 from .pace import AFTER_MS, Band
 from .second_step import with_second_step
@@ -58,12 +60,13 @@ def draw_plan(space: Space, seed: int, only: str = "", among: Sequence[str] = ()
             continue
         plan = _PlanDrawer(space, rng, names, load).draw(count)
         if plan.faults:
-            plan = _aim_at_leader(space, space.ended(plan), rng)
+            plan = _aim_at_leader(space, with_duration(plan, space), rng)
             plan = _add_burst(space, plan, rng)
             if not only:
                 plan = with_second_step(space, plan, rng)
             return within_bytes(plan, space.subject)
-    return space.sample(only or rng.choice(among or space.variants))  # there is hardly room for any other
+    # There is hardly room for any other plan.
+    return sample_plan(only or rng.choice(among or space.variants), space)
 
 
 def _draw_subset(space: Space, rng: random.Random) -> list[str]:
@@ -128,7 +131,7 @@ class _PlanDrawer:
             return False
         if any(_repeats(space, one, other) for one, other in permutations(faults, 2)):
             return False
-        if not space.fits(plan):
+        if not fits(plan, space):
             return False
         ends_with_outage_fault = space.choices[faults[-1].variant].variant.is_outage
         if self._may_add_up or len(faults) == 1 or ends_with_outage_fault:
@@ -193,7 +196,7 @@ def _aim_at_leader(space: Space, plan: FaultPlan, rng: random.Random) -> FaultPl
         is_calm = all(fault.at_ms >= earlier.end_ms + space.pace.unsettled_ms for earlier in faults[:place])
         if is_calm and space.can_hit_leader(fault.variant) and rng.random() < AT_LEADER_SHARE:
             aimed = plan.with_fault(fault._replace(nodes=LEADER))
-            if space.fits(aimed) and space.is_outage(aimed) == space.is_outage(plan):
+            if fits(aimed, space) and space.is_outage(aimed) == space.is_outage(plan):
                 plan = aimed
     return plan
 

@@ -14,10 +14,13 @@ from typing import NamedTuple
 from ...module_utils.fault_variant import OFTEN, RESTART, Variant
 from .choices import weaker_names
 from .draw import CONTENDED_MS
+from .durations import sample_plan, with_duration
 from .fault_plan import LEADER, USUAL, FaultPlan, Load
 from .first_start import risks_first_start, synced_first, without_sync
+from .fitting import fits
 from .loads import loads_of
 from .pace import LEAD_MS
+from .promised_faults import is_promised, is_requested, judges_outage
 from .space import Space
 
 
@@ -71,9 +74,9 @@ def rare_service_plans(space: Space) -> Iterator[FaultPlan]:
 
 def promised_variants(space: Space) -> list[str]:
     """Return the variants under which a pass must have judged `longest_outage`, besides a grid's cells."""
-    plans = (plan for plan in opening_plans(space) if space.judges_outage(plan))
+    plans = (plan for plan in opening_plans(space) if judges_outage(plan, space))
     names = dict.fromkeys(plan.faults[0].variant for plan in plans)
-    return [name for name in names if not space.columns or space.is_requested(name)]
+    return [name for name in names if not space.columns or is_requested(name, space)]
 
 
 def _harshest_first(variants: list[Variant]) -> list[Variant]:
@@ -95,7 +98,7 @@ def _common_faults_and_outages(
     # Without a leader to aim at, the common faults would only repeat those on each service.
     is_surveyed = space.profile.tells_services_apart and not space.has_leader
     for variant in variants:
-        is_common = variant.chance >= OFTEN or space.is_promised(variant.name)
+        is_common = variant.chance >= OFTEN or is_promised(variant.name, space)
         if variant.is_outage or (is_common and not is_surveyed):
             yield _long_fault(space, variant.name, next(usual_loads))
 
@@ -114,12 +117,12 @@ def _contention_plans(space: Space, variant: Variant, loads: list[Load]) -> Iter
     for load in loads:
         if not load.users:
             continue
-        (sample,) = space.sample(variant.name).faults
+        (sample,) = sample_plan(variant.name, space).faults
         fault = sample._replace(
             at_ms=space.pace.before_ms + CONTENDED_MS, for_ms=space.shortest_ms(variant.name, load)
         )
-        plan = space.ended(FaultPlan(0, (fault,), load=load))
-        if space.fits(plan):
+        plan = with_duration(FaultPlan(0, (fault,), load=load), space)
+        if fits(plan, space):
             yield plan
 
 
@@ -146,7 +149,7 @@ def _survey_order(variant: Variant, space: Space) -> tuple[bool, ...]:
 
 
 def _is_common(variant: Variant, space: Space) -> bool:
-    return variant.is_pair or variant.chance >= OFTEN or space.is_promised(variant.name)
+    return variant.is_pair or variant.chance >= OFTEN or is_promised(variant.name, space)
 
 
 def _is_in_grid(variant: Variant, space: Space) -> bool:
@@ -159,13 +162,13 @@ def _on_each_target(space: Space, variant: Variant) -> Iterator[FaultPlan]:
     for nodes in space.services.targets(variant.is_pair).values():
         aimed = plan.with_fault(plan.faults[0]._replace(nodes=nodes))
         can_be_hit = variant.is_pair or nodes[0] in space.nodes_for(variant.name)
-        if can_be_hit and space.fits(aimed):
-            yield synced_first(space.ended(aimed), space)
+        if can_be_hit and fits(aimed, space):
+            yield synced_first(with_duration(aimed, space), space)
 
 
 def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
     """Return a plan with one fault. If that leaves a majority, it hits the leader and outlasts a failover."""
-    sample = space.sample(name)
+    sample = sample_plan(name, space)
     band = space.pace.bands[0] if space.is_outage(sample) else space.pace.beyond_failover
     middle_ms = (band.min_ms + band.max_ms) // 2
     fault = sample.faults[0]._replace(
@@ -173,8 +176,8 @@ def _long_fault(space: Space, name: str, load: Load) -> FaultPlan:
         for_ms=max(space.shortest_ms(name), min(middle_ms, space.longest_ms(name))),
         level=space.strongest(name),
     )
-    if space.promise and space.is_promised(name):
+    if space.promise and is_promised(name, space):
         fault = fault._replace(for_ms=max(fault.for_ms, space.promise.fault_ms))
     if space.can_hit_leader(name):
         fault = fault._replace(nodes=LEADER)
-    return space.ended(FaultPlan(0, (fault,), load=load))
+    return with_duration(FaultPlan(0, (fault,), load=load), space)

@@ -10,7 +10,9 @@ from typing import NamedTuple
 from ..judge.node_acts import ACT_S
 from ..records.results import JudgedFault
 from ..scenario.search import LONGEST_EPISODE_S
+from .durations import with_duration
 from .fault_plan import FaultPlan
+from .fitting import fits
 from .space import Space
 
 
@@ -43,5 +45,5 @@ def with_real_times(plan: FaultPlan, windows: Mapping[str, Window], space: Space
             real = real.with_fault(fault._replace(at_ms=window.at_ms, for_ms=for_ms))
     if real == plan:
         return plan
-    real = real._replace(duration_ms=max(plan.duration_ms, space.ended(real).duration_ms))
-    return real if space.fits(real) and space.is_outage(real) == space.is_outage(plan) else plan
+    real = real._replace(duration_ms=max(plan.duration_ms, with_duration(real, space).duration_ms))
+    return real if fits(real, space) and space.is_outage(real) == space.is_outage(plan) else plan

@@ -12,7 +12,9 @@ import random
 from collections.abc import Iterator
 
 from ...module_utils.fault_variant import FAILOVER, RESTART
+from .durations import needed_ms, with_duration
 from .fault_plan import LEADER, DrawnFault, FaultPlan
+from .fitting import fits
 from .space import Space
 
 SECOND_STEP_SHARE = 0.75
@@ -26,12 +28,12 @@ def with_second_step(space: Space, plan: FaultPlan, rng: random.Random) -> Fault
     if first is None or is_full or rng.random() >= SECOND_STEP_SHARE:
         return plan
     # A fault for the leader needs a leader, and a kill needs a server that has started.
-    at_ms = space.needed_ms(plan)
+    at_ms = needed_ms(plan, space)
     if space.is_outage(plan):
         at_ms += space.pace.unsettled_ms
     repeated = first._replace(at_ms=at_ms, number=len(plan.faults) + 1, burst=False)
-    longer = (space.ended(plan.with_fault(step)) for step in _steps(space, plan, repeated, rng))
-    fitting = [one for one in longer if space.fits(one) and space.is_outage(one) == space.is_outage(plan)]
+    longer = (with_duration(plan.with_fault(step), space) for step in _steps(space, plan, repeated, rng))
+    fitting = [one for one in longer if fits(one, space) and space.is_outage(one) == space.is_outage(plan)]
     return rng.choice(fitting) if fitting else plan
 
 
@@ -39,7 +41,7 @@ def _damaging_fault(space: Space, plan: FaultPlan) -> DrawnFault | None:
     """Return the fault that completes a plan's outage, or else its last action."""
     if space.is_outage(plan):
         # The operator's step runs only after the last fault.
-        needs_step = space.subject.parsed.system in space.cluster.with_recovery_step
+        needs_step = space.system in space.cluster.with_recovery_step
         return None if needs_step else plan.faults[-1]
     actions = [fault for fault in plan.faults if space.choices[fault.variant].variant.is_action]
     return actions[-1] if actions else None

@@ -14,6 +14,7 @@ from ..records.judgement import Doubt
 from .fault_plan import DrawnFault
 from .limits import MOST, Amount, Count
 from .outcome import REDEPLOYED, Outcome
+from .promised_faults import judges_outage
 from .series import pinned_hits
 from .space import Space
 from .trial import Episode
@@ -108,7 +109,7 @@ class Totals(BaseModel):
         )
         self.faults += len(variants) + sum(len(pinned_hits(fault)) for fault in episode.plan.faults)
         self.proved.update(set(variants))
-        if space.judges_outage(episode.plan):
+        if judges_outage(episode.plan, space):
             self.outages.update(set(variants))
         drawn = [name for name in variants if name in space.variants]
         self.pairs.update({f"{one} {other}" for one, other in combinations(drawn, 2)})

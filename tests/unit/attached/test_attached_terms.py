@@ -22,9 +22,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.saved import load_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome, _connections
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profile import SITE, choose_profile
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.own_files import read_view
@@ -195,7 +195,7 @@ def test_attached_hosts_are_searched_as_a_site_that_is_never_reset():
 
 def test_a_search_fills_the_allowed_cells_and_draws_only_plans_that_compile():
     cluster = attached()
-    campaign = Campaign(Space(read_subject("own", cluster, None), cluster))
+    campaign = Campaign(build_space(read_subject("own", cluster, None), cluster))
     outcome = Outcome(timing=Timing(restart_s=0.3), connections=[("db1", "web1")])
     for episode in simulate(campaign, lambda _episode: outcome, 45):
         compile_plan("", parse_model(Scenario, campaign.scenario(episode), ""), cluster)
@@ -225,7 +225,7 @@ def test_a_named_playbook_needs_no_request_but_runs_beside_no_fault_and_in_no_se
     assert compiled(cluster, playbook, KILL | {"nodes": ["web1"], "at": "5s"})["faults"][0]["playbook"]
     with pytest.raises(InputError, match="during a playbook"):
         compiled(cluster, playbook, KILL | {"nodes": ["web1"]})
-    space = Space(read_subject("own", cluster, None), cluster)
+    space = build_space(read_subject("own", cluster, None), cluster)
     assert all(choice.type != "action" for choice in space.choices.values())
 
 

@@ -11,6 +11,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.mergin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredEpisode
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary, certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
     FaultPlan,
@@ -19,7 +20,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findin
     HEAD_START_RUNS,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.trial import Episode, Trial
 from ansible_collections.foundation.testbed.tests.support.applications import application
@@ -68,7 +68,7 @@ def work_out(campaign, system):
 
 def application_space():
     cluster = application()
-    return Space(read_subject("own", cluster, None), cluster)
+    return build_space(read_subject("own", cluster, None), cluster)
 
 
 @pytest.fixture(scope="module")

@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     InputError,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.nearby_plans import (
     nearby_plans,
 )
@@ -115,7 +116,7 @@ def test_a_version_that_takes_too_many_nodes_down_is_named_and_not_run(choose, t
 @pytest.mark.parametrize("seed", range(8))
 def test_the_longer_and_later_versions_of_a_drawn_plan_are_valid(seed):
     space = space_of()
-    scenario = space.scenario(draw_plan(space, seed), 1)
+    scenario = scenario_of(draw_plan(space, seed), 1, space)
     longer, slower, later, *_others = nearby_plans(scenario, space.cluster)
     for version, factor in ((longer, 2), (slower, 4), (later, 1)):
         assert not version.refusal

@@ -22,6 +22,10 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid import cells_of, plan_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import (
     CellResult,
@@ -32,7 +36,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.t
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import promised_variants
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import (
+    fault_words,
+    plan_words,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promised_faults import judges_outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
@@ -68,15 +76,15 @@ def site(**keys):
 
 
 def campaign_of(cluster, shard=(1, 1)):
-    return Campaign(Space(read_subject("own", cluster, None), cluster), shard)
+    return Campaign(build_space(read_subject("own", cluster, None), cluster), shard)
 
 
 def system(campaign, breaks=lambda _words, _episode: ""):
     """Return a site in which `breaks` gives the kind of failure from the words of a plan."""
 
     def outcome(episode):
-        kind = breaks(campaign.space.plan_words(episode.plan), episode)
-        if kind == "outage" and not campaign.space.judges_outage(episode.plan):
+        kind = breaks(plan_words(episode.plan, campaign.space), episode)
+        if kind == "outage" and not judges_outage(episode.plan, campaign.space):
             kind = ""
         return Outcome(
             failures={kind: f"It was {kind}."} if kind else {},
@@ -126,7 +134,7 @@ def test_every_cell_compiles_and_those_of_the_balancers_hit_whichever_holds_the_
     for episode in cells:
         scenario = parse_model(Scenario, campaign.scenario(episode), "")
         plan = compile_plan("", scenario, replace(cluster, holders={FLOATING: "lb1"}))
-        assert campaign.space.fits(episode.plan)
+        assert fits(episode.plan, campaign.space)
         assert "lb2" not in [node for fault in plan["faults"] for node in fault["nodes"]] or any(
             fault["type"] == "partition" for fault in plan["faults"]
         )
@@ -175,7 +183,7 @@ def test_a_needed_cell_that_is_always_void_prevents_a_pass():
     correct = system(campaign)
 
     def undecided(episode):
-        is_void = "redis on cache1 paused" in campaign.space.plan_words(episode.plan)
+        is_void = "redis on cache1 paused" in plan_words(episode.plan, campaign.space)
         return Outcome(void="undecided", reason="It was close.") if is_void else correct(episode)
 
     episodes = simulate(campaign, undecided, 40)
@@ -200,7 +208,7 @@ def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown
     correct = system(campaign)
 
     def excused(episode):
-        is_void = "redis on cache1 paused" in campaign.space.plan_words(episode.plan)
+        is_void = "redis on cache1 paused" in plan_words(episode.plan, campaign.space)
         return Outcome(void="undecided", cost=LONG) if is_void else correct(episode)
 
     first, second, third = [one.number for one in simulate(campaign, excused, 40, labs=1) if one.outcome.void]
@@ -238,7 +246,7 @@ def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_
     correct = system(campaign)
 
     def busy_at_first(episode):
-        is_void = episode.number < 10 and "haproxy" in campaign.space.plan_words(episode.plan)
+        is_void = episode.number < 10 and "haproxy" in plan_words(episode.plan, campaign.space)
         return Outcome(void="undecided", cost=LONG) if is_void else correct(episode)
 
     cells = [one for one in simulate(campaign, busy_at_first, 30, labs=1) if one.trial.purpose == "cell"]
@@ -263,7 +271,7 @@ def test_a_cell_that_a_busy_machine_has_left_undecided_is_tried_again_after_the_
 def test_the_promise_is_judged_under_single_failures_unless_they_are_exempt(outage, plan, is_judged):
     campaign = campaign_of(site(outage=outage))
     episodes = simulate(campaign, system(campaign), 50)
-    episode = next(one for one in episodes[4:] if plan in campaign.space.plan_words(one.plan))
+    episode = next(one for one in episodes[4:] if plan in plan_words(one.plan, campaign.space))
     assert ("success_criteria" in campaign.scenario(episode)) == is_judged
 
 
@@ -341,15 +349,17 @@ def playbook_plans(space):
 def test_a_twin_runs_its_playbooks_at_once_after_a_failover_and_after_a_reboot():
     space = campaign_of(site()).space
     plans = playbook_plans(space)
-    assert {column: [space.words(fault) for fault in plan.faults[:-1]] for column, plan in plans.items()} == {
+    assert {
+        column: [fault_words(fault, space) for fault in plan.faults[:-1]] for column, plan in plans.items()
+    } == {
         "unchanged": [],
         "after a failover": ["lb1 cut off, also from clients", "web1 cut off, also from clients"],
         "after a reboot": ["lb1 rebooted", "web1 rebooted", "cache1 rebooted"],
     }
     for plan in plans.values():
-        assert space.fits(plan)
-        assert space.judges_outage(plan)
-        compiled = compile_plan("cell", parse_model(Scenario, space.scenario(plan, 1), ""), space.cluster)
+        assert fits(plan, space)
+        assert judges_outage(plan, space)
+        compiled = compile_plan("cell", parse_model(Scenario, scenario_of(plan, 1, space), ""), space.cluster)
         last = compiled["faults"][-1]
         assert (last["playbook"]["files"], last["for_s"]) == (["site.yml"], 1800)
         assert compiled["duration_s"] - last["end_s"] == 11
@@ -364,7 +374,7 @@ def test_no_search_runs_a_playbook_outside_a_twin_even_if_it_is_asked_to():
     assert all(choice.type != "action" for choice in space.choices.values())
     Path("s.yml").write_text("{name: s, system: own, search: {faults: [{type: action, name: redeploy}]}}")
     with pytest.raises(InputError, match="cannot be drawn"):
-        Space(read_subject("s.yml", cluster, None), cluster)
+        build_space(read_subject("s.yml", cluster, None), cluster)
 
 
 def lines_of(by_column, again=None):
@@ -393,6 +403,9 @@ def test_a_task_is_called_unsaved_only_if_it_changes_in_neither_of_the_other_cel
 
 def test_the_playbooks_run_from_a_reset_as_an_earlier_reboot_would_change_what_they_find():
     space = campaign_of(site()).space
-    for plan, may_follow in ((space.sample("rebooted"), True), (playbook_plans(space)["unchanged"], False)):
-        compiled = compile_plan("cell", parse_model(Scenario, space.scenario(plan, 1), ""), space.cluster)
+    for plan, may_follow in (
+        (sample_plan("rebooted", space), True),
+        (playbook_plans(space)["unchanged"], False),
+    ):
+        compiled = compile_plan("cell", parse_model(Scenario, scenario_of(plan, 1, space), ""), space.cluster)
         assert can_be_chained(Plan.model_validate_json(plan_text(compiled)), space.cluster) == may_follow

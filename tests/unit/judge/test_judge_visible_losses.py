@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import visible_losses
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.history import Operation
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import space_of
 from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, plan
 
@@ -81,7 +82,7 @@ def test_a_queue_is_unknown_just_if_its_unanswered_dequeues_hide_the_losses(
 
 def mixes(**workload):
     space = space_of(workload={"type": "queue", **workload})
-    scenarios = (space.scenario(draw_plan(space, seed), seed) for seed in range(40))
+    scenarios = (scenario_of(draw_plan(space, seed), seed, space) for seed in range(40))
     return Counter(tuple(scenario["workload"].get("mix", ())) for scenario in scenarios)
 
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.totals import Totals
@@ -23,7 +23,7 @@ USED = [("app-1", "main-db"), ("app-2", "main-db"), ("app-1", "queue")]
 
 def searched(runs, seen=(), **keys):
     cluster = application(**keys)
-    campaign = Campaign(Space(read_subject("own", cluster, None), cluster))
+    campaign = Campaign(build_space(read_subject("own", cluster, None), cluster))
     outcome = Outcome(connections=USED, seen=dict(seen), timing=Timing(restart_s=0.3))
     return campaign, [each.plan.faults for each in simulate(campaign, lambda _episode: outcome, runs, labs=1)]
 
@@ -39,7 +39,7 @@ def test_single_faults_on_each_service_and_connection_come_first():
 def test_a_scenario_with_its_own_faults_tries_them_on_each_service_instead_of_the_grid():
     cluster = application()
     Path("s.yml").write_text("{name: s, system: own, search: {faults: [kill, cut]}}")
-    campaign = Campaign(Space(read_subject("s.yml", cluster, None), cluster))
+    campaign = Campaign(build_space(read_subject("s.yml", cluster, None), cluster))
     outcome = Outcome(connections=USED, timing=Timing(restart_s=0.3))
     _measuring, *episodes = simulate(campaign, lambda _episode: outcome, 7, labs=1)
     assert [episode.plan.faults[0].variant for episode in episodes] == ["kill"] * 4 + ["cut"] * 2
@@ -49,7 +49,7 @@ def test_a_scenario_with_its_own_faults_tries_them_on_each_service_instead_of_th
 def test_without_outages_the_power_of_each_service_is_cut_with_and_without_a_sync():
     cluster = application()
     Path("s.yml").write_text("{name: s, system: own, search: {faults: [crash]}}")
-    campaign = Campaign(Space(read_subject("s.yml", cluster, None), cluster))
+    campaign = Campaign(build_space(read_subject("s.yml", cluster, None), cluster))
     episodes = simulate(campaign, lambda _episode: Outcome(), 8, labs=1)
     cuts = [campaign.scenario(episode)["conditions"][0] for episode in episodes]
     assert {episode.trial.purpose for episode in episodes} == {"single"}

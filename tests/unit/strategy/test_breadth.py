@@ -13,9 +13,11 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import needed_ms
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import LEADER
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.finding import CLEAR, SIZES
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.statistics import Tally
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.real_times import (
     Window,
     with_real_times,
@@ -121,7 +123,7 @@ def test_an_action_is_followed_by_a_restart_a_repeat_or_the_loss_of_the_leader()
     for plan in (draw_plan(space, seed) for seed in range(80)):
         first = plan.faults[0]
         last = plan.faults[-1]
-        if first.variant.startswith("do-") and last.at_ms == space.needed_ms(plan.having([first])):
+        if first.variant.startswith("do-") and last.at_ms == needed_ms(plan.having([first]), space):
             assert last.nodes == LEADER or set(last.nodes) <= set(first.nodes)
             steps.add("repeat" if last.variant == first.variant else last.variant)
     assert steps == {"repeat", "kill", "isolate"}
@@ -152,4 +154,4 @@ def test_a_late_fault_gets_its_real_place_in_the_plan():
 
 @given(st.sampled_from(SEVEN.faults), st.builds(Window, st.integers(1, 9000), st.integers(0, 9000)))
 def test_whatever_times_the_nodes_report_the_stored_plan_can_run_again(fault, window):
-    assert SPACE.fits(with_real_times(SEVEN, {fault.id: window}, SPACE))
+    assert fits(with_real_times(SEVEN, {fault.id: window}, SPACE), SPACE)

@@ -15,8 +15,15 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.calls 
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import (
+    build_space,
+    leave_out,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import (
+    fault_words,
+    plan_words,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application
@@ -33,14 +40,14 @@ LOST = 'app → main_db: the reply to "UPDATE t" lost'
 
 def searched(runs, bug="none", missing="none", shard=(1, 1), labs=1):
     cluster = application()
-    campaign = Campaign(Space(read_subject("own", cluster, None), cluster), shard)
+    campaign = Campaign(build_space(read_subject("own", cluster, None), cluster), shard)
     nodes = cluster.service_nodes()
     calls = [CountedCall(node, nodes["main_db"][0], name, 40) for node in nodes["app"] for name in NAMES]
 
     def system(episode):
-        refused = [fault.id for fault in episode.plan.faults if missing in campaign.space.words(fault)]
+        refused = [fault.id for fault in episode.plan.faults if missing in fault_words(fault, campaign.space)]
         return Outcome(
-            failures={"lost": "Lost."} if bug in campaign.space.plan_words(episode.plan) else {},
+            failures={"lost": "Lost."} if bug in plan_words(episode.plan, campaign.space) else {},
             void=Doubt.UNREACHED if refused else "",
             refused=refused,
             calls=[*calls, CountedCall("queue", "nobody", "PING", 1)],
@@ -106,7 +113,7 @@ def test_equal_servers_have_their_calls_broken_only_on_request():
     space = space_of(search={"calls": True})
     assert "call" not in not_drawn(space)
     with pytest.raises(InputError, match=r"search\.calls: given call, which cannot be drawn \(no queue\)"):
-        space.leave_out({"list-calls": "no queue"})
+        leave_out({"list-calls": "no queue"}, space)
 
 
 @pytest.mark.parametrize("counts", [None, [], {"db: {{ x }}": 1}, {"db: A": 0}, {"db: A": "1"}, {"A": 1}])

@@ -13,6 +13,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.stored_episode import StoredPlan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import replays
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.first_start import (
     risks_first_start,
     synced_first,
@@ -26,7 +28,7 @@ from ansible_collections.foundation.testbed.tests.support.simulated_campaign imp
 )
 
 SPACE = space_of(cluster={"allow_outages": True}, search={"max_faults": 1})
-CUT = SPACE.sample("crash-all")
+CUT = sample_plan("crash-all", SPACE)
 
 
 def cuts_a_majority(plan):
@@ -40,7 +42,9 @@ def test_a_system_that_syncs_neither_its_first_start_nor_its_writes_has_two_find
     }
     campaign = Campaign(SPACE)
     simulate(campaign, system_with(**bugs), 120, labs=1)
-    cuts = {finding.kind: SPACE.scenario(finding.plan, 1)["conditions"][0] for finding in campaign.findings}
+    cuts = {
+        finding.kind: scenario_of(finding.plan, 1, SPACE)["conditions"][0] for finding in campaign.findings
+    }
     assert {kind: (cut["id"], cut.get("sync_first")) for kind, cut in cuts.items()} == {
         "lost": ("crash-majority-1", True),
         "server down": ("crash-majority-1", None),

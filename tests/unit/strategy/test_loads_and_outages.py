@@ -18,6 +18,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     USUAL,
     DrawnFault,
@@ -25,9 +28,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_
     Load,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.findings.steps import milder
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.loads import MOST_BYTES, draw_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import opening_plans
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of, space_of
 
@@ -37,11 +40,11 @@ CLUSTER = replace(
     sized={"etcd": ["set", "register"]},
     promises={"etcd": {"set": "eventual", "lock": None}},
 )
-SPACE = Space(read_subject("etcd", CLUSTER, None), CLUSTER)
+SPACE = build_space(read_subject("etcd", CLUSTER, None), CLUSTER)
 
 
 def compiled(plan, space=SPACE):
-    return compile_plan("s", parse_model(Scenario, space.scenario(plan, 1), "s"), space.cluster)
+    return compile_plan("s", parse_model(Scenario, scenario_of(plan, 1, space), "s"), space.cluster)
 
 
 @pytest.fixture(scope="module")
@@ -79,7 +82,7 @@ def test_every_plan_is_stored_with_its_load(plans):
 def test_whatever_a_scenario_says_about_its_load_is_kept():
     fixed, keyed = space_of(), space_of(workload={"type": "set", "keys": 7})
     assert all(draw_plan(fixed, seed).load == USUAL for seed in range(10))
-    workloads = [keyed.scenario(draw_plan(keyed, seed), 1)["workload"] for seed in range(20)]
+    workloads = [scenario_of(draw_plan(keyed, seed), 1, keyed)["workload"] for seed in range(20)]
     assert {(each["type"], each["keys"]) for each in workloads} == {("set", 7)}
 
 
@@ -99,7 +102,9 @@ def test_a_burst_raises_the_rate_while_its_node_is_away(plans):
 def test_only_the_scenario_of_an_outage_carries_its_own_max_down(plans):
     outages = [plan for plan in plans if SPACE.is_outage(plan)]
     marked = [
-        plan for plan in plans if any("max_down" in each for each in SPACE.scenario(plan, 1)["conditions"])
+        plan
+        for plan in plans
+        if any("max_down" in each for each in scenario_of(plan, 1, SPACE)["conditions"])
     ]
     assert marked == outages and 15 < len(outages) < 60
     assert {"kill-all", "crash-all", "kill-majority", "kill"} <= {plan.faults[-1].variant for plan in outages}
@@ -133,14 +138,16 @@ def test_no_fault_hits_a_node_that_is_still_booting():
             DrawnFault(500, 2000, "crash", 0, ("n1",), 1),
             DrawnFault(at_ms, 500, "pause", 0, ("n1",), 2),
         )
-        return SPACE.fits(FaultPlan(12_000, faults))
+        return fits(FaultPlan(12_000, faults), SPACE)
 
     assert (after_a_power_cut(4000), after_a_power_cut(8000)) == (False, True)
 
 
 def test_an_outage_of_two_members_is_weakened_to_one_of_them():
     space = space_of(2, {"allow_outages": True})
-    assert "kill" in {each.faults[0].variant for _change, each in milder(space.sample("kill-all"), space)}
+    assert "kill" in {
+        each.faults[0].variant for _change, each in milder(sample_plan("kill-all", space), space)
+    }
 
 
 def test_a_fault_outlasts_the_timeout_that_the_cluster_gives_to_users():

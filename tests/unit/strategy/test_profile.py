@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.cluster.view import cluster_view
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy import profile
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profile import (
     APPLICATION,
     EQUAL_SERVERS,
@@ -20,7 +21,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.profil
     StageName,
     choose_profile,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.applications import application
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory, write_system
@@ -46,7 +46,7 @@ def on_existing_hosts(cluster):
 def purposes(**changes):
     """Return the first 20 purposes in a campaign of an application, if its profile has these changes."""
     cluster = application()
-    space = Space(read_subject("own", cluster, None), cluster)
+    space = build_space(read_subject("own", cluster, None), cluster)
     space.profile = replace(APPLICATION, **changes)
     return [episode.trial.purpose for episode in simulate(Campaign(space), system_with(), 20, labs=1)]
 
@@ -103,6 +103,11 @@ def test_measuring_is_left_out_if_the_profile_gives_it_no_share():
 def test_only_the_choice_of_the_profile_asks_what_kind_of_system_is_searched():
     question = r"is_application|has_tiers|\.tiers\b|\.containers\b|[\"']baremetal[\"']"
     assert files_with(question) == {"strategy/profile.py"}
+
+
+def test_the_terms_of_attached_hosts_are_read_only_for_what_they_allow():
+    readers = {"strategy/application.py", "strategy/drawable.py", "strategy/space.py", "strategy/subject.py"}
+    assert files_with(r"\.terms\b") == {"strategy/profile.py", "campaign/beginning.py", *readers}
 
 
 def test_no_other_file_tells_the_profiles_apart():

@@ -8,6 +8,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import certificates
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.chains import draw_length, replays
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     DrawnFault,
     FaultPlan,
@@ -84,6 +85,6 @@ def test_the_bound_of_a_pass_counts_chains():
 
 def test_no_replay_goes_on_after_an_outage_that_needs_a_recovery_step():
     space = space_of(cluster={"allow_outages": True, "with_recovery_step": ["etcd"]})
-    plans = map(space.sample, ("pause", "kill-all", "mute", "kill-all"))
+    plans = [sample_plan(name, space) for name in ("pause", "kill-all", "mute", "kill-all")]
     chain = [Episode(number=1, trial=Trial("search", plan), seed=1) for plan in plans]
     assert list(replays(chain, space).values()) == [2]

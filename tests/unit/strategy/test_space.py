@@ -30,9 +30,12 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenar
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.search import Search
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.choices import _asked
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.durations import sample_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.episode_scenario import scenario_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fault_plan import (
     LEADER,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import fault_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     SWEPT,
@@ -50,7 +53,7 @@ VARIANTS = [
 
 
 def compiled(space, plan):
-    written = yaml.safe_load(scenario_text(space.scenario(plan, 1)))
+    written = yaml.safe_load(scenario_text(scenario_of(plan, 1, space)))
     return compile_plan("s", parse_model(Scenario, written, "s"), space.cluster)
 
 
@@ -76,10 +79,10 @@ def test_plans_have_overlaps_short_and_long_gaps_and_both_kinds_of_targets():
 def test_every_level_of_every_variant_compiles_and_has_words(name):
     provider = dict.fromkeys(cluster_of(5).nodes, "vm" if "clock" in name else "container")
     space = space_of(5, SWEPT | {"provider": provider, "allow_outages": True}, search={"faults": name})
-    plan = space.sample(name)
+    plan = sample_plan(name, space)
     assert VARIANTS.count(name) == 1 and space.choices[name].variant.weaker in ["", *VARIANTS]
     for fault in (plan.faults[0]._replace(level=level) for level in range(space.strongest(name) + 1)):
-        assert compiled(space, plan.with_fault(fault))["faults"] and "n1" in space.words(fault)
+        assert compiled(space, plan.with_fault(fault))["faults"] and "n1" in fault_words(fault, space)
 
 
 def test_every_key_of_the_search_section_limits_the_plans():
@@ -103,8 +106,8 @@ def test_every_key_of_the_search_section_limits_the_plans():
 def test_a_fault_that_the_user_writes_keeps_its_parameters(fault):
     space = space_of(search={"faults": [fault]})
     plan = draw_plan(space, 1)
-    assert all(fault.items() <= each.items() for each in space.scenario(plan, 1)["conditions"])
-    assert space.words(plan.faults[0]).startswith(fault["type"])
+    assert all(fault.items() <= each.items() for each in scenario_of(plan, 1, space)["conditions"])
+    assert fault_words(plan.faults[0], space).startswith(fault["type"])
 
 
 def test_machines_are_not_switched_off_unless_that_is_asked_for():

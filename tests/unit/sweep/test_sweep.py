@@ -26,6 +26,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgeme
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.coverage import not_drawn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.series import is_series, pinned_hits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.sweep.sweep_results import (
     SweepResults,
@@ -245,7 +246,7 @@ def test_an_episode_that_an_earlier_release_stored_keeps_its_single_point():
     }  # fmt: skip
     space = space_of(cluster=SWEPT)
     plan = StoredEpisode.model_validate(line).episode(space).plan
-    assert space.fits(plan) and space.parameters(plan.faults[0]) == parameters
+    assert fits(plan, space) and space.parameters(plan.faults[0]) == parameters
 
 
 def test_shards_share_out_the_work():
@@ -265,7 +266,7 @@ def test_every_action_in_every_state_compiles_and_is_recognised_again(nodes):
             single = states.point_plan(state, action, "n1", Hit(LOAD, COMMON))
             for plan in (series, states.with_leader_removed(series), single):
                 (tracing,) = filter(space.is_swept, plan.faults)
-                assert space.fits(plan) and states.state_of(tracing, plan) == state
+                assert fits(plan, space) and states.state_of(tracing, plan) == state
             assert (single.faults[-1].variant == "kill") == (action.variant == "point-error")
 
 

@@ -27,8 +27,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_errors import search_logs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scripting.planning import plan_fault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.draw import draw_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.fitting import fits
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.opening import opening_plans
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.space import Space
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.tests.support.applications import plan_for
 from ansible_collections.foundation.testbed.tests.support.own_files import read_inventory
@@ -147,7 +148,7 @@ def test_a_twin_of_one_host_can_be_run_and_searched():
     cluster = view(one_host, units={"all": ["nginx"]})
     plan = plan_for(cluster, conditions=[])
     assert plan.logs.units_by_node == {"web": ["nginx.service"]}
-    assert Space(read_subject("own", cluster, 1), cluster).members == ["web"]
+    assert build_space(read_subject("own", cluster, 1), cluster).members == ["web"]
 
 
 def test_a_twin_needs_a_load_only_for_a_run_or_a_search():
@@ -290,25 +291,25 @@ def test_a_node_is_healthy_while_its_own_units_run_and_its_client_agrees(part, e
 
 def test_a_search_hits_each_tier_but_kills_nothing_where_no_unit_runs():
     cluster = view({"partition_tolerance": 1})
-    space = Space(read_subject("own", cluster, 1), cluster)
+    space = build_space(read_subject("own", cluster, 1), cluster)
     assert space.services.names == {LB: "lb", BOTH: "lb+web-servers", WEB: "web-servers", SPARE: SPARE}
     first = [plan.faults[0] for plan in opening_plans(space)]
     assert {drawn.nodes[0] for drawn in first if drawn.variant == "kill"} == {LB, WEB, BOTH}
     assert {drawn.nodes[0] for drawn in first if drawn.variant == "isolate"} == {LB, WEB, BOTH, SPARE}
-    assert all(space.fits(draw_plan(space, seed)) for seed in range(20))
+    assert all(fits(draw_plan(space, seed), space) for seed in range(20))
 
 
 def test_a_search_aims_a_fault_with_a_unit_at_the_nodes_that_have_it_and_are_not_spared():
     cluster = view(no_faults_on=["web-servers"])
     search = {"faults": [{"type": "process", "action": "kill", "unit": "haproxy"}]}
     Path("s.yml").write_text(yaml.safe_dump({"name": "s", "system": "own", "search": search}))
-    space = Space(read_subject("s.yml", cluster, 1), cluster)
+    space = build_space(read_subject("s.yml", cluster, 1), cluster)
     assert [space.nodes_for(name) for name in space.variants] == [[LB]]
 
 
 def test_a_search_of_a_system_without_units_leaves_out_the_faults_of_processes():
     cluster = view(units={})
-    space = Space(read_subject("own", cluster, 1), cluster)
+    space = build_space(read_subject("own", cluster, 1), cluster)
     assert "isolate" in space.variants
     assert "kill" in space.left_out
 

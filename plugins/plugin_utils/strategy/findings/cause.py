@@ -24,7 +24,7 @@ Cause = frozenset[Hit]
 
 def cause_of(plan: FaultPlan, space: Space) -> Cause:
     """Return what the faults of a plan hit. A fault on a connection or a call hits both of its ends."""
-    servers = space.cluster.endpoints(space.subject.parsed.system)
+    servers = space.cluster.endpoints(space.system)
     hits = set()
     for fault in plan.faults:
         nodes = servers if fault.nodes == LEADER else fault.nodes

@@ -10,7 +10,9 @@ from copy import deepcopy
 from enum import StrEnum
 from typing import NamedTuple
 
+from ..episode_scenario import changed_timers, stretch_of
 from ..fault_plan import FaultPlan
+from ..fitting import fits
 from ..outcome import Description
 from ..space import Space
 from ..trial import WHOLE_PLAN, Episode, Purpose, Trial
@@ -259,7 +261,7 @@ class Finding:
     @property
     def at_default_timers(self) -> Tally | None:
         """The runs with the system's own timers; None if the scenario changes none."""
-        if not self._space.changed_timers or self.plan.default_timers:
+        if not changed_timers(self._space) or self.plan.default_timers:
             return None
         return self._fresh_runs[self._default_timers_trial()]
 
@@ -326,7 +328,7 @@ class Finding:
             self._start_certifying(self.shrinker.plan)
 
     def _may_try(self, plan: FaultPlan) -> bool:
-        return self._space.fits(plan) and not self._is_known(plan)
+        return fits(plan, self._space) and not self._is_known(plan)
 
     def _note_cause(self) -> None:
         """Take the faults of the best plan as the cause, once none of them is likely to be useless."""
@@ -409,7 +411,7 @@ class Finding:
         return self._trial("certify", self.plan, without)
 
     def _default_timers_trial(self) -> Trial:
-        stretched = self.plan.at_default_timers(self._space.stretch(self.plan))
+        stretched = self.plan.at_default_timers(stretch_of(self.plan, self._space))
         return self._trial("timers", stretched)
 
     def _trial(self, purpose: Purpose, plan: FaultPlan, without: int = WHOLE_PLAN) -> Trial:

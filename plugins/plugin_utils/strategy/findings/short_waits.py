@@ -10,6 +10,7 @@ from typing import Any
 
 from ....module_utils.workload import all_workloads
 from ...records.judgement import SERVER_DOWN, Doubt
+from ..episode_scenario import scenario_of
 from ..outcome import Outcome
 from ..pace import PATIENCE_S
 from ..space import Space
@@ -67,7 +68,7 @@ class ShortWaits:
         if "final_read_timeout" in all_workloads()[trial.plan.load.type or scenario.workload.type].ignores:
             return False
         # Without its faults, a plan has no outage, for which the search itself would raise the waits.
-        written = space.scenario(trial.plan.having(()), 1)
+        written = scenario_of(trial.plan.having(()), 1, space)
         return "recovery_wait" not in written and "final_read_timeout" not in written["workload"]
 
 

@@ -8,6 +8,7 @@ from collections.abc import Hashable, Iterator
 from itertools import combinations
 
 from ..choices import weaker_names
+from ..durations import needed_ms
 from ..fault_plan import LEADER, DrawnFault, FaultPlan, Load
 from ..first_start import is_power_cut
 from ..pace import LEAD_MS
@@ -123,8 +124,8 @@ def _without_idle_time(plan: FaultPlan, space: Space) -> FaultPlan:
         return plan
     idle_ms = max(plan.faults[0].at_ms - space.pace.before_ms - LEAD_MS, 0)
     moved = plan.having(fault.moved(-idle_ms) for fault in plan.faults)
-    needed_ms = max(space.needed_ms(moved), round(moved.end_ms + TAIL_MS, -2))
-    return moved._replace(duration_ms=min(needed_ms, plan.duration_ms))
+    shortest_ms = max(needed_ms(moved, space), round(moved.end_ms + TAIL_MS, -2))
+    return moved._replace(duration_ms=min(shortest_ms, plan.duration_ms))
 
 
 def _join(one: DrawnFault, other: DrawnFault, space: Space) -> DrawnFault | None:

@@ -7,6 +7,8 @@ from __future__ import annotations
 from ...records.judgement import NOT_RESTARTED, OUTAGE, SERVER_DOWN
 from ...records.outage import FaultCost, Outage
 from ..outcome import as_failure
+from ..plan_words import plan_words
+from ..promised_faults import is_exempt
 from ..space import Space
 from ..trial import Episode
 
@@ -32,7 +34,7 @@ def cell_text(episode: Episode, space: Space) -> str:
         parts.append(f"{len(outcome.redeployed.changes)} changed")
     if outcome.stayed_down and not outcome.redeployed:
         parts.append(STAYS_DOWN)
-    if any(map(space.is_exempt, episode.plan.faults)):
+    if any(is_exempt(fault, space) for fault in episode.plan.faults):
         parts.append("exempt")
     elif not kind and was_too_long(episode, space):
         parts.append("not judged")
@@ -48,7 +50,7 @@ def was_too_long(episode: Episode, space: Space) -> bool:
 def cell_detail(episode: Episode, recheck: Episode | None, space: Space) -> str:
     """Return the plan of an episode, its cost, and why it failed or was void."""
     outcome = episode.outcome
-    plan = space.plan_words(episode.plan) or "no fault"
+    plan = plan_words(episode.plan, space) or "no fault"
     sentences = [f"{plan}."]
     if outcome.cost:
         sentences.append(f"Longest outage: {outcome.cost.words}.")

@@ -15,7 +15,9 @@ from ....module_utils.fault_variant import BOOTS, COLD, ISOLATES, ROUND, Cell
 from ....module_utils.services import short_name
 from ...inputs.printable import printable
 from ...judge.faults import UNSETTLED_S
+from ..durations import needed_ms
 from ..fault_plan import DrawnFault, ExtraParameters, FaultPlan
+from ..promised_faults import is_requested
 from ..redeploying import AFTER_FAILOVER, AFTER_REBOOT, UNCHANGED, grid_action, redeploys
 from ..space import Space
 from .grid_results import Table
@@ -105,14 +107,14 @@ def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
     if cell.overlaps:
         faults[0] = faults[0]._replace(for_ms=faults[-1].end_ms + BOOTED_ALONE_MS - faults[0].at_ms)
     plan = FaultPlan(0, tuple(faults))
-    return plan._replace(duration_ms=max(space.needed_ms(plan), plan.end_ms + stretch * after_ms))
+    return plan._replace(duration_ms=max(needed_ms(plan, space), plan.end_ms + stretch * after_ms))
 
 
 def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
     def cell(table: Table, row: str, nodes: Sequence[str], own: ExtraParameters = ()) -> GridCell:
         hit = CellFault(column.name, tuple(nodes), own)
-        is_requested = column.name in space.choices and space.is_requested(column.name)
-        return GridCell(table, row, column.title, column.place, column.is_needed or is_requested, (hit,))
+        is_needed = column.is_needed or (column.name in space.choices and is_requested(column.name, space))
+        return GridCell(table, row, column.title, column.place, is_needed, (hit,))
 
     services = space.services
     if COLD in column.part:
@@ -127,7 +129,7 @@ def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
         elif not space.profile.tells_units_apart:
             yield cell("units", name, aimed)
         else:
-            for unit in space.cluster.layout(space.subject.parsed.system).units_on(nodes[0]):
+            for unit in space.cluster.layout(space.system).units_on(nodes[0]):
                 yield cell("units", f"{name}/{short_name(unit)}", aimed, (("unit", unit),))
 
 
@@ -136,7 +138,7 @@ def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
 
     That is the holder of a floating address, or else the first host, which most roles make the primary.
     """
-    action = grid_action(space.cluster, space.subject.parsed.system)
+    action = grid_action(space.cluster, space.system)
     if not action:
         return
     first, *further = action["playbook"]

@@ -39,7 +39,7 @@ class Accepting:
 
     def __init__(self, space: Space):
         self._space = space
-        self._entries = tests_of(space.subject.parsed.system, space.cluster).accepted_failures
+        self._entries = tests_of(space.system, space.cluster).accepted_failures
         self._claims: list[_Claim] = []
         self._controls: dict[tuple[str, FaultPlan], Tally] = {}
         """The runs of each control, by the kind that must vanish in them."""

@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from ..budget import Budget
 from ..fault_plan import FaultPlan
 from ..opening import OpeningKey, common_service_plans, opening_key, opening_plans, rare_service_plans
+from ..promised_faults import judges_outage
 from ..space import Space
 from ..totals import Totals
 from ..trial import Episode, Trial
@@ -46,7 +47,7 @@ class _Checklist:
         if episode.trial.purpose != "single":
             return
         key = opening_key(episode.plan, self._space)
-        if episode.outcome.void and self._space.judges_outage(episode.plan):
+        if episode.outcome.void and judges_outage(episode.plan, self._space):
             self._void_runs[key] += 1
             if self._void_runs[key] < MAX_VOID_RUNS:
                 return

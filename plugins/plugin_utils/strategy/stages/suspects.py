@@ -8,6 +8,7 @@ from collections.abc import Collection
 
 from ...records.judgement import NO_ANSWER, SERVER_DOWN
 from ..fault_plan import FaultPlan
+from ..plan_words import plan_words
 from ..set_aside import Suspect
 from ..space import Space
 from ..trial import Episode, Trial
@@ -52,7 +53,9 @@ class Suspects:
         elif episode.trial.purpose not in ("cell", "recheck"):
             for kind, sentence in episode.outcome.suspected.items():
                 if kind not in self._by_kind or self._by_kind[kind][1].passed:
-                    suspect = Suspect(kind=kind, sentence=sentence, plan=self._space.plan_words(episode.plan))
+                    suspect = Suspect(
+                        kind=kind, sentence=sentence, plan=plan_words(episode.plan, self._space)
+                    )
                     self._by_kind[kind] = (episode.plan, suspect)
 
     def _count_repeat(self, episode: Episode) -> None:

@@ -15,6 +15,7 @@ from ....module_utils.tracing.hits import ANY, LOAD, MAX_LISTED, MAX_OCCURRENCE,
 from ....module_utils.tracing.points import without_previous
 from ...records.judgement import Doubt
 from ..fault_plan import DrawnFault, FaultPlan
+from ..fitting import fits
 from ..outcome import Outcome
 from ..series import is_series, pinned_hits, point_parameters
 from ..space import Space
@@ -102,7 +103,7 @@ class Sweep:
             if (
                 is_open
                 and self._group_of(target) not in busy
-                and self._space.fits(plan := self._plan(target))
+                and fits(plan := self._plan(target), self._space)
             ):
                 return plan
         return None

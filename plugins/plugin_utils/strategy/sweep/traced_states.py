@@ -11,8 +11,10 @@ from ....module_utils.fault import POWER
 from ....module_utils.fault_variant import BEFORE_POWER_CUT, BEFORE_RESTART, RESTART
 from ....module_utils.faults.crash_point import is_repeatable
 from ....module_utils.tracing.hits import START, Hit
+from ..durations import needed_ms
 from ..fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan
 from ..first_start import SYNC_FIRST
+from ..fitting import fits
 from ..loads import BURST_MS, writing_load
 from ..series import point_parameters
 from ..space import Space
@@ -76,7 +78,7 @@ class TracedStates:
 
     def __init__(self, space: Space):
         self._space = space
-        system = space.subject.parsed.system
+        system = space.system
         endpoints = space.cluster.endpoints(system)
         self.servers = [name for name in space.members if name in endpoints] or space.members
         self._has_roles = space.has_leader and len(self.servers) > 1
@@ -183,15 +185,15 @@ class TracedStates:
         That node may not be back by then. So a system that cannot survive an outage by itself is spared.
         """
         cluster = self._space.cluster
-        is_spared = self._space.subject.parsed.system in (*cluster.volatile, *cluster.with_recovery_step)
+        is_spared = self._space.system in (*cluster.volatile, *cluster.with_recovery_step)
         if is_spared or not (self._has_roles and self.kill):
             return plan
         pace = self._space.pace
         at_ms = plan.duration_ms - pace.after_ms + pace.unsettled_ms
         for_ms = max(pace.beyond_failover.min_ms, self._down_ms)
         longer = plan.with_fault(DrawnFault(at_ms, for_ms, self.kill, 0, LEADER, len(plan.faults) + 1))
-        longer = longer._replace(duration_ms=self._space.needed_ms(longer))
-        return longer if self._space.fits(longer) and not self._space.is_outage(longer) else plan
+        longer = longer._replace(duration_ms=needed_ms(longer, self._space))
+        return longer if fits(longer, self._space) and not self._space.is_outage(longer) else plan
 
     def _during(self, variant: str, role: str) -> TracedState:
         return TracedState(RESTARTING if self._space.takes_down(variant) else role, variant)
@@ -213,7 +215,7 @@ class TracedStates:
         numbered = tuple(fault._replace(number=number) for number, fault in enumerate(sorted(faults), 1))
         load = writing_load(self._space.subject) if state.role == CATCHING_UP else USUAL
         plan = FaultPlan(0, numbered, load=load)
-        return plan._replace(duration_ms=self._space.needed_ms(plan))
+        return plan._replace(duration_ms=needed_ms(plan, self._space))
 
     def _faults(self, state: TracedState, tracing: DrawnFault) -> list[DrawnFault]:
         """Return the faults that bring a state about, and last the tracing, lengthened to cover them."""
