@@ -10,7 +10,7 @@ import re
 import shlex
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, NamedTuple
 
 from pydantic import AfterValidator, BaseModel, Field, ValidationError, model_validator
 
@@ -367,9 +367,25 @@ def _by_cause(findings: list[Certificate]) -> list[list[Certificate]]:
     return list(groups.values())
 
 
+class _CertificateRank(NamedTuple):
+    """How little a finding shows; the lowest rank is the best."""
+
+    never_failed_again: bool
+    is_incomplete: bool
+    fault_count: int
+
+
+def _rank_of(finding: Certificate) -> _CertificateRank:
+    return _CertificateRank(
+        never_failed_again=not finding.rate.failed,
+        is_incomplete=not finding.is_complete,
+        fault_count=len(finding.faults),
+    )
+
+
 def _simplest(alike: list[Certificate], is_further: bool) -> Certificate:
     """Return the best of some findings. Choosing by the rate would make its certificate too good."""
-    best = min(alike, key=lambda each: (not each.rate.failed, not each.is_complete, len(each.faults)))
+    best = min(alike, key=_rank_of)
     together = {
         "seen": min(sum(finding.seen for finding in alike), MOST),
         "unexplained": min(sum(finding.unexplained for finding in alike), MOST),

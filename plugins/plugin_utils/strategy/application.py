@@ -69,11 +69,11 @@ class Services:
         services = [self.names[node] for node in nodes]
         if len(set(services)) < len(services):  # the holder might be the other end
             return list(nodes)
-        by_service = {
-            self.names[node]: name
-            for name, node in reversed(list(self.holders.items()))
-            if self.spared.isdisjoint(one for one in self.names if self.names[one] == self.names[node])
-        }
+        partly_spared = {self.names[node] for node in self.spared if node in self.names}
+        by_service: dict[str, str] = {}
+        for holder, node in self.holders.items():
+            if self.names[node] not in partly_spared:
+                by_service.setdefault(self.names[node], holder)
         return [by_service.get(service, node) for service, node in zip(services, nodes, strict=True)]
 
     def name(self, nodes: Sequence[str]) -> str:

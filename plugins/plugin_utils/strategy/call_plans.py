@@ -65,12 +65,10 @@ class CallPlans:
     def listings(self) -> list[FaultPlan]:
         """Return one plan that lists the calls of all nodes, or one for each node if they must take turns."""
         nodes = self._space.nodes_for(self._listing)
-        for_ms = self._length_ms(self._listing, LISTING_MS)
-        together, *alone = (
-            self._in_turn([DrawnFault(0, for_ms, self._listing, 0, tuple(traced), 0)])
-            for traced in (nodes, *([node] for node in nodes))
-        )
-        return alone if self._space.problem(together) else [together]
+        together = self._listing_of(nodes)
+        if self._space.problem(together):
+            return [self._listing_of([node]) for node in nodes]
+        return [together]
 
     def is_listing(self, plan: FaultPlan) -> bool:
         """Return whether a plan only lists calls."""
@@ -95,6 +93,10 @@ class CallPlans:
     def plan(self, cells: Sequence[CallCell]) -> FaultPlan:
         """Return the plan that tries some cells, one after the other."""
         return self._in_turn([self._fault(cell) for cell in cells])
+
+    def _listing_of(self, nodes: Sequence[str]) -> FaultPlan:
+        for_ms = self._length_ms(self._listing, LISTING_MS)
+        return self._in_turn([DrawnFault(0, for_ms, self._listing, 0, tuple(nodes), 0)])
 
     def _fault(self, cell: CallCell) -> DrawnFault:
         counted = self.calls[cell.call]

@@ -25,12 +25,11 @@ class CountedCall(NamedTuple):
 
 def calls_in(results: Results) -> list[CountedCall]:
     """Return the calls in the evidence of traces, and of faults that missed their call."""
-    return [
-        call
-        for fault in results.faults
-        for name, node in fault.evidence.nodes.items()
-        for call in valid_calls(name, node.figures.get("calls"))
-    ]
+    calls = []
+    for fault in results.faults:
+        for name, node in fault.evidence.nodes.items():
+            calls += valid_calls(name, node.figures.get("calls"))
+    return calls
 
 
 def valid_calls(node: str, counts: object) -> list[CountedCall]:

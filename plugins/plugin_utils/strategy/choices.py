@@ -34,27 +34,30 @@ def choices_for(
     search: Search, cluster: ClusterView, system: str, providers: set[str], profile: Profile
 ) -> dict[str, Choice]:
     """Return the choices by name, including those of the sweep; raises ValueError."""
-    every = [
-        Choice(kind, each)
-        for kind in fault_kinds()
-        for each in fault_class(kind).variants_for(cluster, system)
-    ]
-    defaults = (
-        each
-        for each in every
-        if each.variant.chance and providers <= set(each.variant.providers or providers)
-    )
-    key = "search.crash_points" * bool(search.crash_points)
-    swept = [
-        replace(each, key=key) for each in every if each.variant.in_sweep and not unswept(search, profile)
-    ]
-    return {each.variant.name: each for each in (*(_asked(search, every) or defaults), *swept)}
+    every: list[Choice] = []
+    for kind in fault_kinds():
+        every += [Choice(kind, variant) for variant in fault_class(kind).variants_for(cluster, system)]
+    chosen = _asked(search, every) or [choice for choice in every if _is_default(choice.variant, providers)]
+    if not unswept(search, profile):
+        key = "search.crash_points" if search.crash_points else ""
+        chosen += [replace(choice, key=key) for choice in every if choice.variant.in_sweep]
+    return {choice.variant.name: choice for choice in chosen}
+
+
+def _is_default(variant: Variant, providers: set[str]) -> bool:
+    """Return whether a variant is drawn on nodes of these providers, unless the scenario lists its faults."""
+    suits_providers = not variant.providers or providers <= set(variant.providers)
+    return bool(variant.chance) and suits_providers
 
 
 def cell_choices(of_calls: bool = False) -> dict[str, Choice]:
     """Return the columns of the grid by name: those of its calls, or else all others."""
-    cells = (Choice(kind, cell) for kind in fault_kinds() for cell in fault_class(kind).cells)
-    return {choice.variant.name: choice for choice in cells if is_of_calls(choice.variant) == of_calls}
+    choices = {}
+    for kind in fault_kinds():
+        for cell in fault_class(kind).cells:
+            if is_of_calls(cell) == of_calls:
+                choices[cell.name] = Choice(kind, cell)
+    return choices
 
 
 def is_of_calls(variant: Variant) -> bool:
@@ -84,7 +87,9 @@ def _why_only_on_request(key: str, search: Search) -> str:
 
 def weaker_names(variant: Variant) -> Iterator[str]:
     """Yield the names of the variants that are weaker than one, from the next to the weakest."""
-    by_name = {each.name: each for kind in fault_kinds() for each in fault_class(kind).variants}
+    by_name: dict[str, Variant] = {}
+    for kind in fault_kinds():
+        by_name |= {other.name: other for other in fault_class(kind).variants}
     while variant.weaker:
         yield variant.weaker
         variant = by_name[variant.weaker]

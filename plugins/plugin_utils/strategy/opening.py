@@ -33,6 +33,18 @@ class OpeningKey(NamedTuple):
     risks_first_start: bool
 
 
+class _SurveyRank(NamedTuple):
+    """A variant's place in the survey of services; the lowest rank comes first.
+
+    That is a dead service, then a cut connection, then a silent service. The rest resemble these.
+    """
+
+    needs_no_restart: bool
+    hits_one_node: bool
+    causes_no_reaction: bool
+    leaves_node_up: bool
+
+
 def opening_key(plan: FaultPlan, space: Space) -> OpeningKey:
     """Return the identity of an opening plan."""
     fault = plan.faults[0]
@@ -47,9 +59,9 @@ def opening_plans(space: Space) -> Iterator[FaultPlan]:
         return
     # The variants that cause a failover or a restart come first.
     variants = sorted(_drawn_variants(space), key=lambda variant: not variant.measures)
-    loads = [
-        load for name in space.subject.workloads for load in loads_of(name, space.subject, space.cluster)
-    ]
+    loads: list[Load] = []
+    for name in space.subject.workloads:
+        loads += loads_of(name, space.subject, space.cluster)
     yield from common_service_plans(space)
     in_order = _harshest_first(variants) if space.profile.tries_harshest_first else variants
     faults = list(_common_faults_and_outages(space, in_order, loads))
@@ -82,7 +94,7 @@ def promised_variants(space: Space) -> list[str]:
 def _harshest_first(variants: list[Variant]) -> list[Variant]:
     """Put the harshest variant of each family first. Shrinking weakens a fault that was too harsh."""
     weaker = {variant.name: list(weaker_names(variant)) for variant in variants}
-    included = {name for names in weaker.values() for name in names}
+    included = set(chain.from_iterable(weaker.values()))
     return sorted(variants, key=lambda variant: 0 if variant.name in included else -len(weaker[variant.name]))
 
 
@@ -135,16 +147,15 @@ def _service_variants(space: Space) -> list[Variant]:
         hits_one_node = variant.count(len(space.members)) == 1 and not variant.is_outage
         if hits_one_node or variant.is_pair:
             variants.append(variant)
-    return sorted(variants, key=lambda variant: _survey_order(variant, space))
+    return sorted(variants, key=lambda variant: _survey_rank(variant, space))
 
 
-def _survey_order(variant: Variant, space: Space) -> tuple[bool, ...]:
-    """Sort a dead service first, then a cut connection, then a silent service. The rest resemble these."""
-    return (
-        variant.measures != RESTART,
-        not variant.is_pair,
-        not variant.measures,
-        not space.takes_down(variant.name),
+def _survey_rank(variant: Variant, space: Space) -> _SurveyRank:
+    return _SurveyRank(
+        needs_no_restart=variant.measures != RESTART,
+        hits_one_node=not variant.is_pair,
+        causes_no_reaction=not variant.measures,
+        leaves_node_up=not space.takes_down(variant.name),
     )
 
 

@@ -181,11 +181,17 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         redeployed=Redeployed.of(results), suspected=_suspected(results.judgements),
         real_times=real_times(results.faults) if may_stray else {}, separate=sorted(separate),
         calls=calls_in(results),
-        refused=[
-            fault.id for fault in results.faults
-            if any("missed" in each.figures for each in fault.evidence.nodes.values())
-        ],
+        refused=_missed_faults(results),
     )  # fmt: skip
+
+
+def _missed_faults(results: Results) -> list[str]:
+    """Return the ids of the faults that a node has reported as missed."""
+    missed = []
+    for fault in results.faults:
+        if any("missed" in node.figures for node in fault.evidence.nodes.values()):
+            missed.append(fault.id)
+    return missed
 
 
 def _suspected(judgements: Sequence[Judgement]) -> dict[str, str]:
@@ -235,7 +241,10 @@ def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[
     of_servers.sort(key=lambda judgement: NO_ANSWER in judgement.kinds)
     groups = [[judgement] for judgement in (*of_histories, *violated[:MOST_VIOLATED])]
     for group in filter(None, [*groups, of_servers]):
-        yield [(kind, judgement) for judgement in group for kind in judgement.kinds]
+        failures = []
+        for judgement in group:
+            failures += [(kind, judgement) for kind in judgement.kinds]
+        yield failures
 
 
 def _void_cause(results: Results, may_stray: bool) -> tuple[str, str]:

@@ -146,11 +146,14 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
         outage_s = None
     left_out += [key for key in LEFT_OUT if key in data]
     unfit = _unfit_words(parsed.system, cluster) if workloads else ""
-    workloads = workloads or [parsed.workload.type] * (is_open and not parsed.workload.types)
-    notes = [_load_note(workloads, parsed, cluster)] * is_open + [f"Not sent: {unfit}."] * bool(unfit)
-    notes += [f"The search replaces the scenario's {listed(replaced)}."] * bool(replaced)
-    notes += [f"Episodes are too short for {listed(left_out)}: left out."] * bool(left_out)
-    notes += ["A search reports every anomaly as a finding: expect is left out."] * ("expect" in data)
+    if is_open and not workloads and not parsed.workload.types:
+        workloads = [parsed.workload.type]
+    notes = []
+    if is_open:
+        notes.append(_load_note(workloads, parsed, cluster))
+    if unfit:
+        notes.append(f"Not sent: {unfit}.")
+    notes += _notes_on_changes(replaced, left_out, has_expect="expect" in data)
     if parsed.workload.runs_commands and (unsent := cluster.workloads[parsed.system]):
         notes.append(f"The load is that of system.yml. For {listed(unsent)}, search a scenario.")
     notes += system_caveats(cluster)
@@ -164,6 +167,18 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
         if mix := subject.mix_for_losses(kind):
             notes.append(f"Most episodes of {kind} send only {listed(list(mix))}, so that losses show.")
     return subject
+
+
+def _notes_on_changes(replaced: list[str], left_out: list[str], has_expect: bool) -> list[str]:
+    """Return the notes on the keys of a scenario that a search replaces or leaves out."""
+    notes = []
+    if replaced:
+        notes.append(f"The search replaces the scenario's {listed(replaced)}.")
+    if left_out:
+        notes.append(f"Episodes are too short for {listed(left_out)}: left out.")
+    if has_expect:
+        notes.append("A search reports every anomaly as a finding: expect is left out.")
+    return notes
 
 
 def _longest_outage_s(scenario: Scenario, tests: OwnTests) -> float | None:
@@ -235,12 +250,10 @@ def _unfit_words(system: str, cluster: ClusterView) -> str:
 
 
 def _safety_criteria(given: Mapping[str, Any]) -> dict[str, Any]:
-    checks = {name for workload in all_workloads().values() for name in workload.criteria}
-    return {
-        name: value
-        for name, value in given.items()
-        if name in {"data_consistency", "detection_power", "log_errors", *checks}
-    }
+    safety = {"data_consistency", "detection_power", "log_errors"}
+    for workload in all_workloads().values():
+        safety.update(workload.criteria)
+    return {name: value for name, value in given.items() if name in safety}
 
 
 def _steady_load(given: Mapping[str, Any], scenario: Scenario, source: Source) -> dict[str, Any]:

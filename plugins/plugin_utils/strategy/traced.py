@@ -44,12 +44,15 @@ class Traced(BaseModel):
 
 def traced_in(results: Results, records: RunRecords) -> dict[str, Traced]:
     """Return the report of each series, by the id of its fault."""
-    return {
-        fault.id: Traced.of(node.figures, records.plan.fault(fault.id).params.get("during", []))
-        for fault in results.faults
-        for node in fault.evidence.nodes.values()
-        if records.plan and records.plan.fault(fault.id).params.get("point") == ANY
-    }
+    if not records.plan:
+        return {}
+    traced = {}
+    for fault in results.faults:
+        for node in fault.evidence.nodes.values():
+            params = records.plan.fault(fault.id).params
+            if params.get("point") == ANY:
+                traced[fault.id] = Traced.of(node.figures, params.get("during", []))
+    return traced
 
 
 def _items(given: object, most: int) -> list[object]:

@@ -90,7 +90,8 @@ def narrower(plan: FaultPlan, space: Space) -> Iterator[FaultPlan]:
                 yield _shortened(plan, pin(fault, half), for_ms)
             # These keep their length, as a point may need that long to come.
             yield from (plan.with_fault(pin(fault, rest)) for rest in _without_each_part(hits))
-        needed = [name for name in actions if any(hit.action == name for hit in hits)]
+        hit_actions = {hit.action for hit in hits}
+        needed = [name for name in actions if name in hit_actions]
         if len(needed) < len(actions):
             yield plan.with_fault(pin(fault, hits, needed))
 

@@ -96,8 +96,10 @@ class Comparison(Regression):
             yield f"Each side needs {counted(self.runs, 'judged run')}. {self.reason}".strip()
         elif chance_of_gap(self.after.tally, self.before.tally) <= ALPHA / 2:
             yield "The change made the failure more frequent."
+        elif self.after.tally.failed and self.chance <= ALPHA / 2:
+            yield "The failure is rarer, but still there."
         elif self.after.tally.failed:
-            yield f"The failure is {'rarer, but ' * (self.chance <= ALPHA / 2)}still there."
+            yield "The failure is still there."
         elif self.chance > ALPHA / 2:
             yield f"The plan failed too rarely before the change: a pass needs p <= {ALPHA / 2:g}."
         for side, others in self._others.items():

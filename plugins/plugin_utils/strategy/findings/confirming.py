@@ -29,6 +29,14 @@ OVERHEAD_MS = 10_000
 """The time that an episode is assumed to take besides its load, for comparing plans."""
 
 
+class _Priority(NamedTuple):
+    """How soon a plan should run; the greatest comes first."""
+
+    is_promising: bool
+    expected_failures: float
+    """Per run for a promising plan, and per millisecond for any other."""
+
+
 class Candidate(NamedTuple):
     """A plan that may reproduce a failure, and gets up to so many `runs` unless it fails.
 
@@ -162,7 +170,7 @@ class Confirming:
             if self._may_try(guess):
                 self.candidates.setdefault(guess, Candidate(witness, GUESS_RUNS, after_passes))
 
-    def _priority(self, plan: FaultPlan) -> tuple[bool, float]:
+    def _priority(self, plan: FaultPlan) -> _Priority:
         """Return a key that is greater for a plan that should run sooner.
 
         Plans that mostly fail come first, then the first run of each guess and single fault. Among the rest,
@@ -171,8 +179,9 @@ class Confirming:
         tally = self.tallies[plan]
         is_simple = len(plan.faults) <= 1 or not self._is_witness_or_replay(plan)
         if tally.estimate > 0.5 or (is_simple and not tally.runs):
-            return True, tally.estimate
-        return False, tally.estimate / (plan.duration_ms + OVERHEAD_MS)
+            return _Priority(is_promising=True, expected_failures=tally.estimate)
+        per_ms = tally.estimate / (plan.duration_ms + OVERHEAD_MS)
+        return _Priority(is_promising=False, expected_failures=per_ms)
 
     def _is_witness_or_replay(self, plan: FaultPlan) -> bool:
         return plan in self.candidates and not self.candidates[plan].is_guess

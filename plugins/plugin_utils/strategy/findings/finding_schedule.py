@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection
+from typing import NamedTuple
 
 from ...records.anomaly_kinds import rank
 from ...records.judgement import LOG_ERROR
@@ -29,6 +30,20 @@ MARGIN = 1.2
 """The factor on the time that is set aside."""
 COMMON_RATE = 0.5
 """From this failure rate on, a finding is quick to shrink."""
+
+
+class _FindingRank(NamedTuple):
+    """A finding's place in the queue; the lowest rank runs first.
+
+    A new finding comes first, and then the gravest, unless it is rare and so takes many runs. Further causes
+    of a kind come after the first ones, and lines in logs come last.
+    """
+
+    is_old: bool
+    is_log_error: bool
+    can_wait: bool
+    rarity: float
+    mildness: float
 
 
 def searching_share(finding: Finding) -> float:
@@ -62,7 +77,7 @@ def most_useful_trial(
         spare_s = available_s - MARGIN * sum(needed_s[rival] for rival in rivals)
         _stop_or_resume_shrinking(finding, budget, spare_s, is_ending)
 
-    in_order = sorted(findings, key=lambda finding: (not finding.is_new, _urgency(finding)))
+    in_order = sorted(findings, key=_rank_of)
     if is_ending:  # a rate for every finding is worth more than the rest of one certificate
         in_order.sort(key=lambda finding: finding not in unrated)
     for finding in in_order:
@@ -130,13 +145,15 @@ def _cost_s(finding: Finding, runs: int, of_whole_plan: int, budget: Budget) -> 
     return runs * budget.cost_s(finding.plan) + of_whole_plan * finding.rate * budget.wait_s(finding.kind)
 
 
-def _urgency(finding: Finding) -> tuple[bool, bool, float, float]:
-    """Sort the gravest finding first, unless it is rare and so takes many runs.
-
-    Further causes of a kind come after the first ones, and lines in logs come last.
-    """
+def _rank_of(finding: Finding) -> _FindingRank:
     rate = min(finding.rate, COMMON_RATE) if finding.shrinker else 1.0
-    return _is_log_error(finding.kind), finding.can_wait, -rate, rank(finding.kind)
+    return _FindingRank(
+        is_old=not finding.is_new,
+        is_log_error=_is_log_error(finding.kind),
+        can_wait=finding.can_wait,
+        rarity=-rate,
+        mildness=rank(finding.kind),
+    )
 
 
 def _is_log_error(kind: str) -> bool:

@@ -7,7 +7,8 @@ from __future__ import annotations
 import statistics
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Annotated
+from itertools import chain
+from typing import Annotated, NamedTuple
 
 from pydantic import BaseModel, Field, FiniteFloat
 
@@ -55,6 +56,15 @@ class Leads(BaseModel):
         return f"in {failing} failing runs and {lead.passing} of {self.passing} passing ones"
 
 
+class _LeadRank(NamedTuple):
+    """How poorly a lead separates the runs; the lowest rank is the best."""
+
+    closeness: int
+    is_of_passing_runs: bool
+    mildness: int
+    at_s: float
+
+
 def templates_of(lines: Iterable[LogLine]) -> Templates:
     """Return where each template first occurs; lines from before the load belong to another episode."""
     first: dict[str, LogLine] = {}
@@ -68,7 +78,8 @@ def leads_of(failing: Sequence[Templates], passing: Sequence[Templates], is_same
     """Return what separates two groups of runs; None if there are too few to compare."""
     if len(failing) < FEWEST_FAILING or not passing:
         return None
-    in_failing, in_passing = (Counter(each for run in runs for each in run) for runs in (failing, passing))
+    in_failing = Counter(chain.from_iterable(failing))
+    in_passing = Counter(chain.from_iterable(passing))
     ranked = []
     for template in in_failing | in_passing:
         gap = in_failing[template] * len(passing) - in_passing[template] * len(failing)
@@ -79,6 +90,12 @@ def leads_of(failing: Sequence[Templates], passing: Sequence[Templates], is_same
                 at_s=statistics.median(line.at_s for line in lines),
                 failing=in_failing[template], passing=in_passing[template],
             )  # fmt: skip
-            ranked.append(((-abs(gap), gap < 0, -LEVELS.index(lines[0].level), lead.at_s), lead))
+            rank = _LeadRank(
+                closeness=-abs(gap),
+                is_of_passing_runs=gap < 0,
+                mildness=-LEVELS.index(lines[0].level),
+                at_s=lead.at_s,
+            )
+            ranked.append((rank, lead))
     best = [lead for _rank, lead in sorted(ranked, key=lambda each: each[0])[:MOST_LEADS]]
     return Leads(failing=len(failing), passing=len(passing), is_same_plan=is_same_plan, lines=best)

@@ -8,7 +8,7 @@ Shrinking leaves a plan at the edge of failing, so a bug survives it if a timeou
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import pairwise
+from itertools import chain, pairwise
 from typing import Any, NamedTuple
 
 from ....module_utils.fault import ClusterView
@@ -82,9 +82,12 @@ def _versions(spans: Sequence[Span], duration_ms: int) -> Iterator[tuple[str, bo
 
 def _longer(at_ms: int, spans: Sequence[Span]) -> int:
     """Return where an instant moves if only the time under faults is stretched; that keeps their order."""
-    edges = sorted({edge for span in spans for edge in span if edge <= at_ms})
-    active = (to - since for since, to in pairwise(edges) if any(a <= since < b for a, b in spans))
-    return at_ms + (LONGER - 1) * sum(active)
+    edges = sorted({edge for edge in chain.from_iterable(spans) if edge <= at_ms})
+    under_faults_ms = 0
+    for from_ms, to_ms in pairwise(edges):
+        if any(start <= from_ms < end for start, end in spans):
+            under_faults_ms += to_ms - from_ms
+    return at_ms + (LONGER - 1) * under_faults_ms
 
 
 def _spread(spans: Sequence[Span], step_ms: int) -> list[Span]:

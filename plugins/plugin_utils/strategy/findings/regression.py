@@ -105,9 +105,8 @@ class Regression:
         version = version or self.exact
         if outcome.hung:
             version.hang = version.hang or Hang.of(outcome)
-        self._was_checked |= any(
-            is_seen and self._is_its_check(name) for name, is_seen in outcome.seen.items()
-        )
+        if any(is_seen and self._is_its_check(name) for name, is_seen in outcome.seen.items()):
+            self._was_checked = True
         self._excused = outcome.remarks | self._excused
         kinds = list(outcome.failures)
         version.tally.add(True if kinds else None if outcome.void else False)
@@ -160,10 +159,11 @@ class Regression:
             yield f"a run{_with(version)} hung, and a second wait decided nothing."
             yield f"{hang.reason} {hang.advice}"
         if not hung:
-            only = "only " * (not self.exact.is_done)
+            only = "" if self.exact.is_done else "only "
             yield f"{only}{self.exact.tally.runs} of {counted(self.runs, 'run')}."
         yield from self._rest()
-        yield from [self.reason] * bool(self.reason and not hung)
+        if self.reason and not hung:
+            yield self.reason
 
     def _void(self) -> Iterator[str]:
         if self.void_causes:
@@ -173,11 +173,12 @@ class Regression:
     def _rest(self) -> Iterator[str]:
         """Yield what was void, incomplete, excused or refused."""
         yield from self._void()
-        for each in (each for each in self.versions[1:] if not each.is_done):
-            yield f"Only {each.tally.runs} of {each.runs} runs{_with(each)} were judged."
+        for version in self.versions[1:]:
+            if not version.is_done:
+                yield f"Only {version.tally.runs} of {version.runs} runs{_with(version)} were judged."
         yield from (f"{topic}: {sentence}" for topic, sentence in self._excused.items())
         yield from (f"Not run with {each.words}: {each.refusal}." for each in self.refused)
 
 
 def _with(version: Version) -> str:
-    return f" with {version.words}" * bool(version.words)
+    return f" with {version.words}" if version.words else ""

@@ -73,12 +73,13 @@ class SequentialTest:
 
     def runs_to_go(self, tally: Tally) -> int:
         """Return the fewest further runs that could decide; so many can run at once without waste."""
-        return next(
-            more
-            for more in range(MOST_RUNS + 1)
-            for failed in (0, more)
-            if self.decide(Tally(tally.failed + failed, tally.runs + more, tally.void)) is not None
-        )
+        return next(more for more in range(MOST_RUNS + 1) if self._may_decide(tally, more))
+
+    def _may_decide(self, tally: Tally, more: int) -> bool:
+        """Return whether so many further runs decide, if all of them pass or all of them fail."""
+        all_passed = Tally(tally.failed, tally.runs + more, tally.void)
+        all_failed = Tally(tally.failed + more, tally.runs + more, tally.void)
+        return self.decide(all_passed) is not None or self.decide(all_failed) is not None
 
 
 def chance_of_gap(more: Tally, less: Tally) -> float:

@@ -61,6 +61,13 @@ class GridCell(NamedTuple):
     overlaps: bool = False
 
 
+class _CellOrder(NamedTuple):
+    """The order in which cells are first tried; the lowest comes first."""
+
+    is_optional: bool
+    place: int
+
+
 CellKey = tuple[tuple[str, str, ExtraParameters], ...]
 
 
@@ -78,7 +85,7 @@ def cells_of(space: Space) -> list[GridCell]:
         cells += _playbook_row(column, space) if redeploys(column) else _single_faults(column, space)
     for service in space.services.targets(is_pair=False):
         cells += _combined_faults(service, space)
-    return sorted(cells, key=lambda cell: (not cell.is_needed, cell.place))
+    return sorted(cells, key=lambda cell: _CellOrder(is_optional=not cell.is_needed, place=cell.place))
 
 
 def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
@@ -157,7 +164,10 @@ def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
 
 
 def _by_part(space: Space) -> dict[str, str]:
-    return {part: column.name for column in space.columns for part in column.part}
+    by_part: dict[str, str] = {}
+    for column in space.columns:
+        by_part |= dict.fromkeys(column.part, column.name)
+    return by_part
 
 
 def _combined_faults(service: str, space: Space) -> Iterator[GridCell]:

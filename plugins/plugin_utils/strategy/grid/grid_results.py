@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import StrEnum
+from itertools import chain
 from typing import Annotated, Literal
 
 from pydantic import BaseModel, Field
@@ -77,7 +78,7 @@ class GridResults(BaseModel):
     def merged(cls, shards: Sequence[GridResults]) -> GridResults:
         """Return each cell as the shard has it that knows most about it."""
         best: dict[tuple[str, str, str], CellResult] = {}
-        for cell in (cell for shard in shards for cell in shard.cells):
+        for cell in chain.from_iterable(shard.cells for shard in shards):
             known = best.setdefault((cell.table, cell.row, cell.column), cell)
             if list(CellState).index(cell.state) > list(CellState).index(known.state):
                 best[cell.table, cell.row, cell.column] = cell

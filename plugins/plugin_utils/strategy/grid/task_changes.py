@@ -16,7 +16,10 @@ MAX_LISTED_HOSTS = 3
 
 def change_lines(cells: Sequence[CellResult]) -> list[str]:
     """Return a line for each task that changes in every run, or only after a failover or a boot."""
-    return [line for heading, changes in _by_cause(cells).items() for line in _listed_tasks(heading, changes)]
+    lines = []
+    for heading, changes in _by_cause(cells).items():
+        lines += _listed_tasks(heading, changes)
+    return lines
 
 
 def _by_cause(cells: Sequence[CellResult]) -> dict[str, Changes]:
@@ -39,10 +42,11 @@ def _by_cause(cells: Sequence[CellResult]) -> dict[str, Changes]:
 
 
 def _without(changes: Changes, known: Changes) -> Changes:
-    further = {
-        task: [host for host in hosts if host not in known.get(task, ())] for task, hosts in changes.items()
-    }
-    return {task: hosts for task, hosts in further.items() if hosts}
+    further = {}
+    for task, hosts in changes.items():
+        if other_hosts := [host for host in hosts if host not in known.get(task, ())]:
+            further[task] = other_hosts
+    return further
 
 
 def _listed_tasks(heading: str, changes: Changes) -> list[str]:

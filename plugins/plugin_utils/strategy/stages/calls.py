@@ -6,13 +6,14 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from ....module_utils.calls.names import POSITION_PREFIX, may_write
 from ....module_utils.words import listed
 from ...records.judgement import Doubt
 from ...scenario.search import SWEEPING
 from ..budget import Budget
-from ..call_plans import MAX_ROWS, CallCell, CallPlans
+from ..call_plans import MAX_ROWS, Call, CallCell, CallPlans
 from ..grid.cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
 from ..grid.grid_results import CellResult, CellState
 from ..space import Space
@@ -21,6 +22,23 @@ from .stage import Slot
 
 MAX_BATCH = 4
 """The most calls in one episode."""
+
+
+class _RowRank(NamedTuple):
+    """A call's place in the table; the lowest rank is at the top."""
+
+    only_reads: bool
+    caller: str
+    callee: str
+
+
+class _CellRank(NamedTuple):
+    """A cell's place in the queue; the lowest rank runs first, so a broken cell is repeated at once."""
+
+    is_unanswered: bool
+    only_reads: bool
+    void_runs: int
+    place: int
 
 
 class Calls:
@@ -107,10 +125,10 @@ class Calls:
 
     def _cells(self) -> list[CallCell]:
         """Return the writes first, and the calls between two services in the order in which they came."""
-        calls = sorted(
-            self._plans.calls, key=lambda call: (not may_write(call.name), call.caller, call.callee)
-        )
-        return [CallCell(call, variant) for call in calls for variant in self._plans.columns]
+        cells = []
+        for call in sorted(self._plans.calls, key=_row_rank):
+            cells += [CallCell(call, variant) for variant in self._plans.columns]
+        return cells
 
     def _wanted(self, slot: Slot, only_urgent: bool) -> Iterator[Trial]:
         if not self._plans.is_on or slot.is_measuring:
@@ -124,10 +142,13 @@ class Calls:
                 and plan not in running
             ):
                 yield Trial("call", plan)
-        faults = (fault for plan in running for fault in plan.faults if fault.variant in self._plans.columns)
-        taken = set(map(self._plans.cell_of, faults))
+        taken: set[CallCell] = set()
+        for plan in running:
+            taken.update(
+                self._plans.cell_of(fault) for fault in plan.faults if fault.variant in self._plans.columns
+            )
         cells = [cell for cell in self._cells() if cell not in taken and self._is_open(cell)]
-        cells = sorted(filter(self._is_urgent, cells) if only_urgent else cells, key=self._order)
+        cells = sorted(filter(self._is_urgent, cells) if only_urgent else cells, key=self._rank)
         for cell in cells:
             if answer := self._progress[cell].answer:
                 yield Trial("recheck", answer.plan)
@@ -148,16 +169,18 @@ class Calls:
         is_first_column = cell.variant == next(iter(self._plans.columns))
         return is_first_column and may_write(cell.call.name) and len(progress.void) < MAX_VOID_RUNS - 1
 
-    def _order(self, cell: CallCell) -> tuple[bool, bool, int, int]:
+    def _rank(self, cell: CallCell) -> _CellRank:
         progress = self._progress[cell]
-        place = self._plans.columns[cell.variant].place
-        return not progress.answer, not may_write(cell.call.name), len(progress.void), place
+        return _CellRank(
+            is_unanswered=not progress.answer,
+            only_reads=not may_write(cell.call.name),
+            void_runs=len(progress.void),
+            place=self._plans.columns[cell.variant].place,
+        )
 
     def _may_share_episode(self, one: CallCell, other: CallCell) -> bool:
         has_same_ends = (one.call.caller, one.call.callee) == (other.call.caller, other.call.callee)
-        return (
-            has_same_ends and self._order(one) == self._order(other) and self._alone.isdisjoint([one, other])
-        )
+        return has_same_ends and self._rank(one) == self._rank(other) and self._alone.isdisjoint([one, other])
 
     def _obstacle(self, cell: CallCell) -> str:
         """Return why this cluster does not allow a cell; empty if it does."""
@@ -194,3 +217,7 @@ class FirstCalls:
 
     def record(self, episode: Episode) -> None:
         """Do nothing: `Calls` sees every episode itself."""
+
+
+def _row_rank(call: Call) -> _RowRank:
+    return _RowRank(only_reads=not may_write(call.name), caller=call.caller, callee=call.callee)

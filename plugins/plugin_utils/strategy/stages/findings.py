@@ -57,7 +57,10 @@ class WorkOnFindings:
     @property
     def findings(self) -> list[Finding]:
         """The findings of all kinds that are worked on."""
-        return [finding for failure in self._failures.values() for finding in failure.findings]
+        findings = []
+        for failure in self._failures.values():
+            findings += failure.findings
+        return findings
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return the most useful run of a finding, unless searching is owed time."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from typing import NamedTuple
 
 from ...records.judgement import Doubt
 from ..budget import Budget
@@ -15,6 +16,14 @@ from ..grid.grid_results import MAX_CELLS, CellResult, CellState, GridResults
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot
+
+
+class _CellRank(NamedTuple):
+    """A cell's place in the queue; the lowest rank runs first."""
+
+    can_wait: bool
+    is_optional: bool
+    void_runs: int
 
 
 class Grid:
@@ -82,7 +91,7 @@ class Grid:
     def _wanted(self) -> Iterator[Trial]:
         # A failure is a fault's own only once it is known what the system does without any.
         without_fault = self._progress.get((), CellProgress())
-        for cell in sorted(cells_of(self._space), key=self._urgency):
+        for cell in sorted(cells_of(self._space), key=self._rank):
             progress = self._progress_of(cell)
             if not progress.is_open:
                 continue
@@ -90,16 +99,18 @@ class Grid:
                 if not (cell.hits and without_fault.is_open):
                     yield Trial("recheck", progress.answer.plan)
             elif self._is_own(cell) and not self._obstacle(cell):
-                too_short = sum(map(self._was_too_short, progress.void))
-                yield Trial("cell", plan_of(cell, self._space, stretch=1 + too_short))
+                too_short = [episode for episode in progress.void if self._was_too_short(episode)]
+                yield Trial("cell", plan_of(cell, self._space, stretch=1 + len(too_short)))
 
-    def _urgency(self, cell: GridCell) -> tuple[bool, bool, int]:
+    def _rank(self, cell: GridCell) -> _CellRank:
         """Put a new failure first, even an excused one. Other void runs wait, as their cause may pass."""
         progress = self._progress_of(cell)
         has_just_broken = progress.answer and not any(run.trial.purpose == "recheck" for run in progress.void)
         if not progress.answer and len(progress.void) == 1:
             has_just_broken = was_too_long(progress.void[0], self._space)
-        return not has_just_broken, not cell.is_needed, len(progress.void)
+        return _CellRank(
+            can_wait=not has_just_broken, is_optional=not cell.is_needed, void_runs=len(progress.void)
+        )
 
     def _was_too_short(self, episode: Episode) -> bool:
         """Return whether more time may decide a void episode; not if its outage was already too long."""

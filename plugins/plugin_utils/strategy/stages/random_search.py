@@ -89,7 +89,9 @@ class RandomSearch:
         """Return the variants that a pass still needs."""
         if self._seen_kinds or self._totals.searched < FREE_EPISODES:
             return []
-        running = {fault.variant for trial in slot.running for fault in trial.plan.faults}
+        running: set[str] = set()
+        for trial in slot.running:
+            running.update(fault.variant for fault in trial.plan.faults)
         return [
             name
             for name in self._space.variants

@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import product
 from typing import NamedTuple
 
 from ....module_utils.fault_variant import BEFORE_POWER_CUT
@@ -95,7 +96,9 @@ class Sweep:
 
     def next_plan(self, running: Sequence[FaultPlan]) -> FaultPlan | None:
         """Return the most useful plan besides those that are running; None if there is none."""
-        busy = {self._group_of(target) for plan in running for target, _fault in self._targets_in(plan)}
+        busy = set()
+        for running_plan in running:
+            busy |= {self._group_of(target) for target, _fault in self._targets_in(running_plan)}
         rounds = self._first_rounds
         for target in sorted(rounds, key=lambda target: rounds[target] + self._progress[target].episodes):
             progress = self._progress[target]
@@ -203,7 +206,7 @@ class Sweep:
 
     def _skipped(self, target: Target) -> list[str]:
         """Return the hits that a target's series is to take as tried."""
-        known = {*self._seen, *(hit for tried in self._tried.values() for hit in tried)}
+        known = set(self._seen).union(*self._tried.values())
         exhausted = {hit for hit in known if hit.point in self._failed_points} | self._tried_elsewhere(
             target.state
         )
@@ -220,7 +223,7 @@ class Sweep:
             return set()
         points = of_start | of_load | set(map(without_previous, of_load))
         phases = ((START, False), (LOAD, False), (LOAD, True))
-        return {Hit(phase, point, led=led) for point in points for phase, led in phases}
+        return {Hit(phase, point, led=led) for point, (phase, led) in product(points, phases)}
 
     def _record_seen(self, state: TracedState, traced: Traced) -> None:
         if traced.note:

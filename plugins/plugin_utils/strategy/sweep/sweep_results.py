@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 from typing import Annotated
 
 from pydantic import AfterValidator, BaseModel
@@ -53,7 +54,8 @@ class SweepResults(BaseModel):
     @property
     def roles(self) -> list[str]:
         """The roles that have points."""
-        return [role for role in ROLES if any(result.role == role for result in self.points)]
+        seen_roles = {result.role for result in self.points}
+        return [role for role in ROLES if role in seen_roles]
 
     @property
     def table(self) -> dict[str, dict[str, PointResult]]:
@@ -98,5 +100,5 @@ class SweepResults(BaseModel):
             points=list(points.values()),
             hits=min(sum(shard.hits for shard in shards), MOST),
             unlisted=sorted(set.intersection(*(set(shard.unlisted) for shard in shards))),
-            notes=sorted({note for shard in shards for note in shard.notes}),
+            notes=sorted(set(chain.from_iterable(shard.notes for shard in shards))),
         )

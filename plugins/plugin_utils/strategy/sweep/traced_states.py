@@ -121,12 +121,11 @@ class TracedStates:
     def point_actions(self, state: TracedState) -> list[PointAction]:
         """Return what can be done at a state's points. A power cut needs a node's name, and a calm node."""
         can_cut_power = self._power_cut and state == self.usual
-        return [
-            PointAction(variant.name, level)
-            for variant in self._acting
-            if can_cut_power or variant.in_sweep != BEFORE_POWER_CUT
-            for level in range(len(variant.levels))
-        ]
+        actions = []
+        for variant in self._acting:
+            if can_cut_power or variant.in_sweep != BEFORE_POWER_CUT:
+                actions += [PointAction(variant.name, level) for level in range(len(variant.levels))]
+        return actions
 
     def state_of(self, tracing: DrawnFault, plan: FaultPlan) -> TracedState:
         """Return the state that follows from a tracing's node, and from the fault that begins with it."""
