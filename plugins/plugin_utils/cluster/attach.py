@@ -78,8 +78,7 @@ def attach_problems(cluster: Any) -> Iterator[str]:
 
 def login_argument_problems(arguments: list[str]) -> Iterator[str]:
     """Yield a problem for each option of ansible-playbook with which the logins cannot be read."""
-    for problem in argument_problems(arguments):
-        yield problem.replace("twin.", "attach.")
+    yield from argument_problems(arguments, "under attach.inventories")
     for argument in arguments:
         if argument in LOGIN_PROMPT_OPTIONS:
             allowed = "a variable in a vault, --become-password-file or --connection-password-file"

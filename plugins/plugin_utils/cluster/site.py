@@ -92,7 +92,10 @@ def lay_out_site(cluster: Any) -> Site:
     claims = list(_claimed_addresses(cluster))
     problems = [
         *_unsupported(cluster),
-        *(f"twin.arguments: {problem}" for problem in argument_problems(twin.arguments)),
+        *(
+            f"twin.arguments: {problem}"
+            for problem in argument_problems(twin.arguments, "under twin.inventories")
+        ),
         *_network_problems(twin, networks, cluster.subnet),
         *_address_problems(claims, networks),
     ]

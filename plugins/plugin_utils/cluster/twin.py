@@ -17,9 +17,9 @@ from .baremetal import Address
 from .subnet import Subnet
 
 MAX_NETWORKS = 8
-# Options of ansible-playbook that a twin cannot take, with what to do instead.
+INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
+# Other options of ansible-playbook that a twin cannot take, with the reason.
 REFUSED_ARGUMENTS = {
-    ("-i", "--inventory", "--inventory-file"): "list inventories under twin.inventories",
     ("-C", "--check", "--syntax-check", "--list-hosts", "--list-tasks", "--list-tags"): "it deploys nothing",
     ("--step",): "the playbooks run without a terminal",
 }
@@ -116,10 +116,14 @@ class Twin(Repository):
     """
 
 
-def argument_problems(arguments: list[str]) -> Iterator[str]:
-    """Yield a problem for each option of ansible-playbook that a twin cannot take."""
+def argument_problems(arguments: list[str], inventories_place: str) -> Iterator[str]:
+    """Yield a problem for each option of ansible-playbook that a twin cannot take.
+
+    `inventories_place` says where the user lists inventories instead, such as "with --inventory".
+    """
+    refused = {INVENTORY_OPTIONS: f"list inventories {inventories_place}", **REFUSED_ARGUMENTS}
     for argument in arguments:
         option = argument.partition("=")[0] if argument.startswith("--") else argument[:2]
-        for options, reason in REFUSED_ARGUMENTS.items():
+        for options, reason in refused.items():
             if option in options:
                 yield f"given {quoted(argument)}; allowed: arguments without {option}: {reason}"

@@ -176,6 +176,11 @@ def test_the_testbeds_own_workloads_need_a_request():
         ({"system": {"reset": ["rm -r /srv"]}}, "reset: given for attached hosts"),
         ({"cluster": {"topology": "ring"}}, "topology: given with attach"),
         ({"load_from": "ci2"}, "attach.load_from: given 'ci2'"),
+        (
+            {"arguments": ["--inventory=twin.yml"]},
+            "attach.arguments: given '--inventory=twin.yml'; allowed: arguments without --inventory: "
+            "list inventories under attach.inventories",
+        ),
         ({"also_faults": ["reboot"]}, "did you mean 'rebooted'"),
         ({"also_hit": ["ci"]}, "attach.also_hit: given ci1"),
         ({"arguments": "-bK"}, "--become-password-file"),

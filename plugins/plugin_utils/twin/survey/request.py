@@ -41,8 +41,8 @@ def project_folder(request: TwinRequest, here: Path) -> Path:
     """Check the simple options, and return the folder in which the user runs Ansible; raises InputError."""
     folder = _expanded(request.project or ".", here)
     problems = [
-        f"arguments after --: {problem.replace('under twin.inventories', 'with --inventory')}"
-        for problem in argument_problems(list(request.arguments))
+        f"arguments after --: {problem}"
+        for problem in argument_problems(list(request.arguments), "with --inventory")
     ]
     if not is_folder(folder):
         problems.append(
