@@ -35,7 +35,7 @@ class ActionModule(ActionBase):
         checked = check(
             ends, with_key, scan([end for end in ends if end.name not in with_key]), set(options["accepted"])
         )
-        problems = list(checked.problems)
+        problems = [f"{name}: {problem}" for name, problem in checked.problems.items()]
         if options["required"]:
             problems += unchecked(checked.unknown, ends)
         if problems:

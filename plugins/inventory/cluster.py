@@ -211,6 +211,7 @@ from ansible import constants, context
 from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
+from ..module_utils.mistake import Mistake
 from ..plugin_utils.ansible_adapter.loaded_cluster import LoadedCluster, hand_over
 from ..plugin_utils.attached.site import attach_hosts, attached_vars, system_problems
 from ..plugin_utils.cluster.checksums import add_checksums
@@ -281,7 +282,9 @@ class InventoryModule(BaseInventoryPlugin):
         cluster, systems, fixed = read_cluster(data, source, roles, folder)
         hosts = expand(cluster, systems, fixed=fixed)
         if "plugin" not in data:
-            Display().warning(source.located(f"plugin: is missing; add the line `plugin: {PLUGIN}`"))
+            Display().warning(
+                source.located(Mistake("plugin", f"is missing; add the line `plugin: {PLUGIN}`"))
+            )
         for warning in (*source.warnings, *map(source.located, cluster_warnings(cluster, roles))):
             Display().warning(warning)
         twin = None

@@ -16,6 +16,7 @@ from typing import Any, ClassVar, Optional
 
 from .fault_variant import Cell, Variant
 from .management import addresses_in
+from .mistake import Mistake
 from .oci.planned import PlannedContainer
 from .paths import CONTAINER
 from .services import Layout, Service
@@ -181,9 +182,10 @@ class ClusterView:
         for unit in units:
             owners = [tier.name for tiers in self.tiers.values() for tier in tiers if unit in tier.units]
             if owners and unit not in (own := self.units_on(node)):
-                raise ValueError(
-                    f"unit: given {unit!r}, which {node} does not have; "
-                    f"allowed: {', '.join(own) or 'none'} there, or the nodes of {', '.join(owners)}"
+                raise Mistake(
+                    "unit",
+                    given=f"{unit!r}, which {node} does not have",
+                    allowed=f"{', '.join(own) or 'none'} there, or the nodes of {', '.join(owners)}",
                 )
 
     def data_paths_on(self, node: str) -> list[str]:
@@ -323,8 +325,8 @@ class Fault:
         return False
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
-        """Check parsed parameters against each other; return problems as `key: given ...; allowed: ...`."""
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake | str]:
+        """Check parsed parameters against each other; a text reads `key: given ...; allowed: ...`."""
         return ()
 
     @staticmethod
@@ -414,7 +416,7 @@ class Fault:
     def plan(params: dict[str, Any], targets: Targets) -> dict[str, dict[str, Any]]:
         """Return each host's part of the plan, as plain JSON. Pure.
 
-        Raises ValueError with `key: given ...; allowed: ...`.
+        Raises a Mistake, or a ValueError with `key: given ...; allowed: ...`.
         """
         return dict.fromkeys(targets.chosen, params)
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .mistake import Mistake
 from .values import quoted
 
 # Increase this when an earlier release would misread a record, and migrate the old format on reading.
@@ -16,7 +17,15 @@ CAMPAIGN_FORMAT = 11
 
 
 class UnknownFormat(ValueError):
-    """A record has a format that this release cannot read."""
+    """A record has a format that this release cannot read; `mistake` says so without the record's name."""
+
+    def __init__(self, name: object, mistake: Mistake):
+        super().__init__(name, mistake)
+        self.name = name
+        self.mistake = mistake
+
+    def __str__(self) -> str:
+        return f"{self.name}: {self.mistake}"
 
 
 def require_known_format(record: Any, name: object, newest: int = FORMAT) -> None:
@@ -24,4 +33,4 @@ def require_known_format(record: Any, name: object, newest: int = FORMAT) -> Non
     given = record.get("format", newest) if isinstance(record, Mapping) else newest
     if type(given) is not int or not 1 <= given <= newest:
         hint = "; a newer release wrote it, so use that one" if type(given) is int and given > newest else ""
-        raise UnknownFormat(f"{name}: format: given {quoted(given)}; allowed: 1 to {newest}{hint}")
+        raise UnknownFormat(name, Mistake("format", given=quoted(given), allowed=f"1 to {newest}{hint}"))

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Optional
 
 from .oci.planned import PlannedContainer
-from .values import not_allowed
+from .values import not_among
 
 EVERY_NODE = "all"
 """The tier that has all nodes of a system."""
@@ -90,7 +90,7 @@ class Layout:
         known.update({node: [node] for node in running})
         for name in names:
             if name not in known:
-                raise ValueError(f"{key}: {not_allowed(name, known)}")
+                raise not_among(key, name, known)
         return spelled_out(names, known)
 
     def units_named(self, key: str, names: Sequence[str]) -> dict[str, list[str]]:
@@ -101,7 +101,7 @@ class Layout:
             for node in self.nodes_named(key, [place]):
                 units = {short_name(unit): unit for unit in self.units_on(node)}
                 if has_unit and short_name(given) not in units:
-                    raise ValueError(f"{key}: {not_allowed(name, [f'{place}/{unit}' for unit in units])}")
+                    raise not_among(key, name, [f"{place}/{unit}" for unit in units])
                 chosen = [units[short_name(given)]] if has_unit else units.values()
                 by_node[node] = sorted({*by_node.get(node, ()), *chosen})
         return by_node

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parsers for what users write: durations, sizes, percentages, choices and the parameters of faults.
 
-Every parser returns a value in a fixed unit, or raises ValueError with what was given and what is allowed.
+Every parser returns a value in a fixed unit, or raises a `Mistake` with what was given and what is allowed.
 """
 
 from __future__ import annotations
@@ -10,10 +10,11 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Callable, Optional, TypeVar
 
 from . import quantities
+from .mistake import Mistake, mistakes_of_fault
 from .quantities import Units, percent
 from .words import BITS_PER_S, duration, plain, size
 
@@ -84,8 +85,19 @@ def closest(word: object, allowed: Iterable[str]) -> str:
 
 def not_allowed(given: object, allowed: Iterable[str]) -> str:
     """Return the error message for a value that is not one of the allowed words."""
+    return str(not_among("", given, allowed))
+
+
+def not_among(key: str, given: object, allowed: Iterable[str], more: str = "", advice: str = "") -> Mistake:
+    """Return the mistake of a value that is not one of the allowed words; `more` follows their list."""
     words = sorted(allowed)
-    return f"given {quoted(given)}; allowed: {', '.join(words) or 'nothing'}{closest(given, words)}"
+    listed = ", ".join(words) or "nothing"
+    return Mistake(key, given=quoted(given), allowed=f"{listed}{closest(given, words)}{more}", advice=advice)
+
+
+def unknown_key(key: str, given: object, allowed: Iterable[str]) -> Mistake:
+    """Return the mistake of a key that its mapping does not allow."""
+    return replace(not_among(key, given, allowed), reason="unknown key")
 
 
 def _like(title: str, units: Units, *examples: str) -> Schema:
@@ -116,9 +128,9 @@ def parse_offset(text: object) -> float:
     try:
         return sign * parse_duration(rest)
     except ValueError:
-        raise ValueError(
-            f"given {quoted(text)}; allowed: a number with a unit, such as -30s or +250ms "
-            "(units: ms, s, m, h), at most a year"
+        raise Mistake(
+            given=quoted(text),
+            allowed="a number with a unit, such as -30s or +250ms (units: ms, s, m, h), at most a year",
         ) from None
 
 
@@ -131,8 +143,8 @@ def parse_speed(value: object) -> float:
     figure = _number(number)
     speed = None if figure is None else figure if factor == 1.0 else 1.0 + figure * factor
     if speed is None or not 0.5 <= speed <= 2 or speed == 1:
-        raise ValueError(
-            f"given {quoted(value)}; allowed: a factor from 0.5 to 2, such as 1.05 or -200ppm, but not 1"
+        raise Mistake(
+            given=quoted(value), allowed="a factor from 0.5 to 2, such as 1.05 or -200ppm, but not 1"
         )
     return speed
 
@@ -142,7 +154,7 @@ def parse_fault_duration(text: object) -> float:
     """Parse the duration of a fault into seconds."""
     seconds = parse_duration(text)
     if seconds > MAX_FAULT_S:
-        raise ValueError(f"given {quoted(text)}; allowed: at most {MAX_FAULT_S / 3600:g}h, the longest fault")
+        raise Mistake(given=quoted(text), allowed=f"at most {MAX_FAULT_S / 3600:g}h, the longest fault")
     return seconds
 
 
@@ -168,8 +180,8 @@ def parse_bytes(value: object) -> int:
     try:
         return parse_size(value)
     except ValueError:
-        raise ValueError(
-            f"given {quoted(value)}; allowed: bytes as a whole number, or with a unit (K, M, G) such as 4K"
+        raise Mistake(
+            given=quoted(value), allowed="bytes as a whole number, or with a unit (K, M, G) such as 4K"
         ) from None
 
 
@@ -178,16 +190,14 @@ def parse_rate(text: object) -> float:
     """Parse a rate such as '512kbit' or '10mbit' into bits per second."""
     allowed = "a positive number with a unit, such as 10mbit (units: kbit, mbit, gbit), at least 8bit"
     if isinstance(text, str) and text.lower().endswith("bps"):
-        raise ValueError(
-            f"given {quoted(text)}, which is bytes for tc but bits elsewhere; allowed: {allowed}"
-        )
+        raise Mistake(given=f"{quoted(text)}, which is bytes for tc but bits elsewhere", allowed=allowed)
     return _quantity(text, quantities.BITS_PER_S, 1e12, allowed, least=8)  # netem counts whole bytes
 
 
 def _quantity(text: object, units: Units, most: float, allowed: str, least: float = 0) -> float:
     value = units.read(text) or 0
     if not value or not least <= value <= most:
-        raise ValueError(f"given {quoted(text)}; allowed: {allowed}")
+        raise Mistake(given=quoted(text), allowed=allowed)
     return value
 
 
@@ -209,7 +219,7 @@ def number(low: float, high: float) -> Parser:
     def parse(value: object) -> float:
         figure = _number(value)
         if figure is None or not low <= figure <= high:
-            raise ValueError(f"given {quoted(value)}; allowed: a number from {low:g} to {high:g}")
+            raise Mistake(given=quoted(value), allowed=f"a number from {low:g} to {high:g}")
         return figure
 
     return parse
@@ -225,7 +235,7 @@ def whole(low: int, high: int) -> Parser:
     def parse(value: object) -> int:
         figure = _number(value)
         if figure is None or figure != int(figure) or not low <= figure <= high:
-            raise ValueError(f"given {quoted(value)}; allowed: a whole number from {low} to {high}")
+            raise Mistake(given=quoted(value), allowed=f"a whole number from {low} to {high}")
         return int(figure)
 
     return parse
@@ -245,7 +255,7 @@ def percentage(value: object) -> float:
     """Parse a percentage above 0, up to 100, with or without its sign."""
     figure = percent(value) or _number(value)
     if figure is None or not 0 < figure <= 100:
-        raise ValueError(f"given {quoted(value)}; allowed: a percentage above 0, up to 100")
+        raise Mistake(given=quoted(value), allowed="a percentage above 0, up to 100")
     return figure
 
 
@@ -255,7 +265,7 @@ def choice(*words: str) -> Parser:
     @described({"enum": list(words)}, lambda word: str(word).replace("_", " "))
     def parse(value: object) -> str:
         if not isinstance(value, str) or value not in words:
-            raise ValueError(not_allowed(value, words))
+            raise not_among("", value, words)
         return value
 
     return parse
@@ -267,7 +277,7 @@ def text(pattern: str, allowed: str) -> Parser:
     @described({"type": "string", "pattern": f"^({pattern})$", "title": allowed})
     def parse(value: object) -> str:
         if not isinstance(value, str) or not re.fullmatch(pattern, value):
-            raise ValueError(f"given {quoted(value)}; allowed: {allowed}")
+            raise Mistake(given=quoted(value), allowed=allowed)
         return value
 
     return parse
@@ -279,7 +289,7 @@ def flag(value: object) -> bool:
     words = {"true": True, "yes": True, "false": False, "no": False}
     answer = words.get(value.lower()) if isinstance(value, str) else value
     if not isinstance(answer, bool):
-        raise ValueError(f"given {quoted(value)}; allowed: true or false")
+        raise Mistake(given=quoted(value), allowed="true or false")
     return answer
 
 
@@ -293,11 +303,11 @@ def many(one: Parser) -> Parser:
         parts = [part.strip() for part in value.split(",")] if isinstance(value, str) else value
         parts = [value] if isinstance(value, (int, float)) else parts
         if not isinstance(parts, list) or not parts:
-            raise ValueError(f"given {quoted(value)}; allowed: a list of at least one")
+            raise Mistake(given=quoted(value), allowed="a list of at least one")
         values = [one(part) for part in parts]
         for part in values:
             if values.count(part) > 1:
-                raise ValueError(f"given {quoted(part)} {values.count(part)} times; allowed: each once")
+                raise Mistake(given=f"{quoted(part)} {values.count(part)} times", allowed="each once")
         return values
 
     return parse
@@ -325,19 +335,27 @@ def read_parameters(
     parameters: Mapping[str, Parameter], given: Mapping[str, Any]
 ) -> tuple[dict[str, Any], list[str]]:
     """Return the parsed parameters that have a value, and a line `key: what is wrong` for each error."""
+    values, mistakes = parse_parameters(parameters, given)
+    return values, [str(mistake) for mistake in mistakes]
+
+
+def parse_parameters(
+    parameters: Mapping[str, Parameter], given: Mapping[str, Any]
+) -> tuple[dict[str, Any], list[Mistake]]:
+    """Return the parsed parameters that have a value, and the mistakes in the others."""
     values, problems = {}, []
     for key in given:
         if key not in parameters:
-            problems.append(f"{key}: unknown key; {not_allowed(key, parameters)}")
+            problems.append(unknown_key(key, key, parameters))
     for key, parameter in parameters.items():
         if given.get(key) is None:
             if parameter.required:
-                problems.append(f"{key}: is required but missing")
+                problems.append(Mistake(key, "is required but missing"))
             elif parameter.default is not None:
                 values[key] = parameter.default
             continue
         try:
             values[key] = parameter.parse(given[key])
         except ValueError as error:
-            problems.append(f"{key}: {error}")
+            problems += mistakes_of_fault(error, key)
     return values, problems

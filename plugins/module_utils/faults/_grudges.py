@@ -8,8 +8,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..fault import ClusterView, Targets
+from ..mistake import Mistake, Mistakes, mistakes_in
 from ..services import spelled_out
-from ..values import described, names, not_allowed, quoted
+from ..values import described, names, not_among, quoted
 
 SHAPES = ("alone", "majority", "halves", "random", "majorities_ring", "bridge", "one_way")
 # Shapes with sides, one of which the clients can be on; None stands for groups.
@@ -20,18 +21,18 @@ SIDED = (None, "alone", "majority", "halves", "random")
 def parse_groups(value: object) -> dict[str, list[str]]:
     """Return named groups of nodes; raises ValueError."""
     if not isinstance(value, Mapping) or len(value) < 2:
-        raise ValueError(f"given {quoted(value)}; allowed: a mapping of at least two names to lists of nodes")
+        raise Mistake(given=quoted(value), allowed="a mapping of at least two names to lists of nodes")
     groups = {}
     for name, members in value.items():
         try:
             groups[str(name)] = names(members)
         except ValueError as error:
-            raise ValueError(f"{name}: {error}") from None
+            raise Mistakes(mistakes_in(error, name)) from None
     everyone = [member for members in groups.values() for member in members]
     for member in everyone:
         if everyone.count(member) > 1:
-            raise ValueError(
-                f"given the node {member!r} {everyone.count(member)} times; allowed: each node once"
+            raise Mistake(
+                given=f"the node {member!r} {everyone.count(member)} times", allowed="each node once"
             )
     return groups
 
@@ -43,12 +44,13 @@ def sides_with_nodes(sides: Mapping[str, Sequence[str]], cluster: ClusterView) -
     for side, given in sides.items():
         for name in given:
             if name not in by_name:
-                raise ValueError(f"groups.{side}: {not_allowed(name, by_name)}")
+                raise not_among(f"groups.{side}", name, by_name)
             for node in by_name[name]:
                 if side_of.setdefault(node, side) != side:
-                    raise ValueError(
-                        f"groups.{side}: given {name!r}, but {node} is in {side_of[node]} too; "
-                        "allowed: each node on one side"
+                    raise Mistake(
+                        f"groups.{side}",
+                        given=f"{name!r}, but {node} is in {side_of[node]} too",
+                        allowed="each node on one side",
                     )
     return {side: spelled_out(given, by_name) for side, given in sides.items()}
 
@@ -99,11 +101,11 @@ def grudges_of(params: Mapping[str, Any], targets: Targets) -> dict[str, list[st
         return {name: [peer for peer in params["peers"] if peer != name] for name in chosen}
     if targets.conditional:
         if shape != "alone":
-            given = "groups: given" if shape is None else f"shape: given {shape!r}"
-            raise ValueError(
-                f"{given} on a state of the system; allowed: shape: alone, or peers "
-                "(each node acts by itself)"
-            )
+            given = "on a state of the system"
+            allowed = "shape: alone, or peers (each node acts by itself)"
+            if shape is None:
+                raise Mistake("groups", given=given, allowed=allowed)
+            raise Mistake("shape", given=f"{shape!r} {given}", allowed=allowed)
         others = {
             **targets.cluster.nodes,
             **(targets.cluster.observers if params["clients"] == "cut" else {}),
@@ -114,7 +116,9 @@ def grudges_of(params: Mapping[str, Any], targets: Targets) -> dict[str, list[st
     if shape in ("majorities_ring", "bridge"):
         least = {"majorities_ring": 4, "bridge": 3}[shape]
         if len(chosen) < least:
-            raise ValueError(f"shape: given {shape!r} of {len(chosen)} nodes; allowed: {least} nodes or more")
+            raise Mistake(
+                "shape", given=f"{shape!r} of {len(chosen)} nodes", allowed=f"{least} nodes or more"
+            )
         targets.draw.shuffle(chosen)
         return ring_grudge(chosen) if shape == "majorities_ring" else bridge_grudge(chosen)
     if shape is None:
@@ -123,7 +127,7 @@ def grudges_of(params: Mapping[str, Any], targets: Targets) -> dict[str, list[st
         first = next(iter(groups))
     else:
         if shape != "alone" and len(chosen) < 2 + (shape == "majority"):
-            raise ValueError(f"shape: given {shape!r} of {len(chosen)} nodes; allowed: more nodes")
+            raise Mistake("shape", given=f"{shape!r} of {len(chosen)} nodes", allowed="more nodes")
         sides, first = split(shape, chosen, targets), "rest" if shape == "alone" else "majority"
     if params["clients"] == "cut":  # the clients join the first group, or the larger side
         sides = {**sides, **dict.fromkeys(targets.cluster.observers, first)}

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..mistake import Mistake
 from ..packets.impairment import Impairment
 from ..values import (
     Parameter,
@@ -74,10 +75,10 @@ PARAMETERS: Mapping[str, Parameter] = {
 }
 
 
-def parameter_problems(params: Mapping[str, Any]) -> Iterator[str]:
+def parameter_problems(params: Mapping[str, Any]) -> Iterator[Mistake]:
     """Check that an impairment is given, and that the parameters fit together."""
     if not any(params.get(key) for key in IMPAIRMENTS):
-        yield f"given no impairment; allowed: at least one of {', '.join(IMPAIRMENTS)}"
+        yield Mistake(given="no impairment", allowed=f"at least one of {', '.join(IMPAIRMENTS)}")
     for key, needed in (
         ("jitter", "delay"),
         ("reorder", "delay"),
@@ -86,22 +87,29 @@ def parameter_problems(params: Mapping[str, Any]) -> Iterator[str]:
         ("loss_burst", "loss"),
     ):
         if params.get(key) and not params.get(needed):
-            yield f"{key}: given {quoted(params[key])} without {needed}; allowed: together with {needed}"
+            yield Mistake(
+                key, given=f"{quoted(params[key])} without {needed}", allowed=f"together with {needed}"
+            )
     if params.get("in_order") and params.get("reorder"):
-        yield "in_order: given together with reorder; allowed: one of them"
+        yield Mistake("in_order", given="together with reorder", allowed="one of them")
     if params.get("in_order") and params.get("distribution") not in (None, "uniform"):
-        yield f"distribution: given {quoted(params['distribution'])} with in_order; allowed: uniform"
+        yield Mistake(
+            "distribution", given=f"{quoted(params['distribution'])} with in_order", allowed="uniform"
+        )
     delay_s, jitter_s = params.get("delay") or 0.0, params.get("jitter") or 0.0
     if delay_s and jitter_s > delay_s:
-        yield f"jitter: given {jitter_s:g} s; allowed: at most the delay, {delay_s:g} s"
+        yield Mistake("jitter", given=f"{jitter_s:g} s", allowed=f"at most the delay, {delay_s:g} s")
     if delay_s + jitter_s > MAX_DELAY_S:
-        yield f"delay: given {delay_s + jitter_s:g} s with its jitter; allowed: at most {MAX_DELAY_S:g} s"
+        yield Mistake(
+            "delay", given=f"{delay_s + jitter_s:g} s with its jitter", allowed=f"at most {MAX_DELAY_S:g} s"
+        )
     asked = Impairment.of(params)
     if asked.loss_burst and asked.burst_begin > 1:
         least = asked.loss / (1 - asked.loss)
-        yield (
-            f"loss_burst: given {asked.loss_burst:g} together with a loss of {params['loss']:g} %; "
-            f"allowed: {least:.2f} or more"
+        yield Mistake(
+            "loss_burst",
+            given=f"{asked.loss_burst:g} together with a loss of {params['loss']:g} %",
+            allowed=f"{least:.2f} or more",
         )
     if params.get("ports") and params.get("protocol", "tcp") == "icmp":
-        yield "protocol: given 'icmp' together with ports; allowed: tcp, udp"
+        yield Mistake("protocol", given="'icmp' together with ports", allowed="tcp, udp")

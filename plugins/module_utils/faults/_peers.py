@@ -10,8 +10,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..fault import ClusterView
+from ..mistake import Mistake
 from ..services import spelled_out
-from ..values import not_allowed
+from ..values import not_among
 
 
 def with_peer_nodes(params: dict[str, Any], cluster: ClusterView) -> dict[str, Any]:
@@ -41,7 +42,7 @@ def peer_address(peer: str, addresses: Mapping[str, str], management: Sequence[s
     elif address == own:
         reason = "the node's own address"
     if reason:
-        raise ValueError(f"peers: given {peer!r}, {reason}; allowed: any other")
+        raise Mistake("peers", given=f"{peer!r}, {reason}", allowed="any other")
     return address
 
 
@@ -49,7 +50,7 @@ def _ipv4(peer: str, names: Iterable[str]) -> str:
     try:
         return str(ipaddress.IPv4Address(peer))
     except ValueError:
-        raise ValueError(f"peers: {not_allowed(peer, names)}; or an IPv4 address") from None
+        raise not_among("peers", peer, names, advice="or an IPv4 address") from None
 
 
 @functools.lru_cache(maxsize=1024)

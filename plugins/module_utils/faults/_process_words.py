@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 
 from ..linux.processes import PROTECTED_UNITS
+from ..mistake import Mistake
 from ..values import described, parse_duration, quoted
 
 SHORTEST_INTERVAL_S = 0.1
@@ -24,13 +25,12 @@ def unit(value: object) -> str:
     if not name.endswith(UNIT_TYPES):
         name += ".service"
     if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9:_.@\\-]*\.service", name):
-        raise ValueError(
-            f"given {quoted(value)}; allowed: the name of a systemd service, such as etcd.service"
-        )
+        raise Mistake(given=quoted(value), allowed="the name of a systemd service, such as etcd.service")
     if PROTECTED_UNITS.fullmatch(name):
-        raise ValueError(
-            f"given {quoted(value)}; allowed: any service but ssh, dbus, systemd-* and the testbed's own, "
-            "which are needed to revert the fault"
+        raise Mistake(
+            given=quoted(value),
+            allowed="any service but ssh, dbus, systemd-* and the testbed's own, which are needed to "
+            "revert the fault",
         )
     return name
 
@@ -40,11 +40,11 @@ def pattern(value: object) -> str:
     """Return a regular expression; raises ValueError."""
     allowed = "a regular expression that matches a command line"
     if not isinstance(value, str) or not value:
-        raise ValueError(f"given {quoted(value)}; allowed: {allowed}")
+        raise Mistake(given=quoted(value), allowed=allowed)
     try:
         re.compile(value)
     except re.error as error:
-        raise ValueError(f"given {quoted(value)} ({error}); allowed: {allowed}") from None
+        raise Mistake(given=f"{quoted(value)} ({error})", allowed=allowed) from None
     return value
 
 
@@ -53,5 +53,5 @@ def interval(value: object) -> float:
     """Return the seconds between two kills; raises ValueError."""
     seconds = parse_duration(value)
     if seconds < SHORTEST_INTERVAL_S:
-        raise ValueError(f"given {quoted(value)}; allowed: {SHORTEST_INTERVAL_S:g}s or more")
+        raise Mistake(given=quoted(value), allowed=f"{SHORTEST_INTERVAL_S:g}s or more")
     return seconds

@@ -8,6 +8,7 @@ from typing import Any
 
 from ..fault import ClusterView, Targets
 from ..linux import own_limits
+from ..mistake import Mistake
 
 NO_DISK = "this node has no disk of its own (resource limit disk)"
 NO_LIMIT = "this machine's control groups cannot limit a single disk (blkio in v1, io in v2)"
@@ -16,9 +17,10 @@ NO_LIMIT = "this machine's control groups cannot limit a single disk (blkio in v
 def named(targets: Targets) -> list[str]:
     """Return the chosen nodes; raises ValueError if a state of the system would choose them."""
     if targets.conditional:
-        raise ValueError(
-            "nodes: given a state of the system; allowed: names, random, as this fault is applied from "
-            "outside the node"
+        raise Mistake(
+            "nodes",
+            given="a state of the system",
+            allowed="names, random, as this fault is applied from outside the node",
         )
     return list(targets.chosen)
 
@@ -31,8 +33,8 @@ def programs(params: dict[str, Any], targets: Targets, cannot: str) -> dict[str,
         if targets.cluster.provider.get(name, "baremetal") != "container"
     ]
     if others:
-        raise ValueError(
-            f"action: given {params['action']!r} for {', '.join(others)}; allowed: nothing, as {cannot}"
+        raise Mistake(
+            "action", given=f"{params['action']!r} for {', '.join(others)}", allowed=f"nothing, as {cannot}"
         )
     return {name: dict(params) for name in targets.chosen}
 

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ..mistake import Mistake
+
 # The switch of a node that has none.
 NONE = "none"
 OWN_KERNEL = "this provider's nodes share the host's kernel: a panic would take down the host and all nodes"
@@ -45,14 +47,15 @@ def why_not(action: str, switch: str) -> str:
     return ability.refused.get(action, NO_SWITCH)
 
 
-def refusal(action: str, switches: Mapping[str, str]) -> str:
-    """Return an error with the nodes that cannot perform an action, and what all can; empty if all can."""
+def refusal(action: str, switches: Mapping[str, str]) -> Mistake | None:
+    """Return an error with the nodes that cannot perform an action, and what all can; None if all can."""
     missing = {node: reason for node, switch in switches.items() if (reason := why_not(action, switch))}
     if not missing:
-        return ""
+        return None
     shared = set.intersection(*(set(SWITCHES.get(one, SWITCHES[NONE]).actions) for one in switches.values()))
     reasons = "; ".join(f"{node}: {reason}" for node, reason in missing.items())
-    return (
-        f"action: given {action!r} for {', '.join(missing)}; "
-        f"allowed: {', '.join(sorted(shared)) or 'nothing'}, as {reasons}"
+    return Mistake(
+        "action",
+        given=f"{action!r} for {', '.join(missing)}",
+        allowed=f"{', '.join(sorted(shared)) or 'nothing'}, as {reasons}",
     )

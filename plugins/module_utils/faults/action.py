@@ -11,7 +11,8 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, UNIT, ClusterView, Context, Row, Targets
 from ..fault_variant import RARELY, REDEPLOYS, SOMETIMES, Cell, Variant
-from ..values import Parameter, flag, name, not_allowed
+from ..mistake import Mistake
+from ..values import Parameter, flag, name, not_among
 from . import _action_commands as commands
 from ._with_helper import WithHelper, end_helper
 from .process import ProcessFault
@@ -82,13 +83,13 @@ class Action(WithHelper):
         systems = sorted(cluster.actions, key=system.__eq__)
         owners = {key: each for each in systems for key in cluster.actions[each]}
         if params["name"] not in owners:
-            raise ValueError(f"name: {not_allowed(params['name'], owners)}, the actions in system.yml")
+            raise not_among("name", params["name"], owners, ", the actions in system.yml")
         declared = cluster.actions[owners[params["name"]]][params["name"]]
         if "playbook" in declared:
             title = " ".join(PurePosixPath(file).name for file in declared["playbook"])
             return {**params, "of": owners[params["name"]], "playbook": title}
         if params.get("twice"):
-            raise ValueError(f"twice: given for the command {params['name']}; allowed: only for a playbook")
+            raise Mistake("twice", given=f"for the command {params['name']}", allowed="only for a playbook")
         return {**params, "of": owners[params["name"]], **{key: True for key in TRAITS if declared[key]}}
 
     @staticmethod
@@ -145,12 +146,12 @@ class Action(WithHelper):
         system = Action.resolve(params, cluster, params.get("of", ""))["of"]
         declared, members = cluster.actions[system][params["name"]], cluster.members(system)
         if "playbook" in declared:
-            raise ValueError(f"name: given {params['name']}, a playbook; allowed: only in a scenario")
+            raise Mistake("name", given=f"{params['name']}, a playbook", allowed="only in a scenario")
         for node in (node for node in targets.chosen if node not in members):
-            raise ValueError(f"nodes: {not_allowed(node, members)}, the nodes of {system}")
+            raise not_among("nodes", node, members, f", the nodes of {system}")
         for node in targets.chosen:
             if node not in declared.get("nodes", members):
-                raise ValueError(f"nodes: {not_allowed(node, declared['nodes'])}, the `in` of the action")
+                raise not_among("nodes", node, declared["nodes"], ", the `in` of the action")
         return {
             node: {
                 "name": params["name"],

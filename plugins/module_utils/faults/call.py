@@ -17,6 +17,7 @@ from ..calls.trap import MAX_CALLS, Hit, Trap
 from ..fault import ClusterView, Context, Row, Targets
 from ..fault_variant import AT_A_CALL, LISTS_CALLS, Cell
 from ..linux import processes
+from ..mistake import Mistake
 from ..packets import nft, queue_rules
 from ..packets.table_name import table_name
 from ..values import Parameter, choice, closest, many, names, parse_fault_duration, whole
@@ -127,16 +128,16 @@ class Call(WithHelper):
         self._began_s = 0.0
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that the parameters fit the action."""
         action = params["action"]
         for key, actions in ONLY_FOR.items():
             if key in params and action not in actions:
-                yield f"{key}: given for {action}; allowed: for {listed(actions)}"
+                yield Mistake(key, given=f"for {action}", allowed=f"for {listed(actions)}")
         if action != "trace" and "call" not in params:
-            yield f"call: is required but missing for {action}; `action: trace` lists the calls"
+            yield Mistake("call", f"is required but missing for {action}; `action: trace` lists the calls")
         if action == "delay_reply" and "delay" not in params:
-            yield "delay: is required but missing for delay_reply"
+            yield Mistake("delay", "is required but missing for delay_reply")
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
@@ -293,8 +294,8 @@ def _callees(node: str, peers: Optional[Sequence[str]], cluster: ClusterView) ->
         if peer != node
     }
     if not callees:
-        raise ValueError(
-            f"peers: given only {node}, the caller itself; allowed: others. `nodes` are the callers"
+        raise Mistake(
+            "peers", given=f"only {node}, the caller itself", allowed="others. `nodes` are the callers"
         )
     return callees
 

@@ -25,6 +25,7 @@ from ..fault import NETWORK, Context, Fault, Row, Targets
 from ..fault_variant import Variant, levels
 from ..linux import service_units
 from ..linux.files import read_json, write_json
+from ..mistake import Mistake
 from ..paths import STATE
 from ..values import Parameter, choice, parse_duration, parse_offset, parse_speed
 from ._active import ActiveFaults
@@ -177,19 +178,21 @@ class Clock(Fault):
         self.measured: list[tuple[int, int]] = []
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that each action is given its own parameters only."""
         action = params["action"]
         needs = {"step": ["offset"], "skew": ["rate"], "strobe": ["offset"]}[action]
         may = [*needs, "interval"] if action == "strobe" else needs
         for key in needs:
             if key not in params:
-                yield f"{key}: is required but missing for {action}"
+                yield Mistake(key, f"is required but missing for {action}")
         for key in ("offset", "rate", "interval"):
             if key in params and key not in may:
-                yield f"{key}: given for {action}; allowed: {', '.join(may)}"
+                yield Mistake(key, given=f"for {action}", allowed=", ".join(may))
         if action == "strobe" and params.get("interval", 1.0) < MIN_INTERVAL_S:
-            yield f"interval: given {params['interval']:g}s; allowed: at least {MIN_INTERVAL_S:g}s"
+            yield Mistake(
+                "interval", given=f"{params['interval']:g}s", allowed=f"at least {MIN_INTERVAL_S:g}s"
+            )
 
     @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:

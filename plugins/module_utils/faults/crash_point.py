@@ -17,13 +17,23 @@ from ..fault import ERRORS_BESIDE_IO, PROGRAM_ERRORS, ClusterView, Context, Row,
 from ..fault_variant import ACTS, BEFORE_POWER_CUT, BEFORE_RESTART, Variant, levels
 from ..linux import processes
 from ..linux.files import read_all, read_json, write_json
+from ..mistake import Mistake
 from ..oci.planned import PROVIDED
 from ..paths import UNIT_PREFIX, VOLATILE_UNDO
 from ..tracing import ptrace, tracer
 from ..tracing.data_files import DataFiles
 from ..tracing.hits import ANY, MAX_HITS, Hit, parse_hits, parse_point_or_any
 from ..tracing.points import CALLS, MOST_POINTS
-from ..values import Parameter, choice, closest, flag, many, not_allowed, parse_fault_duration, whole
+from ..values import (
+    Parameter,
+    choice,
+    closest,
+    flag,
+    many,
+    not_among,
+    parse_fault_duration,
+    whole,
+)
 from ..values import name as parse_name
 from ..words import counted, listed
 from . import _action_commands as commands
@@ -190,21 +200,21 @@ class CrashPoint(WithHelper):
         self._entries, self._unseen = 0, set[str]()
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that the parameters fit the action."""
         action = params["action"]
         for key, actions in ONLY_FOR.items():
             if params.get(key) and action not in actions:
-                yield f"{key}: given for {action}; allowed: for {listed(actions)}"
+                yield Mistake(key, given=f"for {action}", allowed=f"for {listed(actions)}")
         if action != "trace" and "point" not in params:
-            yield f"point: is required but missing for {action}; `action: trace` lists the points"
+            yield Mistake("point", f"is required but missing for {action}; `action: trace` lists the points")
         if action == "stall" and "delay" not in params:
-            yield "delay: is required but missing for stall"
+            yield Mistake("delay", "is required but missing for stall")
         if params.get("point") == ANY:
             yield from _problems_of_series(params)
         else:
             yield from (
-                f"{key}: given without `point: any`; allowed: only with it"
+                Mistake(key, given="without `point: any`", allowed="only with it")
                 for key in ONLY_FOR_ANY
                 if key in params
             )
@@ -386,17 +396,19 @@ class CrashPoint(WithHelper):
         return await super().recovered()
 
 
-def _problems_of_series(params: Mapping[str, Any]) -> Iterable[str]:
+def _problems_of_series(params: Mapping[str, Any]) -> Iterable[Mistake]:
     if "occurrence" in params:
-        yield "occurrence: given for `point: any`; allowed: for a named point"
+        yield Mistake("occurrence", given="for `point: any`", allowed="for a named point")
     only = params.get("only", ())
     for key in ("skip", "calls"):
         if only and key in params:
-            yield f"{key}: given together with only; allowed: one of them"
+            yield Mistake(key, given="together with only", allowed="one of them")
     if len(only) > (1 if params.get("hold") else MAX_HITS):
-        yield f"only: given {len(only)} points; allowed: at most {MAX_HITS}, or one with hold"
+        yield Mistake("only", given=f"{len(only)} points", allowed=f"at most {MAX_HITS}, or one with hold")
     for action in sorted({Hit.parse(text).action for text in only} - {"", *params.get("during", ())}):
-        yield f"only: given a point of the action {action}; allowed: those of the actions in `during`"
+        yield Mistake(
+            "only", given=f"a point of the action {action}", allowed="those of the actions in `during`"
+        )
 
 
 def _series(cluster: ClusterView, node: str, during: Sequence[str]) -> dict[str, Any]:
@@ -413,9 +425,8 @@ def _series(cluster: ClusterView, node: str, during: Sequence[str]) -> dict[str,
     }
     for name in during:
         if name not in repeatable:
-            raise ValueError(
-                f"during: {not_allowed(name, repeatable)}, the actions on {node} "
-                "without undo, stops_node or playbook"
+            raise not_among(
+                "during", name, repeatable, f", the actions on {node} without undo, stops_node or playbook"
             )
     has_roles = any(
         "leader" in cluster.states.get(system, ()) and len(cluster.endpoints(system)) > 1
@@ -437,9 +448,9 @@ def _units(cluster: ClusterView, node: str, given: Optional[list[str]]) -> list[
     own = cluster.units_on(node)
     cluster.require_units(node, given or ())
     if not (given or own):
-        raise ValueError(f"unit: is required but missing, as no system with units runs on {node}")
+        raise Mistake("unit", f"is required but missing, as no system with units runs on {node}")
     for name in (name for name in given or () if own and name not in map(unit, own)):
-        raise ValueError(f"unit: given {name!r}; allowed: {', '.join(own)}, the systems' units on {node}")
+        raise Mistake("unit", given=repr(name), allowed=f"{', '.join(own)}, the systems' units on {node}")
     return given or own
 
 
@@ -449,7 +460,7 @@ def _files(cluster: ClusterView, node: str, given: Optional[list[str]]) -> dict[
             container.on_node("path", path)
         return {"paths": given or ["/"], "ignored": [*PROVIDED, *container.in_memory], "in_container": True}
     if not (paths := given or cluster.data_paths_on(node)):
-        raise ValueError(f"path: is required but missing, as no system on {node} has data_paths")
+        raise Mistake("path", f"is required but missing, as no system on {node} has data_paths")
     return {"paths": [str(Path(each)) for each in paths]}
 
 

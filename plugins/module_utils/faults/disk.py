@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 
 from ..fault import ERRORS_BESIDE_IO, NETWORK, NODE, UNIT, Fault, Row, Targets
 from ..fault_variant import Variant, levels
+from ..mistake import Mistake
 from ..values import Parameter, choice, whole
 from ._provider import missing_disk, own_disk_problems, programs
 
@@ -70,12 +71,14 @@ class Disk(Fault):
     )
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that `iops` is given for a slow disk, and only then."""
         if params["action"] == "slow" and "iops" not in params:
-            yield "iops: is required for slow; allowed: a whole number from {} to {}".format(*IOPS)
+            yield Mistake(
+                "iops", "is required for slow", allowed="a whole number from {} to {}".format(*IOPS)
+            )
         if params["action"] != "slow" and "iops" in params:
-            yield f"iops: given for {params['action']}; allowed: with slow only"
+            yield Mistake("iops", given=f"for {params['action']}", allowed="with slow only")
 
     @staticmethod
     def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:

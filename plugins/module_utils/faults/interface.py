@@ -21,6 +21,7 @@ from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import Cell
 from ..linux.files import read_json
 from ..management import controller_address, ssh_connection
+from ..mistake import Mistake
 from ..packets.routes import read_routes
 from ..values import Parameter, many, not_allowed, text
 from ..words import listed
@@ -215,13 +216,14 @@ def _program(node: str, names: Optional[Sequence[str]], cluster: ClusterView) ->
     if in_site := cluster.site_interfaces.get(node):
         for name in names or ():
             if name not in in_site:
-                raise ValueError(f"name: on {node}, {not_allowed(name, in_site)}")
+                raise Mistake("name", f"on {node}, {not_allowed(name, in_site)}")
         return {"names": list(names or in_site)}
     if cluster.provider.get(node, "baremetal") != "baremetal":
-        raise ValueError(
-            f"nodes: given {node}, whose only interface carries the controller's connection; allowed: hosts "
-            "of a twin, or bare metal with another interface for the controller. To cut a node off here, use "
-            "`type: partition, shape: alone`"
+        raise Mistake(
+            "nodes",
+            given=f"{node}, whose only interface carries the controller's connection",
+            allowed="hosts of a twin, or bare metal with another interface for the controller. To "
+            "cut a node off here, use `type: partition, shape: alone`",
         )
     return {"names": list(names)} if names else {"address": cluster.nodes[node]}
 

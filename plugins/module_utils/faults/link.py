@@ -19,6 +19,7 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import RARELY, SOMETIMES, Variant, levels
+from ..mistake import Mistake
 from ..packets import netem as _netem
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
@@ -130,7 +131,7 @@ class Link(Fault):
         """Seconds that `apply` took before the step that impairs the first packet."""
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that an impairment is given, and that the parameters fit together."""
         return parameter_problems(params)
 
@@ -169,7 +170,7 @@ class Link(Fault):
                 programs[name] = {**asked, "affected": affected, "seed": targets.draw.getrandbits(48)}
                 programs[name] |= planned_addresses(name, affected, cluster)
         if not programs:
-            raise ValueError("peers: no link would be impaired; allowed: other peers, or more nodes")
+            raise Mistake("peers", "no link would be impaired", allowed="other peers, or more nodes")
         return programs
 
     @staticmethod

@@ -22,9 +22,10 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Variant
+from ..mistake import Mistake
 from ..oci import inside
 from ..oci.installed import main_process
-from ..values import Parameter, choice, flag, many, name, not_allowed
+from ..values import Parameter, choice, flag, many, name, not_among
 from . import _hosts_files, _lookups, _service_names
 
 NSSWITCH = Path("/etc/nsswitch.conf")
@@ -59,8 +60,8 @@ def draw_wrong(
         right = {addresses.get(each) for each in holders.get(one, [one])}
         others = [address for address in targets.cluster.nodes.values() if address not in right]
         if not others:
-            raise ValueError(
-                f"to: is required but missing: there is no other node that {one!r} could resolve to"
+            raise Mistake(
+                "to", f"is required but missing: there is no other node that {one!r} could resolve to"
             )
         wrong[one] = targets.draw.choice(others)
     return wrong
@@ -120,13 +121,15 @@ class NameService(Fault):
         self.counts = {"asked": 0, "as_told": 0, "changed": 0, "otherwise": 0, "slow": 0}
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that `to` is given only for wrong answers, and that localhost is not affected."""
         if "to" in params and params["action"] == "nothing":
-            yield "to: given for 'nothing'; allowed: only with wrong"
+            yield Mistake("to", given="for 'nothing'", allowed="only with wrong")
         for one in params.get("names", []):
             if one.lower().startswith("localhost"):
-                yield f"names: given {one!r}; allowed: names of other hosts, as every system needs this name"
+                yield Mistake(
+                    "names", given=repr(one), allowed="names of other hosts, as every system needs this name"
+                )
 
     @staticmethod
     def node_becomes(params: Mapping[str, Any]) -> str:
@@ -149,7 +152,7 @@ class NameService(Fault):
         given = _service_names.with_aliases(params.get("names", targets.cluster.nodes), targets.cluster)
         for one in given:
             if one not in addresses and "." not in one:
-                raise ValueError(f"names: {not_allowed(one, addresses)}; or a name with a domain")
+                raise not_among("names", one, addresses, advice="or a name with a domain")
         to = _address(params["to"], addresses) if "to" in params else None
         programs = {}
         for node in targets.chosen:
@@ -163,7 +166,7 @@ class NameService(Fault):
                 if more := _service_names.in_container(node, answers, targets.cluster):
                     programs[node]["in_container"] = more
         if not programs:
-            raise ValueError("names: no name would resolve differently than before; allowed: other names")
+            raise Mistake("names", "no name would resolve differently than before", allowed="other names")
         return programs
 
     @staticmethod
@@ -300,7 +303,7 @@ def _address(to: str, addresses: Mapping[str, str]) -> str:
     try:
         return str(ipaddress.ip_address(to))
     except ValueError:
-        raise ValueError(f"to: {not_allowed(to, addresses)}; or an address") from None
+        raise not_among("to", to, addresses, advice="or an address") from None
 
 
 FAULT = NameService

@@ -17,13 +17,14 @@ from typing import Any, ClassVar, Optional
 
 from ..fault import NETWORK, POWER, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, ISOLATES, OFTEN, ROUND, SOMETIMES, Cell, Variant
+from ..mistake import Mistake
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
 from ..packets.peers_back import PeersBack, firewall_drops
 from ..packets.probe import DISCARD, Probe
 from ..packets.table_name import table_name
 from ..topology import part
-from ..values import Parameter, choice, many, names, not_allowed, whole
+from ..values import Parameter, choice, many, names, not_among, whole
 from . import _cut_frames, _cut_rules
 from ._grudges import SHAPES, SIDED, grudges_of, parse_groups, sides_with_nodes
 from ._peers import peer_address, with_peer_nodes
@@ -173,18 +174,20 @@ class Partition(Fault):
         self.firewall_drops_probes = self.feels and firewall_drops(*probed, self.blocked[0])
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that one of groups, shape and peers is given, and that the other parameters fit it."""
         shape, groups = params.get("shape"), params.get("groups")
         given = [key for key in ("groups", "shape", "peers") if key in params]
         if given not in (["groups"], ["shape"], ["peers"]) and not (shape == "one_way" and groups):
-            yield f"given {' and '.join(given) or 'nothing'}; allowed: one of groups, shape, peers"
+            yield Mistake(given=" and ".join(given) or "nothing", allowed="one of groups, shape, peers")
         if shape == "one_way" and len(groups or {}) != 2:
-            yield "groups: one_way drops packets from the first group to the second; allowed: two groups"
+            yield Mistake(
+                "groups", "one_way drops packets from the first group to the second", allowed="two groups"
+            )
         if params["clients"] == "cut" and ("peers" in params or shape not in SIDED):
-            yield f"clients: given 'cut'; allowed: stay, as {shape or 'peers'} has no sides"
+            yield Mistake("clients", given="'cut'", allowed=f"stay, as {shape or 'peers'} has no sides")
         if "ports" in params and params.get("protocol", "tcp") == "icmp":
-            yield "protocol: given 'icmp' together with ports; allowed: tcp, udp"
+            yield Mistake("protocol", given="'icmp' together with ports", allowed="tcp, udp")
 
     @staticmethod
     def names_nodes(params: Mapping[str, Any]) -> Optional[str]:
@@ -221,7 +224,7 @@ class Partition(Fault):
         for group, members in params.get("groups", {}).items():
             for name in members:
                 if name not in cluster.nodes:
-                    raise ValueError(f"groups.{group}: {not_allowed(name, cluster.nodes)}")
+                    raise not_among(f"groups.{group}", name, cluster.nodes)
         grudges = grudges_of(params, targets)
         if not any(grudges.values()):
             raise ValueError("this partition would separate no nodes; allowed: more nodes, or others")

@@ -14,6 +14,7 @@ from typing import Any, ClassVar
 
 from ..fault import NETWORK, NODE, POWER, UNIT, Fault, Row, Targets
 from ..fault_variant import BOOTS, COLD, OFTEN, Cell, Variant
+from ..mistake import Mistake
 from ..values import Parameter, choice, described, flag
 from ._provider import missing_disk, named, own_disk_problems
 from ._switches import OWN_KERNEL, refusal
@@ -125,10 +126,10 @@ class Power(Fault):
     )
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that `lose_unsynced` is given only for a power cut, as a clean shutdown loses nothing."""
         if params["lose_unsynced"] and params["action"] not in ("crash", "off"):
-            yield f"lose_unsynced: given for {params['action']}; allowed: with crash, off"
+            yield Mistake("lose_unsynced", given=f"for {params['action']}", allowed="with crash, off")
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
@@ -167,7 +168,7 @@ class Power(Fault):
         switches = {name: targets.cluster.switch_of(name) for name in nodes}
         problem = refusal(params["action"], switches)
         if problem:
-            raise ValueError(problem)
+            raise problem
         return {name: {**params, "switch": switches[name]} for name in nodes}
 
     @staticmethod

@@ -17,6 +17,7 @@ from typing import Any, ClassVar, Optional
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Cell, Variant, levels
 from ..linux import service_units
+from ..mistake import Mistake
 from ..values import Parameter, choice, parse_bandwidth, percentage, text, whole
 from . import _load, _press, _press_descriptors, _press_oom
 from ._press_unit import ACTIVE
@@ -186,19 +187,21 @@ class Pressure(Fault):
         self._undo: Optional[dict[str, Any]] = None
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that the parameters belong to the resource, and that memory has a target."""
         resource = params["resource"]
         for key in params:
             if key != "resource" and key not in OWN_PARAMETERS[resource]:
                 owners = ", ".join(name for name, own in OWN_PARAMETERS.items() if key in own)
-                yield f"{key}: given for {resource}; allowed: for {owners}"
+                yield Mistake(key, given=f"for {resource}", allowed=f"for {owners}")
         if resource == "memory" and not params.get("target", 101) <= MOST_MEMORY:
-            given = f"given {params['target']:g}" if "target" in params else "is required but missing"
-            yield (
-                f"target: {given}; allowed: a percentage up to {MOST_MEMORY:g} for memory (for a kill by "
-                "the kernel, use resource: oom)"
+            allowed = (
+                f"a percentage up to {MOST_MEMORY:g} for memory (for a kill by the kernel, use resource: oom)"
             )
+            if "target" in params:
+                yield Mistake("target", given=f"{params['target']:g}", allowed=allowed)
+            else:
+                yield Mistake("target", "is required but missing", allowed=allowed)
 
     @staticmethod
     def excuses_log_errors(params: Mapping[str, Any]) -> bool:
@@ -245,8 +248,8 @@ class Pressure(Fault):
             units, own = cluster.units_on(name), dict(given)
             if "unit" in own and own["unit"] is None:
                 if not units:
-                    raise ValueError(
-                        f"unit: given none, and no system with units runs on {name}; allowed: a unit"
+                    raise Mistake(
+                        "unit", given=f"none, and no system with units runs on {name}", allowed="a unit"
                     )
                 own["unit"] = units[0]
             if "unit" in own:

@@ -20,6 +20,7 @@ from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, OFTEN, RESTART, Cell, Variant
 from ..linux import processes, service_units, unit_exits
 from ..linux.processes import Process
+from ..mistake import Mistake
 from ..oci import inside
 from ..values import Parameter, choice, flag, many, not_allowed
 from . import _paused, _process_units, _start_ban
@@ -176,17 +177,19 @@ class ProcessFault(Fault):
         self._undo: Optional[dict[str, Any]] = None
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check that units or a pattern are given, not both, and that the parameters fit the action."""
         action = params["action"]
         if "unit" in params and "pattern" in params:
-            yield "pattern: given together with unit; allowed: one of them"
+            yield Mistake("pattern", given="together with unit", allowed="one of them")
         for key, actions in ONLY_FOR.items():
             if params.get(key) and action not in actions:
-                yield f"{key}: given for {action}; allowed: for {' and '.join(actions)}"
+                yield Mistake(key, given=f"for {action}", allowed=f"for {' and '.join(actions)}")
         if "pattern" in params and (action == "restart" or params["hold"]):
             word = "restart" if action == "restart" else "hold"
-            yield f"pattern: given with {word}; allowed: unit, as only a unit can be kept down or restarted"
+            yield Mistake(
+                "pattern", given=f"with {word}", allowed="unit, as only a unit can be kept down or restarted"
+            )
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
@@ -232,8 +235,8 @@ class ProcessFault(Fault):
         for name in targets.chosen:
             units = params.get("unit") or cluster.units_on(name)
             if not units:
-                raise ValueError(
-                    f"unit: given none, and no system with units runs on {name}; allowed: unit or pattern"
+                raise Mistake(
+                    "unit", given=f"none, and no system with units runs on {name}", allowed="unit or pattern"
                 )
             cluster.require_units(name, units)
             programs[name] = {**common, "units": list(units)}

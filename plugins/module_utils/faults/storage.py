@@ -20,6 +20,7 @@ from typing import Any, ClassVar, Optional
 from ..fault import ERRORS_BESIDE_IO, UNIT, ClusterView, Context, Fault, Row, Targets
 from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
+from ..mistake import Mistake
 from ..oci.installed import path_inside
 from ..values import Parameter, choice, described, parse_bytes, text, whole
 from . import _file_damage, _process_markers, _process_words, _read_only
@@ -67,7 +68,7 @@ def absolute(value: object) -> str:
     """Return an absolute path or pattern; raises ValueError unless it is normalized."""
     path: str = text(r"/[^\x00-\x1f]*", "an absolute path")(value)
     if os.path.normpath(path) != path or path.startswith("//"):
-        raise ValueError(f"given {path!r}; allowed: an absolute path without //, . or ..")
+        raise Mistake(given=repr(path), allowed="an absolute path without //, . or ..")
     return path
 
 
@@ -172,21 +173,25 @@ class Storage(Fault):
         self.started_on_damage = False
 
     @staticmethod
-    def problems(params: Mapping[str, Any]) -> Iterable[str]:
+    def problems(params: Mapping[str, Any]) -> Iterable[Mistake]:
         """Check the parameters of the action."""
         action = params["action"]
         if action in NOT_HERE:
-            yield f"action: given {action!r}; allowed: {', '.join(sorted(NEEDS))}; {NOT_HERE[action]}"
+            yield Mistake(
+                "action", given=repr(action), allowed=f"{', '.join(sorted(NEEDS))}; {NOT_HERE[action]}"
+            )
             return
         if params.get("file") == RANDOM and action == "truncate":
-            yield "file: given 'random' for truncate; allowed: an absolute path"
+            yield Mistake("file", given="'random' for truncate", allowed="an absolute path")
         for group in NEEDS[action]:
             given = [key for key in group if key in params]
             if len(given) != 1:
-                yield f"{group[0]}: given {len(given)} of {' and '.join(group)} for {action}; allowed: one"
+                yield Mistake(
+                    group[0], given=f"{len(given)} of {' and '.join(group)} for {action}", allowed="one"
+                )
         for key in params:
             if key != "action" and key not in MAY[action]:
-                yield f"{key}: given for {action}; allowed: {', '.join(MAY[action])}"
+                yield Mistake(key, given=f"for {action}", allowed=", ".join(MAY[action]))
 
     @staticmethod
     def inexcusable_signals(program: Mapping[str, Any]) -> Collection[str]:
@@ -238,8 +243,8 @@ class Storage(Fault):
             drawn = _from_data(targets.cluster, name, units) if params[key] == RANDOM else {}
             path = container.for_mount(key, params[key]) if container else params[key]
             if kept := kept_by(path):
-                raise ValueError(
-                    f"{key}: given {path!r}; allowed: nothing of {kept}, which the node itself needs"
+                raise Mistake(
+                    key, given=repr(path), allowed=f"nothing of {kept}, which the node itself needs"
                 )
             flips = (
                 {"bits": 1, "seed": targets.draw.getrandbits(48)} if params["action"] == "bit_flip" else {}
@@ -358,8 +363,8 @@ def _from_data(cluster: ClusterView, node: str, given_units: Sequence[str]) -> d
     paths = cluster.data_paths_on(node)
     units = given_units or cluster.units_on(node)
     if node in cluster.containers or not paths or len(units) != 1:
-        raise ValueError(
-            f"file: given 'random'; allowed: a path, as no role on {node} has data_paths and the only unit"
+        raise Mistake(
+            "file", given="'random'", allowed=f"a path, as no role on {node} has data_paths and the only unit"
         )
     return {"among": paths, "unit": units[0]}
 

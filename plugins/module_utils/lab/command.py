@@ -18,6 +18,19 @@ class LabError(Exception):
     """An operation on the hypervisor failed; the message is meant for the user."""
 
 
+class CommandFailed(LabError):
+    """A command has ended with an exit status other than 0; `output` are its last lines."""
+
+    def __init__(self, argv: Sequence[str], status: int, output: str):
+        super().__init__(argv, status, output)
+        self.argv = argv
+        self.status = status
+        self.output = output
+
+    def __str__(self) -> str:
+        return f"{' '.join(self.argv)}: exit status {self.status}: {self.output}"
+
+
 def run(
     argv: Sequence[str],
     stdin: Optional[str] = None,
@@ -46,7 +59,7 @@ def run(
         raise LabError(f"{' '.join(argv)}: did not finish within {timeout_s:g} s") from None
     if done.returncode != 0:
         words = (done.stderr.strip() or done.stdout.strip()).splitlines()[-8:]
-        raise LabError(f"{' '.join(argv)}: exit status {done.returncode}: " + " | ".join(words))
+        raise CommandFailed(argv, done.returncode, " | ".join(words))
     return done.stdout
 
 

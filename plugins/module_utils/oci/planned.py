@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..mistake import Mistake
 from .installed import ROOT
 
 PROVIDED = ("/dev", "/proc", "/sys", "/etc/hosts", "/etc/resolv.conf")
@@ -33,20 +34,18 @@ class PlannedContainer:
     def on_node(self, key: str, path: str) -> str:
         """Return the node's path for one in the container; raises ValueError if that is not on the disk."""
         for other in filter(Path(path).is_relative_to, (*self.in_memory, *PROVIDED)):
-            raise ValueError(
-                f"{key}: given {path!r}; allowed: a path on the container's disk, unlike {other}"
-            )
+            raise Mistake(key, given=repr(path), allowed=f"a path on the container's disk, unlike {other}")
         return f"{ROOT}{path}".rstrip("/")
 
     def on_own_disk(self, key: str, path: str) -> str:
         """Return the same for the path of a disk fault, which cannot reach a shared volume."""
         for volume in filter(Path(path).is_relative_to, self.shared):
-            raise ValueError(f"{key}: given {path!r}; allowed: a path outside the shared volume {volume}")
+            raise Mistake(key, given=repr(path), allowed=f"a path outside the shared volume {volume}")
         return self.on_node(key, path)
 
     def for_mount(self, key: str, path: str) -> str:
         """Return the same for a path that is covered or damaged, which must contain no other mount."""
         mounts = (*self.in_memory, *self.shared, *PROVIDED)
         for other in (each for each in mounts if Path(path) in Path(each).parents):
-            raise ValueError(f"{key}: given {path!r}; allowed: a path that does not contain {other}")
+            raise Mistake(key, given=repr(path), allowed=f"a path that does not contain {other}")
         return self.on_own_disk(key, path)

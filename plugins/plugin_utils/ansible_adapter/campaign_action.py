@@ -21,6 +21,7 @@ from ansible.plugins.action import ActionBase
 from ...module_utils.containers.controller_group import beside_labs
 from ...module_utils.containers.copies import MOST_LABS
 from ...module_utils.lab.command import wait_until
+from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.values import whole
 from ..campaign.activity import RUNNING
 from ..campaign.episode import LabUnusable, ScenarioData
@@ -83,7 +84,7 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         try:
             return None if self.options[key] is None else int(whole(least, most)(self.options[key]))
         except ValueError as error:
-            raise InputError([f"{key}: {error}"]) from None
+            raise InputError(mistakes_in(error, key)) from None
 
     @property
     def inventory_option(self) -> str:
@@ -140,7 +141,7 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         if set(self.cluster.provider.values()) != {"container"}:
             if given not in (None, 1):
                 raise InputError(
-                    [f"labs: given {given}; allowed: 1, as only a lab of containers can be copied"]
+                    Mistake("labs", given=str(given), allowed="1, as only a lab of containers can be copied")
                 )
             return 1, 1
         hosts = [self.variables["hostvars"][name] for name in (*self.cluster.nodes, *self.cluster.observers)]

@@ -15,6 +15,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import MAX_DURATION_S
 from ..histories.export import edn_lines
 from ..histories.file import History, read_any
@@ -47,15 +48,15 @@ def check_history(
     """
     atexit.register(gc.freeze)  # collecting garbage at exit takes a sixth of a short check's time
     if not history:
-        raise InputError(["history: is required but missing; give a file with -e history=FILE"])
+        raise InputError(Mistake("history", "is required but missing; give a file with -e history=FILE"))
     options = parse_options(**given)
     given_name(model)
     try:
         paths = histories_in(Path(history))
     except HistoryError as error:
-        raise InputError([str(error)]) from error
+        raise InputError(error.mistake) from error
     if export and len(paths) > 1:
-        raise InputError([f"export: needs one history, but {history} contains {len(paths)}"])
+        raise InputError(Mistake("export", f"needs one history, but {history} contains {len(paths)}"))
 
     def check(path: Path) -> dict[str, Any]:
         read = read_any(path, model, promise, options)
@@ -76,7 +77,7 @@ def _check_all(
             lines.append(f"{results[-1]['verdict']:<8}{path}")
         except InputError as error:
             results.append({"verdict": "unknown", "reasons": [str(error)], "failed": True})
-            lines.append(f"unknown {error}" if str(path) in str(error) else f"unknown {path}: {error}")
+            lines.append(f"unknown {error}" if error.mistakes[0].file else f"unknown {path}: {error}")
     show("\n".join(printable(line, 1000) for line in lines))
     worst = min(results, key=lambda one: ("fail", "unknown", "pass").index(one["verdict"]))
     totals = counted(Counter(one["verdict"] for one in results))
@@ -101,7 +102,9 @@ def _check(
     try:
         results.write(folder)
     except ValueError as error:  # JSON has no infinite numbers
-        raise InputError([f"{path}: has a value that cannot be reported: {error}"]) from error
+        raise InputError(
+            Mistake(reason=f"has a value that cannot be reported: {error}", file=str(path))
+        ) from error
     records = _records(path, read, given)
     notes = [f"{key.lower():<8}{printable(text, 1000)}" for key, text in records.run["history"].items()]
     status = STATUS_OF_VERDICT[results.verdict]
@@ -131,4 +134,4 @@ def _export(history: History, path: Path) -> None:
     try:
         write_text(path, "".join(f"{line}\n" for line in edn_lines(history.operations, history.workload)))
     except (OSError, TypeError, ValueError, RecursionError) as error:
-        raise InputError([f"export: {path} cannot be written: {error}"]) from error
+        raise InputError(Mistake("export", f"{path} cannot be written: {error}")) from error

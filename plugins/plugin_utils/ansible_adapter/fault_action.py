@@ -16,10 +16,18 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.fault import ClusterView, Fault, Targets, fault_class, fault_id
-from ...module_utils.values import Parser, choice, not_allowed, parse_testbed_id, whole
+from ...module_utils.mistake import Mistake, mistakes_in, mistakes_of_fault
+from ...module_utils.values import (
+    Parser,
+    choice,
+    not_among,
+    parse_testbed_id,
+    unknown_key,
+    whole,
+)
 from ..inputs.exit_status import ExitStatus
 from ..inputs.seeds import sub_seed
-from ..inputs.validation import InputError, joined, parse_model, reasons_of
+from ..inputs.validation import InputError, Source, parse_model
 from ..plan.attached_limits import require_allowed
 from ..plan.cut_scope import CutScope
 from ..plan.faults import at_most
@@ -44,11 +52,11 @@ class Common:
 
 def read_common(kind: str, args: Mapping[str, Any]) -> Common:
     """Check the keys and the shared arguments; raises InputError with one line."""
-    source = f"foundation.testbed.{kind}"
+    source = _module(kind)
     allowed = allowed_keys(fault_class(kind))
     for key in args:
         if key not in allowed:
-            raise InputError([f"{source}: {key}: unknown key; {not_allowed(key, allowed)}"])
+            raise source.refused(unknown_key(key, key, allowed))
     return Common(
         _parsed(source, "state", choice("present", "absent"), args.get("state", "present")),
         _parsed(source, "id", fault_id, args["id"]) if args.get("id") is not None else kind,
@@ -62,11 +70,15 @@ def allowed_keys(kind: type[Fault]) -> list[str]:
     return [*SHARED, *([MAX_DOWN] if kind.may_take_down() else []), *kind.parameters]
 
 
-def _parsed(source: str, key: str, parse: Parser, value: Any) -> Any:
+def _module(kind: str) -> Source:
+    return Source(f"foundation.testbed.{kind}")
+
+
+def _parsed(source: Source, key: str, parse: Parser, value: Any) -> Any:
     try:
         return parse(value)
     except ValueError as error:
-        raise InputError([f"{source}: {key}: {error}"]) from None
+        raise source.refused(mistakes_in(error, key)) from None
 
 
 def _seed(value: object) -> int:
@@ -76,15 +88,20 @@ def _seed(value: object) -> int:
 
 
 def own_program(
-    kind: str, args: Mapping[str, Any], host: str, chosen: list[str], cluster: ClusterView
+    kind: str,
+    args: Mapping[str, Any],
+    host: str,
+    chosen: list[str],
+    cluster: ClusterView,
+    assignment: str = ": ",
 ) -> tuple[Condition, dict[str, Any] | None]:
     """Return the checked condition, and this host's part of the fault or None.
 
-    `chosen` are the nodes that the task runs on. Raises InputError.
+    `chosen` are the nodes that the task runs on; `assignment` is that of `at_most`. Raises InputError.
     """
-    source = f"foundation.testbed.{kind}"
+    source = _module(kind)
     if host not in cluster.nodes:
-        raise InputError([f"{source}: hosts: {not_allowed(host, cluster.nodes)}"])
+        raise source.refused(not_among("hosts", host, cluster.nodes))
     common = read_common(kind, args)
     params = {key: value for key, value in args.items() if key not in (*SHARED, MAX_DOWN)}
     times = {"at": "0s", **({"for": args["for"]} if "for" in args else {})}
@@ -93,17 +110,18 @@ def own_program(
     try:
         condition = condition.resolved(cluster, next(iter(cluster.systems.get(host, ())), ""))
         if condition.kind.takes_turns(condition.params) and len(chosen) > 1:
-            raise ValueError(
-                f"hosts: given {len(chosen)}; allowed: one, as only a scenario lets them take turns"
+            raise Mistake(
+                "hosts", given=str(len(chosen)), allowed="one, as only a scenario lets them take turns"
             )
         programs = condition.kind.plan(condition.params, Targets(chosen, cluster, draw))
         if condition.kind.takes_down(condition.params):
-            at_most(cluster.max_down if common.max_down is None else common.max_down, programs, "hosts")
+            max_down = cluster.max_down if common.max_down is None else common.max_down
+            at_most(max_down, programs, "hosts", assignment)
         if cluster.terms:
             fault = {"type": kind, "params": condition.params, "targets": list(programs), "nodes": programs}
             require_allowed([{**fault, "start_s": 0, "end_s": 1}], cluster.terms)
     except ValueError as error:
-        raise InputError([f"{source}: {joined('', problem)}" for problem in reasons_of(error)]) from None
+        raise source.refused(mistakes_of_fault(error)) from None
     if host not in programs:
         return condition, None
     scope = CutScope({node: cluster.units_on(node) for node in cluster.nodes}, cluster.observers)
@@ -112,10 +130,11 @@ def own_program(
 
 
 def _testbed_id(kind: str, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:
-    source, given = f"foundation.testbed.{kind}", args.get("testbed_id", task_vars.get("testbed_id"))
+    source = _module(kind)
+    given = args.get("testbed_id", task_vars.get("testbed_id"))
     if given is None:
-        problem = "is required but missing; allowed: here, or as a variable of the inventory"
-        raise InputError([f"{source}: testbed_id: {problem} (docs/reference/faults.md)"])
+        allowed = "here, or as a variable of the inventory (docs/reference/faults.md)"
+        raise source.refused(Mistake("testbed_id", "is required but missing", allowed=allowed))
     return str(_parsed(source, "testbed_id", parse_testbed_id, given))
 
 

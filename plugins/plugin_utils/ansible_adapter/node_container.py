@@ -11,6 +11,7 @@ from ansible.errors import AnsibleError
 from ansible.template import trust_as_template
 
 from ...module_utils.checks.assertions import FOLDER_VARIABLE, SHARED, VARIABLE
+from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.oci.installed import ASSERTIONS_INSIDE, Spec
 from ..images.containers import Containers
 from ..images.reading import of_container
@@ -26,7 +27,7 @@ def containers_for(name: str, task_vars: Mapping[str, Any], templar: Any, loader
     system, role = read_system(name), all_systems()[name]
     data, source = read_source(role / "system.yml")
     if not system.containers:
-        raise source.refused(["container: is required but missing"])
+        raise source.refused(Mistake("container", "is required but missing"))
     variables = {
         each.variable: each.default for each in system.options.values() if not (each.words or system.compose)
     }
@@ -39,17 +40,18 @@ def containers_for(name: str, task_vars: Mapping[str, Any], templar: Any, loader
             try:
                 own[key] = templar.template(_trusted(own[key]))
             except AnsibleError as error:
-                raise source.refused([f"container.{key}: {error}"]) from None
+                raise source.refused(mistakes_in(error, f"container.{key}")) from None
         return of_container(parse_model(Container, own, source), role, source)
     chosen = (each.variable for each in system.options.values() if each.variable in variables)
     environment = {each.upper(): _text(templar.template(variables[each])) for each in chosen}
     containers = read_compose(system.compose, role, source, environment)
     if _layout(containers) != _layout(system.containers):
         raise source.refused(
-            [
-                "options: given one that changes names, addresses, limits, shared volumes or depends_on; "
-                "allowed: others"
-            ]
+            Mistake(
+                "options",
+                given="one that changes names, addresses, limits, shared volumes or depends_on",
+                allowed="others",
+            )
         )
     return containers
 

@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 from ...module_utils.lab.command import LabError
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.linux.parent_death import die_with_parent
+from ...module_utils.mistake import Mistake
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
@@ -72,5 +73,7 @@ def _ask_password(question: str) -> str:
     except (AnsiblePromptNoninteractive, AnsiblePromptInterrupt):
         answer = b""
     if not answer:
-        raise InputError(["vault: given no password; allowed: one at a terminal, or --vault-password-file"])
+        raise InputError(
+            Mistake("vault", given="no password", allowed="one at a terminal, or --vault-password-file")
+        )
     return os.fsdecode(answer)

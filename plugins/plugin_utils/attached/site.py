@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ..cluster.attach import Attach
 from ..cluster.attached_terms import Terms, terms_of
 from ..cluster.baremetal import Power
@@ -41,12 +42,12 @@ class AttachedSite:
         return [*self.inventory.arguments, f"--limit={','.join(self.terms.addresses)},localhost"]
 
 
-def system_problems(system: System, role: Path) -> Iterator[str]:
+def system_problems(system: System, role: Path) -> Iterator[Mistake]:
     """Yield a problem for each part of a system that would install, deploy or erase something."""
     keys = [key for key in DEPLOYING_KEYS if getattr(system, key)]
     keys += [f"{path.name}/ of its role" for path in role.glob("tasks")]
     for key in keys:
-        yield f"{key}: given for attached hosts; allowed: none, as nothing is deployed or reset there"
+        yield Mistake(key, given="for attached hosts", allowed="none, as nothing is deployed or reset there")
 
 
 def attach_hosts(
@@ -60,9 +61,9 @@ def attach_hosts(
     home = (folder / Path(attach.folder).expanduser()).resolve()
     try:
         terms = terms_of(cluster, attach, system, home) if system else None
-    except ValueError as error:
-        file = system.source if system and not str(error).startswith("attach.") else source
-        raise file.refused([str(error)]) from None
+    except Mistake as mistake:
+        file = system.source if system and not mistake.is_within("attach") else source
+        raise file.refused(mistake) from None
     inventory = UsersInventory.unlocked(find_ansible(home, attach.ansible_playbook, "attach"), attach)
     logins = inventory.logins([host["name"] for host in hosts], needs_all=system is not None)
     for place, host in enumerate(hosts):
@@ -73,7 +74,7 @@ def attach_hosts(
             own = UNREACHABLE
         else:
             allowed = f"a host that {attach.inventories[0]} reaches by ssh"
-            raise source.refused([f"nodes[{place}].name: given {host['name']!r}; allowed: {allowed}"])
+            raise source.refused(Mistake(f"nodes[{place}].name", given=repr(host["name"]), allowed=allowed))
         host["vars"] = Power(switch="ssh").variables() | host["vars"] | own
         host["groups"].append("testbed_attached_hosts")
         if host["name"] == attach.load_from:

@@ -57,6 +57,6 @@ def _changed(
             raise InputError([f"{side}: {not_allowed(name, declared)}; system.yml declares the options"])
         changes[name] = value
     options = {name: value for name, value in {**own, **changes}.items() if value != ""}
-    if problems := [f"{side}: {name}: {problem}" for name, problem in wrong_options(options, declared)]:
+    if problems := [f"{side}: {problem}" for problem in wrong_options(options, declared)]:
         raise InputError(problems)
     return options

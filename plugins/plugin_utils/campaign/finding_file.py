@@ -15,6 +15,7 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import CAMPAIGN_FORMAT
 from ..inputs.printable import printable
 from ..inputs.source_file import read_source
@@ -43,7 +44,7 @@ def read_scenario(records: Path) -> dict[str, Any]:
     except ValidationError as error:
         raise source.refused(problems_of(_Scenario, error)) from None
     except ValueError as error:  # a number with thousands of digits
-        raise source.refused([f"holds a value that cannot be read: {error}"]) from None
+        raise source.refused(Mistake(reason=f"holds a value that cannot be read: {error}")) from None
     return dict(data)
 
 

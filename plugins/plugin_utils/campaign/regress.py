@@ -12,7 +12,8 @@ from pathlib import Path
 
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.fault import ClusterView
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among, quoted
 from ..inputs.fields import share
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError
@@ -45,7 +46,7 @@ def _parse_miss(given: str) -> float:
     except ValueError:
         pass
     raise InputError(
-        [f"miss: given {quoted(given)}; allowed: a chance above 0 and up to 50%, such as 1% or 0.01"]
+        Mistake("miss", given=quoted(given), allowed="a chance above 0 and up to 50%, such as 1% or 0.01")
     )
 
 
@@ -55,7 +56,7 @@ def choose(
     """Return the named findings, or all for the cluster's systems and those left out; raises InputError."""
     files = {path.stem: path for path in sorted(folder.glob("*")) if path.suffix in (".yml", ".yaml")}
     for name in (name for name in names if name not in files and not Path(name).is_file()):
-        raise InputError([f"finding: {not_allowed(name, files)}; or the path of a finding"])
+        raise InputError(not_among("finding", name, files, advice="or the path of a finding"))
     every = [_read(files.get(name, Path(name)), _parse_miss(miss)) for name in dict.fromkeys(names or files)]
     chosen = [each for each in every if names or each.parsed.system in cluster.workloads]
     if not chosen:
@@ -88,10 +89,12 @@ def _read(path: Path, miss: float) -> Regression:
     parsed, (data, source) = load_scenario(path), read_source(path, path.name)
     if parsed.finding is None:
         raise source.refused(
-            ["finding: is required but missing; allowed: a scenario that `testbed search` wrote"]
+            Mistake("finding", "is required but missing", allowed="a scenario that `testbed search` wrote")
         )
     if parsed.expect:
-        raise source.refused(["expect: given in a finding; allowed: none, as any anomaly fails a regression"])
+        raise source.refused(
+            Mistake("expect", given="in a finding", allowed="none, as any anomaly fails a regression")
+        )
     least_rate = Tally(parsed.finding.failed, parsed.finding.runs).interval[0]
     return Regression(path.stem, data, parsed, parsed.finding.kind, least_rate, runs_to_see(least_rate, miss))
 

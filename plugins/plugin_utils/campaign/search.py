@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.words import counted, listed
 from ..report.words import took
 from ..scenario.search import SWEEPING
@@ -91,8 +92,10 @@ class Search:
     def _begin(self) -> None:
         space, summary = self._campaign.space, self._summary
         if summary.variants not in ([], space.variants):
-            given = f"given a cluster that now supports {', '.join(space.variants)}"
-            raise space.subject.source.refused([f"resume: {given}; allowed: {', '.join(summary.variants)}"])
+            given = f"a cluster that now supports {', '.join(space.variants)}"
+            raise space.subject.source.refused(
+                Mistake("resume", given=given, allowed=", ".join(summary.variants))
+            )
         ends_s = [each.at_s for each in resuming.restore(self._campaign, summary.inherited, self._folder)]
         journal.prepare(self._folder)
         # The budget starts now: checking slow hosts can take minutes.

@@ -14,6 +14,7 @@ from typing import Annotated, Any, NamedTuple
 
 from pydantic import AfterValidator, BaseModel, Field, ValidationError, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import CAMPAIGN_FORMAT, require_known_format
 from ...module_utils.values import quoted
 from ..inputs.exit_status import ExitStatus
@@ -55,7 +56,7 @@ MOST_RUNS = 10_000
 def _possible(tally: Tally) -> Tally:
     if not (0 <= tally.failed <= tally.runs <= MOST_RUNS and 0 <= tally.void <= MOST_RUNS):
         allowed = f"counts from 0 to {MOST_RUNS}, and at most as many failed as runs"
-        raise ValueError(f"given {quoted(tally)}; allowed: {allowed}")
+        raise Mistake(given=quoted(tally), allowed=allowed)
     return tally
 
 
@@ -63,7 +64,7 @@ def _inventory_option(given: str) -> str:
     """Return the option as one that a shell reads as `-i` and one word."""
     words = shlex.split(given)
     if words and (len(words), words[0]) != (2, "-i"):
-        raise ValueError(f"given {quoted(given)}; allowed: -i and one name or path")
+        raise Mistake(given=quoted(given), allowed="-i and one name or path")
     return shlex.join(words)
 
 
@@ -248,13 +249,13 @@ class Summary(BaseModel):
     @model_validator(mode="after")
     def _sound(self) -> Summary:
         if not self.shards or not all(1 <= each <= self.of_shards for each in self.shards):
-            raise ValueError(f"shards: given {quoted(self.shards)}; allowed: from 1 to {self.of_shards}")
+            raise Mistake("shards", given=quoted(self.shards), allowed=f"from 1 to {self.of_shards}")
         if self.early_status == ExitStatus.PASS:
-            raise ValueError("early_status: given 0; allowed: a status that is no pass")
+            raise Mistake("early_status", given="0", allowed="a status that is no pass")
         totals = self.totals
         accepted = totals.accepted if self.accepted else 0
         if not self.findings and totals.passed + accepted + totals.void.total() < totals.searched:
-            raise ValueError("findings: given none; allowed: at least one, as some episodes failed")
+            raise Mistake("findings", given="none", allowed="at least one, as some episodes failed")
         return self
 
     @property

@@ -9,11 +9,11 @@ scenario has a start and an end time instead; it ends when a later activity reve
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.quantities import as_number
 from ...module_utils.values import MAX_FAULT_S
 from ..inputs.validation import InputError, as_duration, word
@@ -34,17 +34,20 @@ HANDLED = {HYPOTHESIS, "method", "rollbacks", "configuration", "runtime", "contr
 
 @dataclass(frozen=True)
 class Translation:
-    """A scenario, the action of each condition, and lines for parts that have no exact counterpart."""
+    """A scenario, the action of each condition, and remarks on parts that have no exact counterpart."""
 
     scenario: dict[str, Any]
     origins: list[Origin]
-    unmapped: list[str]
-    warnings: list[str]
+    unmapped: list[Mistake]
+    warnings: list[Mistake]
 
-    def in_experiment(self, problem: str) -> str:
-        """Return a problem of one of the scenario's conditions as a problem of its action."""
-        match = re.match(r"conditions\[(\d+)\](?:\.|: )(.*)", problem)
-        return self.origins[int(match[1])].line("", f"as a fault, {match[2]}") if match else problem
+    def in_experiment(self, mistake: Mistake) -> Mistake:
+        """Return a mistake in one of the scenario's conditions as a mistake in its action."""
+        for place, origin in enumerate(self.origins):
+            condition = f"conditions[{place}]"
+            if mistake.is_within(condition):
+                return origin.remark("", f"as a fault, {mistake.moved(condition, '').unplaced()}")
+        return mistake
 
 
 def is_experiment(data: object) -> bool:
@@ -59,7 +62,7 @@ def translate(experiment: Mapping[str, Any], system: str, around: Surroundings) 
     timeline = Timeline(walk.events, walk.now_s)
     unmapped = [*walk.unmapped, *timeline.unmapped]
     if not timeline.spans:
-        raise InputError([*unmapped, "method: given no action that causes a fault"])
+        raise InputError([*unmapped, Mistake("method", given="no action that causes a fault")])
     last_s = max([walk.now_s, *(span.end_s or 0 for span in timeline.spans)])
     scenario = {
         "name": str(experiment.get("title") or "experiment")[:100],
@@ -81,8 +84,8 @@ class _Walk:
     def __init__(self, experiment: Mapping[str, Any], around: Surroundings):
         self.around = around
         self.events: list[Event] = []
-        self.unmapped: list[str] = []
-        self.warnings: list[str] = []
+        self.unmapped: list[Mistake] = []
+        self.warnings: list[Mistake] = []
         self.steady = False
         self.now_s = float(LEAD_S)
         self.values = configured_values(self._part(experiment, "configuration", dict))
@@ -103,21 +106,21 @@ class _Walk:
         self._controls(hypothesis, Origin(HYPOTHESIS))
         self._controls(experiment, Origin(""))
         unknown = (key for key in experiment if key not in DESCRIPTIVE | HANDLED)
-        self.unmapped += [f"{word(key)}: it has no counterpart" for key in unknown]
+        self.unmapped += [Mistake(word(key), "it has no counterpart") for key in unknown]
 
     def _part(self, holder: Mapping[str, Any], key: str, kind: type, origin: Origin | None = None) -> Any:
         """Return the list or mapping under a key; an empty one if it is missing or, as reported, wrong."""
         value = holder.get(key) or kind()
         if not isinstance(value, kind):
             self.unmapped.append(
-                (origin or Origin("")).line(key, f"not a {'list' if kind is list else 'mapping'}")
+                (origin or Origin("")).remark(key, f"not a {'list' if kind is list else 'mapping'}")
             )
             return kind()
         return value
 
     def _controls(self, holder: Mapping[str, Any], origin: Origin) -> None:
         for i, _control in enumerate(self._part(holder, "controls", list, origin)):
-            self.unmapped.append(origin.line(f"controls[{i}]", "it has no counterpart"))
+            self.unmapped.append(origin.remark(f"controls[{i}]", "it has no counterpart"))
 
     def _runs_rollbacks(self, runtime: Mapping[str, Any]) -> bool:
         """Whether the toolkit runs the rollbacks when the hypothesis holds; warns about other strategies."""
@@ -126,9 +129,13 @@ class _Walk:
             for key in ("hypothesis", "rollbacks")
         )
         if hypothesis != "default":
-            self.warnings.append("runtime.hypothesis: the steady state is checked before and after the run")
+            self.warnings.append(
+                Mistake("runtime.hypothesis", "the steady state is checked before and after the run")
+            )
         if skipped := rollbacks in ("never", "deviated"):
-            self.warnings.append("runtime.rollbacks: they are not run, but every fault ends with the method")
+            self.warnings.append(
+                Mistake("runtime.rollbacks", "they are not run, but every fault ends with the method")
+            )
         return not skipped
 
     def _activity(self, where: str, entry: Any) -> float:
@@ -137,7 +144,7 @@ class _Walk:
         if isinstance(entry, Mapping) and "ref" in entry:
             entry = self.by_name.get(str(entry["ref"]))
         if not isinstance(entry, Mapping) or not isinstance(entry.get("provider"), Mapping):
-            self.unmapped.append(f"{where}: not an activity")
+            self.unmapped.append(Mistake(where, "not an activity"))
             return self.now_s
         origin = Origin(where, str(entry.get("name", "")), function_of(entry["provider"]))
         self._controls(entry, origin)
@@ -146,7 +153,7 @@ class _Walk:
         try:
             end_s += self._perform(entry, origin, round(end_s, 3))
         except Unmapped as error:
-            self.unmapped.append(origin.line(error.where, error.why))
+            self.unmapped.append(origin.remark(error.where, error.why))
         end_s = round(end_s + pauses_s.get("after", 0), 3)
         self.now_s = self.now_s if background else end_s
         return end_s
@@ -156,7 +163,7 @@ class _Walk:
         for key, value in self._part(entry, "pauses", dict, origin).items():
             where = f"pauses.{word(key)}"
             if key not in ("before", "after"):
-                self.warnings.append(origin.line(where, "it is ignored, as by the toolkit"))
+                self.warnings.append(origin.remark(where, "it is ignored, as by the toolkit"))
                 continue
             try:
                 seconds = as_number(filled(value, self.values, where) or 0)
@@ -164,7 +171,7 @@ class _Walk:
                     raise Unmapped(where, f"{seconds!r} is not a number of seconds up to six hours")
                 pauses_s[key] = float(seconds)
             except Unmapped as error:
-                self.unmapped.append(origin.line(error.where, error.why))
+                self.unmapped.append(origin.remark(error.where, error.why))
         return pauses_s
 
     def _perform(self, entry: Mapping[str, Any], origin: Origin, at_s: float) -> float:
@@ -180,7 +187,7 @@ class _Walk:
             self.steady |= in_hypothesis
             if provider["type"] == "http":
                 self.warnings.append(
-                    origin.line("", "the request is not sent; the system's own health check is used")
+                    origin.remark("", "the request is not sent; the system's own health check is used")
                 )
         elif done := activity(provider, self.around):
             self.events.append(Event(at_s, origin, done))

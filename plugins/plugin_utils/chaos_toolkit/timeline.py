@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import as_duration
 from .words import Begin, End, Origin, Params
 
@@ -40,15 +41,15 @@ class Timeline:
 
     def __init__(self, events: Sequence[Event], end_s: float):
         self.spans: list[Span] = []
-        self.unmapped: list[str] = []
-        self.warnings: list[str] = []
+        self.unmapped: list[Mistake] = []
+        self.warnings: list[Mistake] = []
         for event in sorted(events, key=lambda event: event.at_s):
             if begin := self._end(event.done, event) if isinstance(event.done, End) else event.done:
                 self._begin(begin, event)
         for span in self.spans:
             if span.end_s == span.at_s:
                 self.warnings.append(
-                    span.origin.line("", f"it is undone at once; here it lasts {SHORTEST_S} s")
+                    span.origin.remark("", f"it is undone at once; here it lasts {SHORTEST_S} s")
                 )
                 span.end_s = span.at_s + SHORTEST_S
             span.end_s = span.end_s or max(end_s, span.at_s + SHORTEST_S)
@@ -60,20 +61,22 @@ class Timeline:
 
     def _begin(self, begin: Begin, event: Event) -> None:
         if begin.exclusive and self._active(begin.undo, begin.nodes):
-            self.unmapped.append(event.origin.line("", "it would fail, as an earlier one is already active"))
+            self.unmapped.append(
+                event.origin.remark("", "it would fail, as an earlier one is already active")
+            )
             return
         self.spans.append(
             Span(begin, event.origin, event.at_s, event.at_s + begin.lasts_s if begin.lasts_s else None)
         )
         if begin.differs:
-            self.warnings.append(event.origin.line("", begin.differs))
+            self.warnings.append(event.origin.remark("", begin.differs))
 
     def _end(self, end: End, event: Event) -> Begin | None:
         """End faults, and split those that go on on other nodes; returns what starts on unaffected nodes."""
         untouched, spans = list(end.nodes), self._active(end.undo, end.nodes)
         if not spans and not end.otherwise and self._active(end.undo[:1], end.nodes):
             self.warnings.append(
-                event.origin.line("", "it ends no fault, as no active one has the same target")
+                event.origin.remark("", "it ends no fault, as no active one has the same target")
             )
         for span in spans:
             nodes = untouched if end.only_first else end.nodes

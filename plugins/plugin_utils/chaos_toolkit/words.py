@@ -8,6 +8,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ...module_utils.mistake import Mistake
+
 Params = dict[str, Any]
 CLEAN_SHUTDOWN = "a clean shutdown has no counterpart"
 
@@ -28,10 +30,10 @@ class Origin:
     name: str = ""
     function: str = ""
 
-    def line(self, key: str, text: str) -> str:
+    def remark(self, key: str, text: str) -> Mistake:
         """Return an error or a warning about the activity, or about one of its keys."""
         function = f" (in {self.function})" if self.function else ""
-        return f"{'.'.join(filter(None, (self.where, key)))}: {text}{function}"
+        return Mistake(key, f"{text}{function}").under(self.where)
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,8 @@ from pydantic import AfterValidator, Field
 
 from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.fault_variant import REDEPLOYS
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among, quoted
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from .baremetal import Address
 from .twin import Repository, argument_problems
@@ -34,7 +35,7 @@ def _fault_name(given: str) -> str:
         ),
     ]
     if given not in names:
-        raise ValueError(not_allowed(given, names))
+        raise not_among("", given, names)
     return given
 
 
@@ -58,28 +59,32 @@ class Attach(Repository):
     """Allows the testbed's own [workloads](workloads.md) and Locust. What they write stays."""
 
 
-def attach_problems(cluster: Any) -> Iterator[str]:
+def attach_problems(cluster: Any) -> Iterator[Mistake]:
     """Yield a problem for each setting of a `Cluster` that does not fit attached hosts."""
     if cluster.provider != "baremetal":
-        yield f"provider: given {cluster.provider} with attach; allowed: baremetal, or none"
+        yield Mistake("provider", given=f"{cluster.provider} with attach", allowed="baremetal, or none")
     keys = [key for key in FOR_OWN_HOSTS if key in cluster.model_fields_set]
     for place, node in enumerate(cluster.nodes):
         keys += [f"nodes[{place}].{key}" for key in FOR_OWN_NODES if key in node.model_fields_set]
     for key in keys:
-        yield f"{key}: given with attach; allowed: none, as the hosts and their logins are your inventory's"
+        yield Mistake(
+            key, given="with attach", allowed="none, as the hosts and their logins are your inventory's"
+        )
     if len(cluster.system_names()) != 1:
-        yield f"applications: given {len(cluster.system_names())} with attach; allowed: one system"
+        yield Mistake(
+            "applications", given=f"{len(cluster.system_names())} with attach", allowed="one system"
+        )
     names = [node.name for node in cluster.nodes]
     if cluster.attach.load_from not in names:
-        yield f"attach.load_from: {not_allowed(cluster.attach.load_from, names)}"
+        yield not_among("attach.load_from", cluster.attach.load_from, names)
     for problem in login_argument_problems(cluster.attach.arguments):
-        yield f"attach.arguments: {problem}"
+        yield problem.under("attach.arguments")
 
 
-def login_argument_problems(arguments: list[str]) -> Iterator[str]:
+def login_argument_problems(arguments: list[str]) -> Iterator[Mistake]:
     """Yield a problem for each option of ansible-playbook with which the logins cannot be read."""
     yield from argument_problems(arguments, "under attach.inventories")
     for argument in arguments:
         if argument in LOGIN_PROMPT_OPTIONS:
             allowed = "a variable in a vault, --become-password-file or --connection-password-file"
-            yield f"given {quoted(argument)}; allowed: {allowed}"
+            yield Mistake(given=quoted(argument), allowed=allowed)

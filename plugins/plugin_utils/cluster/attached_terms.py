@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.services import Layout, short_name
 from ...module_utils.words import counted, listed
 from ..inputs.printable import printable
@@ -78,7 +79,7 @@ class Terms:
 
 
 def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> Terms:
-    """Return the terms of a cluster with its only system; raises ValueError for an unknown name."""
+    """Return the terms of a cluster with its only system; raises a Mistake for an unknown name."""
     layout = layout_of(system, cluster.members(cluster.system_names()[0]), cluster.node_groups())
     senders = layout.nodes_named("load.in", system.load.in_ if system.load else ()) or [attach.load_from]
     names = [node.name for node in cluster.nodes]
@@ -87,9 +88,10 @@ def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> 
     spared = {attach.load_from, *senders, *idle, *layout.nodes_named("no_faults_on", system.no_faults_on)}
     requested = layout.units_named("attach.also_hit", attach.also_hit)
     if contradicted := sorted(spared & requested.keys()):
-        raise ValueError(
-            f"attach.also_hit: given {contradicted[0]}, which sends the load or is kept from faults; "
-            "allowed: other hosts"
+        raise Mistake(
+            "attach.also_hit",
+            given=f"{contradicted[0]}, which sends the load or is kept from faults",
+            allowed="other hosts",
         )
     single_points: dict[str, list[str]] = {}
     for host, unit in sorted(set(_single_points(layout, system))):

@@ -12,11 +12,11 @@ from typing import Annotated, Any, Literal
 import netaddr
 from pydantic import BeforeValidator, Field, model_validator
 
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.power.redfish_tls import parse_fingerprint
 from ...module_utils.values import quoted
 from ..inputs.forms import allows
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes
 
 # Keys of a node that only provider baremetal allows.
 OWN_KEYS = ("address", "host_key", "power", "ssh")
@@ -32,7 +32,7 @@ def _address(value: object) -> str:
     except (netaddr.AddrFormatError, ValueError):
         address = None
     if address is None or address.version != 4 or str(address) != value or not _is_host(address):
-        raise ValueError(f"given {quoted(value)}; allowed: the IPv4 address of a host, such as 192.0.2.11")
+        raise Mistake(given=quoted(value), allowed="the IPv4 address of a host, such as 192.0.2.11")
     return str(address)
 
 
@@ -44,8 +44,8 @@ def _is_host(address: netaddr.IPAddress) -> bool:
 @allows("`SHA256:...`, from `ssh-keygen -l`")
 def _fingerprint(value: object) -> str:
     if not isinstance(value, str) or not re.fullmatch(r"SHA256:[A-Za-z0-9+/]{43}", value):
-        raise ValueError(
-            f"given {quoted(value)}; allowed: a fingerprint of ssh-keygen -l: SHA256: and 43 characters"
+        raise Mistake(
+            given=quoted(value), allowed="a fingerprint of ssh-keygen -l: SHA256: and 43 characters"
         )
     return value
 
@@ -54,9 +54,9 @@ def _fingerprint(value: object) -> str:
 def _secret(value: object) -> str:
     # the error must not repeat the given value, which may be a secret
     if not isinstance(value, str) or not _VARIABLE.fullmatch(value.strip()):
-        raise ValueError(
-            "given something other than a variable; allowed: a variable encrypted with ansible-vault, such "
-            'as "{{ vault_bmc_password }}"'
+        raise Mistake(
+            given="something other than a variable",
+            allowed='a variable encrypted with ansible-vault, such as "{{ vault_bmc_password }}"',
         )
     return value
 
@@ -144,13 +144,13 @@ class Power(HandWritten):
         needed = () if self.switch in ("ssh", "sysrq") else ("address", "user", "password")
         missing = [name for name in needed if getattr(self, name) is None]
         if missing:
-            raise ValueError(f"{missing[0]}: is required but missing for the switch {self.switch}")
+            raise Mistake(missing[0], f"is required but missing for the switch {self.switch}")
         foreign = [name for name in self.model_fields_set - {"switch"} if name not in self._own_keys()]
         if foreign:
             allowed = ", ".join(self._own_keys()) or "nothing"
-            raise ValueError(f"{min(foreign)}: given for the switch {self.switch}; allowed: {allowed}")
+            raise Mistake(min(foreign), given=f"for the switch {self.switch}", allowed=allowed)
         if self.ca is not None and self.fingerprint is not None:
-            raise ValueError("fingerprint: given together with ca; allowed: one of them")
+            raise Mistake("fingerprint", given="together with ca", allowed="one of them")
         return self
 
     def variables(self) -> dict[str, Any]:
@@ -212,47 +212,53 @@ class BareMetal(HandWritten):
 
 
 def check(cluster: Any) -> None:
-    """Raise Mistakes with a line for each setting of a `Cluster` that does not fit its provider."""
+    """Raise Mistakes with one for each setting of a `Cluster` that does not fit its provider."""
     metal = cluster.provider == "baremetal"
     problems = list(_of_hosts(cluster) if metal else _of_others(cluster))
     if problems:
         raise Mistakes(problems)
 
 
-def _of_others(cluster: Any) -> Iterator[str]:
+def _of_others(cluster: Any) -> Iterator[Mistake]:
     if cluster.subnet is None:
-        yield "subnet: is required but missing"
+        yield Mistake("subnet", "is required but missing")
     if cluster.baremetal is not None:
-        yield f"baremetal: given for provider {cluster.provider}; allowed: with provider baremetal"
+        yield Mistake(
+            "baremetal", given=f"for provider {cluster.provider}", allowed="with provider baremetal"
+        )
     for i, node in enumerate(cluster.nodes):
         for key in OWN_KEYS:
             if getattr(node, key) is not None:
-                yield (
-                    f"nodes[{i}].{key}: given for provider {cluster.provider}; "
-                    "allowed: with provider baremetal"
+                yield Mistake(
+                    f"nodes[{i}].{key}",
+                    given=f"for provider {cluster.provider}",
+                    allowed="with provider baremetal",
                 )
 
 
-def _of_hosts(cluster: Any) -> Iterator[str]:
+def _of_hosts(cluster: Any) -> Iterator[Mistake]:
     if cluster.node_count != len(cluster.nodes):
-        yield (
-            f"nodes: given {len(cluster.nodes)} nodes; allowed: node_count ({cluster.node_count}), as every "
-            "bare-metal host needs an entry with its address"
+        yield Mistake(
+            "nodes",
+            given=f"{len(cluster.nodes)} nodes",
+            allowed=f"node_count ({cluster.node_count}), as every bare-metal host needs an entry with "
+            "its address",
         )
     observers = cluster.baremetal.observers if cluster.baremetal else []
     if len(observers) != cluster.observer_count and not cluster.attach:
-        yield (
-            f"baremetal.observers: given {len(observers)} observers; allowed: observer_count "
-            f"({cluster.observer_count}), each with its address"
+        yield Mistake(
+            "baremetal.observers",
+            given=f"{len(observers)} observers",
+            allowed=f"observer_count ({cluster.observer_count}), each with its address",
         )
     for i, node in enumerate(cluster.nodes):
         if node.address is None:
-            yield f"nodes[{i}].address: is required but missing"
+            yield Mistake(f"nodes[{i}].address", "is required but missing")
         if any(value is not None for value in node.resource_limits.model_dump().values()):
-            yield f"nodes[{i}].resource_limits: given; allowed: {NOTHING_LIMITED}"
+            yield Mistake(f"nodes[{i}].resource_limits", "given", allowed=NOTHING_LIMITED)
     for key in ("resource_limits", "observer_resource_limits"):
         if any(value is not None for value in getattr(cluster, key).model_dump().values()):
-            yield f"{key}: given; allowed: {NOTHING_LIMITED}"
+            yield Mistake(key, "given", allowed=NOTHING_LIMITED)
     yield from _of_addresses(addresses(cluster), cluster.subnet)
 
 
@@ -263,14 +269,16 @@ def addresses(cluster: Any) -> dict[str, str]:
     return {**nodes, **{f"baremetal.observers[{i}].address": one.address for i, one in enumerate(observers)}}
 
 
-def _of_addresses(given: Mapping[str, str], subnet: netaddr.IPNetwork | None) -> Iterator[str]:
+def _of_addresses(given: Mapping[str, str], subnet: netaddr.IPNetwork | None) -> Iterator[Mistake]:
     first: dict[str, str] = {}
     for key, address in given.items():
         if address in first:
-            yield f"{key}: given {address}, which {first[address]} already has; allowed: each address once"
+            yield Mistake(
+                key, given=f"{address}, which {first[address]} already has", allowed="each address once"
+            )
         first.setdefault(address, key)
         if subnet is not None and address not in subnet:
-            yield f"{key}: given {address}; allowed: an address in the subnet {subnet}"
+            yield Mistake(key, given=str(address), allowed=f"an address in the subnet {subnet}")
 
 
 def group_variables(metal: BareMetal, folder: Path) -> dict[str, Any]:

@@ -7,14 +7,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ..inputs.fields import short_name
 from ..inputs.validation import no_effect, word
 from ..system.role_files import never_reads
 from .description import Cluster
 
 
-def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[str]:
-    """Yield a line for each such part, starting with its key; `roles` are the folders of the systems."""
+def cluster_warnings(cluster: Cluster, roles: Mapping[str, Path]) -> Iterator[Mistake]:
+    """Yield a warning for each such part; `roles` are the folders of the systems."""
     nodes, latency = cluster.node_specs(), cluster.network_latency
     for i, node in enumerate(nodes):
         systems = cluster.applications if node.applications is None else node.applications

@@ -10,11 +10,12 @@ from functools import cached_property
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, BeforeValidator, Field, model_validator
+from pydantic import AfterValidator, BeforeValidator, Field, ValidationInfo, model_validator
 
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.quantities import as_number
 from ...module_utils.values import (
-    not_allowed,
+    not_among,
     parse_group_name,
     parse_node_name,
     parse_size,
@@ -25,13 +26,13 @@ from ...module_utils.values import (
 from ..inputs.fields import Duration, short_name
 from ..inputs.forms import allows, durations
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes, Source, parse_model
+from ..inputs.validation import Source, parse_model
 from . import baremetal as cluster_baremetal
 from . import vm as cluster_vm
 from .attach import Attach, attach_problems
 from .image import Image
 from .link_spec import Kind, LinkOrPair, NetworkLatency
-from .site import Site, keys_without_twin, lay_out_site
+from .site import KeyName, Site, keys_without_twin, lay_out_site
 from .subnet import Subnet
 from .topology import Topology, lay_out
 from .twin import DnsName, InterfaceName, Twin
@@ -46,12 +47,13 @@ OWN_GROUP_PREFIXES = ("provider_", "topology_", "link__")
 def parse_system_name(value: object, *, collection: str = r"(\w+\.\w+\.)?") -> str:
     """Return the name of a system, which may start with that of a `collection`; raises ValueError."""
     if not isinstance(value, str) or not re.fullmatch(collection + r"[a-z][a-z0-9_]{0,30}", value):
-        raise ValueError(
-            f"given {quoted(value)}; allowed: the name of a system's role: at most 31 lower-case letters, "
-            "digits and underscores, starting with a letter"
+        raise Mistake(
+            given=quoted(value),
+            allowed="the name of a system's role: at most 31 lower-case letters, digits and "
+            "underscores, starting with a letter",
         )
     if short_name(value) in (*RESERVED_NAMES, "observer"):
-        raise ValueError(f"given {quoted(value)}; allowed: a name that the testbed does not use itself")
+        raise Mistake(given=quoted(value), allowed="a name that the testbed does not use itself")
     return value
 
 
@@ -59,7 +61,7 @@ def parse_system_name(value: object, *, collection: str = r"(\w+\.\w+\.)?") -> s
 def _memory(value: object) -> int:
     size = parse_size(value)
     if size < 2**20:
-        raise ValueError(f"given {quoted(value)}; allowed: at least 1M")
+        raise Mistake(given=quoted(value), allowed="at least 1M")
     return size
 
 
@@ -67,7 +69,7 @@ def _memory(value: object) -> int:
 def _disk(value: object) -> int:
     size = parse_size(value)
     if size < MIN_DISK:
-        raise ValueError(f"given {quoted(value)}; allowed: at least 256M, which a node needs to boot and log")
+        raise Mistake(given=quoted(value), allowed="at least 256M, which a node needs to boot and log")
     return size
 
 
@@ -75,7 +77,7 @@ def _disk(value: object) -> int:
 def _tolerance(value: object) -> object:
     value = as_number(value)
     if not isinstance(value, int) or value < 0:
-        raise ValueError(f"given {quoted(value)}; allowed: true, false or a number of nodes, such as 1")
+        raise Mistake(given=quoted(value), allowed="true, false or a number of nodes, such as 1")
     return value
 
 
@@ -115,7 +117,7 @@ class ResourceLimits(HandWritten):
 
 def _scrape_interval(seconds: float) -> float:
     if not 1 <= seconds <= 60:
-        raise ValueError(f"given {seconds:g}s; allowed: 1s to 60s")
+        raise Mistake(given=f"{seconds:g}s", allowed="1s to 60s")
     return seconds
 
 
@@ -242,55 +244,63 @@ class Cluster(HandWritten):
         return defaults | given
 
     @model_validator(mode="after")
-    def _consistent(self) -> Cluster:
+    def _consistent(self, info: ValidationInfo) -> Cluster:
         if self.attach and (problems := list(attach_problems(self))):
             raise Mistakes(problems)
-        if not self.site and (problems := list(keys_without_twin(self))):
+        if self.twin:
+            lay_out_site(self, key_name=info.context or str)  # raises the site's mistakes
+        elif problems := list(keys_without_twin(self)):
             raise Mistakes(problems)
         cluster_baremetal.check(self)
         cluster_vm.check(self)
         names = [node.name for node in self.nodes]
         double = sorted({name for name in names if names.count(name) > 1})
         if double:
-            raise ValueError(
-                f"nodes: given the name {double[0]!r} {names.count(double[0])} times; allowed: each name once"
+            raise Mistake(
+                "nodes",
+                given=f"the name {double[0]!r} {names.count(double[0])} times",
+                allowed="each name once",
             )
         _refuse_other_case([*self.observer_names, *names])
         if len(names) > self.node_count:
-            raise ValueError(
-                f"nodes: given {len(names)} nodes; allowed: at most node_count ({self.node_count})"
+            raise Mistake(
+                "nodes", given=f"{len(names)} nodes", allowed=f"at most node_count ({self.node_count})"
             )
         if self.partition_tolerance > self.node_count:
-            raise ValueError(
-                f"partition_tolerance: given {quoted(self.partition_tolerance)}; "
-                f"allowed: at most node_count ({self.node_count})"
+            raise Mistake(
+                "partition_tolerance",
+                given=quoted(self.partition_tolerance),
+                allowed=f"at most node_count ({self.node_count})",
             )
         clash = sorted(set(names) & set(self.observer_names))
         if clash:
-            raise ValueError(
-                f"nodes: given the name {clash[0]!r}; allowed: a name that no observer has "
-                f"({', '.join(self.observer_names)})"
+            raise Mistake(
+                "nodes",
+                given=f"the name {clash[0]!r}",
+                allowed=f"a name that no observer has ({', '.join(self.observer_names)})",
             )
         groups = {*RESERVED_NAMES, *map(short_name, self.system_names())} & set(names)
         if groups:
-            raise ValueError(
-                f"nodes: given the name {min(groups)!r}; allowed: a name other than localhost and the "
-                "groups' names"
+            raise Mistake(
+                "nodes",
+                given=f"the name {min(groups)!r}",
+                allowed="a name other than localhost and the groups' names",
             )
         needed = self.node_count + self.observer_count + 3
         if self.provider != "baremetal" and self.subnet.size < needed:
-            raise ValueError(
-                f"subnet: given {self.subnet} with {self.subnet.size} addresses; allowed: a network "
-                f"with at least {needed} for {self.node_count} nodes, {self.observer_count} observers, "
-                "the gateway, network and broadcast addresses"
+            raise Mistake(
+                "subnet",
+                given=f"{self.subnet} with {self.subnet.size} addresses",
+                allowed=f"a network with at least {needed} for {self.node_count} nodes, "
+                f"{self.observer_count} observers, the gateway, network and broadcast addresses",
             )
         if problems := list(self._group_clashes()):
             raise Mistakes(problems)
         _ = self.laid_out
         return self
 
-    def _group_clashes(self) -> Iterator[str]:
-        """Yield a line for each group whose name is taken. The user's own stay out of the inventory."""
+    def _group_clashes(self) -> Iterator[Mistake]:
+        """Yield a mistake for each group whose name is taken. The user's own stay out of the inventory."""
         taken = {"all": "which has every node"}
         if not self.has_users_groups:
             own = (*RESERVED_NAMES, "hypervisor", "testbed_hypervisors")
@@ -304,7 +314,9 @@ class Cluster(HandWritten):
                 if not self.has_users_groups and group.startswith(OWN_GROUP_PREFIXES):
                     meaning = "which starts like the testbed's own groups"
                 if meaning:
-                    yield f"nodes[{place}].groups: given {group!r}, {meaning}; allowed: another name"
+                    yield Mistake(
+                        f"nodes[{place}].groups", given=f"{group!r}, {meaning}", allowed="another name"
+                    )
 
     @property
     def has_users_groups(self) -> bool:
@@ -382,16 +394,18 @@ def _refuse_other_case(names: list[str]) -> None:
     for name in names:
         first = spellings.setdefault(name.lower(), name)
         if first != name:
-            raise ValueError(
-                f"nodes: given the names {first!r} and {name!r}; allowed: names that differ in more than case"
+            raise Mistake(
+                "nodes",
+                given=f"the names {first!r} and {name!r}",
+                allowed="names that differ in more than case",
             )
 
 
 def parse_cluster(
-    data: object, source: str | Source, applications: set[str], folder: Path = Path()
+    data: object, source: str | Source, applications: set[str], folder: Path = Path(), key_name: KeyName = str
 ) -> Cluster:
     """Check a description in `folder`; raises InputError with one line for each mistake."""
-    cluster = parse_model(Cluster, data, source)
+    cluster = parse_model(Cluster, data, source, context=key_name)
     problems = _unknown_applications("applications", cluster.applications, applications)
     for i, node in enumerate(cluster.nodes):
         problems += _unknown_applications(f"nodes[{i}].applications", node.applications or [], applications)
@@ -399,43 +413,49 @@ def parse_cluster(
     problems += _image_problems(cluster, folder)
     names = [short_name(name) for name in cluster.system_names()]
     for name in sorted({name for name in names if names.count(name) > 1}):
-        problems.append(f"applications: given several systems named {name!r}; allowed: one")
+        problems.append(Mistake("applications", given=f"several systems named {name!r}", allowed="one"))
     if problems:
         where = source if isinstance(source, Source) else Source(source)
         raise where.refused(problems)
     return cluster
 
 
-def _image_problems(cluster: Cluster, folder: Path) -> Iterator[str]:
+def _image_problems(cluster: Cluster, folder: Path) -> Iterator[Mistake]:
     images = {
         "image": cluster.image,
         **{f"nodes[{i}].image": node.image for i, node in enumerate(cluster.nodes)},
     }
     for key, image in images.items():
         if image.given and (cluster.provider == "baremetal" or (cluster.vm and cluster.vm.image)):
-            yield f"{key}: given for bare metal or with vm.image; allowed: where the testbed builds it"
+            yield Mistake(key, given="for bare metal or with vm.image", allowed="where the testbed builds it")
         elif (image.debs or image.files) and cluster.vm and cluster.vm.hypervisor:
-            yield f"{key}: given local files for a remote hypervisor; allowed: sources and packages"
+            yield Mistake(key, given="local files for a remote hypervisor", allowed="sources and packages")
         else:
-            yield from (f"{key}.{problem}" for problem in image.locate(folder))
+            yield from (problem.under(key) for problem in image.locate(folder))
 
 
-def _unknown_applications(key: str, given: list[str], applications: set[str]) -> list[str]:
+def _unknown_applications(key: str, given: list[str], applications: set[str]) -> list[Mistake]:
     problems = [
-        f"{key}: {not_allowed(name, applications)}; roles/{name}/system.yml does not exist"
+        not_among(key, name, applications, advice=f"roles/{name}/system.yml does not exist")
         for name in given
         if name not in applications
     ]
     double = sorted({name for name in given if given.count(name) > 1})
-    return problems + [f"{key}: given {name!r} {given.count(name)} times; allowed: once" for name in double]
+    return problems + [
+        Mistake(key, given=f"{name!r} {given.count(name)} times", allowed="once") for name in double
+    ]
 
 
-def _foreign_overrides(key: str, node: NodeSpec, cluster: Cluster) -> list[str]:
+def _foreign_overrides(key: str, node: NodeSpec, cluster: Cluster) -> list[Mistake]:
     applications = cluster.applications if node.applications is None else node.applications
     prefixes = tuple(f"{short_name(name)}_" for name in applications)
     return [
-        f"{key}: given {name!r}; allowed: variables of the node's applications, named "
-        f"{', '.join(prefix + '*' for prefix in prefixes) or '(it has none)'}"
+        Mistake(
+            key,
+            given=repr(name),
+            allowed="variables of the node's applications, named "
+            f"{', '.join(prefix + '*' for prefix in prefixes) or '(it has none)'}",
+        )
         for name in node.config_overrides
         if not name.startswith(prefixes)
     ]

@@ -48,11 +48,11 @@ class Key:
 
 @dataclass
 class Checked:
-    """The result of a check: lines to add to known_hosts, unverified keys by host, and problems."""
+    """The result of a check: lines to add to known_hosts, and unverified keys and problems by host."""
 
     lines: list[str] = field(default_factory=list)
     unknown: dict[str, Key] = field(default_factory=dict)
-    problems: list[str] = field(default_factory=list)
+    problems: dict[str, str] = field(default_factory=dict)
 
 
 def parse_scan(text: str) -> dict[str, list[Key]]:
@@ -86,8 +86,8 @@ def check(
             continue
         offered = sorted(scanned.get(end.token, ()), key=lambda key: KINDS.index(key.kind))
         if not offered:
-            checked.problems.append(
-                f"{end.name}: no ssh server answered at {end.token}, and known_hosts has no key for it"
+            checked.problems[end.name] = (
+                f"no ssh server answered at {end.token}, and known_hosts has no key for it"
             )
         elif end.fingerprint:
             matching = [key for key in offered if key.fingerprint == end.fingerprint]
@@ -95,8 +95,8 @@ def check(
                 checked.lines.append(matching[0].line(end))
             else:
                 fingerprints = ", ".join(key.fingerprint for key in offered)
-                checked.problems.append(
-                    f"{end.name}: given host_key {end.fingerprint}; "
+                checked.problems[end.name] = (
+                    f"given host_key {end.fingerprint}; "
                     f"the host at {end.token} has {fingerprints}: "
                     "this may be another machine, or a man-in-the-middle attack"
                 )

@@ -11,6 +11,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
+from ...module_utils.mistake import Mistake
 from ..inputs.hand_written import HandWritten
 from .baremetal import Address, Fingerprint, Ssh
 
@@ -110,21 +111,25 @@ def _quoted(path: Path) -> str:
     return f'"{escaped}"'
 
 
-def problems(cluster: Any, hypervisor: Hypervisor) -> Iterator[str]:
-    """Yield a line for each setting of a `Cluster` that does not work with a remote hypervisor."""
+def problems(cluster: Any, hypervisor: Hypervisor) -> Iterator[Mistake]:
+    """Yield a mistake for each setting of a `Cluster` that does not work with a remote hypervisor."""
     own = cluster.vm
     if hypervisor.reach == "direct" and own.bridge is None:
-        yield (
-            "vm.hypervisor.reach: given 'direct' without vm.bridge; allowed: 'jump', as the lab's own "
-            "bridge cannot be reached from outside the hypervisor"
+        yield Mistake(
+            "vm.hypervisor.reach",
+            given="'direct' without vm.bridge",
+            allowed="'jump', as the lab's own bridge cannot be reached from outside the hypervisor",
         )
     if own.image is not None and not Path(own.image).is_absolute():
-        yield f"vm.image: given {own.image!r}; allowed: with vm.hypervisor, an absolute path on it"
+        yield Mistake("vm.image", given=repr(own.image), allowed="with vm.hypervisor, an absolute path on it")
     if own.bridge is None and cluster.subnet is not None and hypervisor.address in cluster.subnet:
-        yield (
-            f"vm.hypervisor.address: given {hypervisor.address}, which is in the subnet {cluster.subnet}; "
-            "allowed: an address outside it, as the subnet is reserved for the machines"
+        yield Mistake(
+            "vm.hypervisor.address",
+            given=f"{hypervisor.address}, which is in the subnet {cluster.subnet}",
+            allowed="an address outside it, as the subnet is reserved for the machines",
         )
     for i, node in enumerate(cluster.nodes):
         if node.name == HOST:
-            yield f"nodes[{i}].name: given {node.name!r}; allowed: a name that is not the hypervisor's"
+            yield Mistake(
+                f"nodes[{i}].name", given=repr(node.name), allowed="a name that is not the hypervisor's"
+            )

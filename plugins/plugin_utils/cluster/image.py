@@ -10,6 +10,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import text
 from ..inputs.hand_written import HandWritten
 
@@ -32,12 +33,13 @@ class Image(HandWritten):
     files: dict[Target, str] = Field(default={})
     """Local files to copy, such as keys or binaries: `{PATH_ON_THE_NODE: LOCAL_PATH}`."""
 
-    def locate(self, folder: Path) -> Iterator[str]:
+    def locate(self, folder: Path) -> Iterator[Mistake]:
         """Resolve the paths of local files against the inventory's folder; yields the problems."""
         for key, paths in (("debs", self.debs), ("files", self.files.values())):
             missing = (path for path in paths if not (folder / path).is_file())
             yield from (
-                f"{key}: given {path!r}; allowed: an existing file, relative to {folder}" for path in missing
+                Mistake(key, given=repr(path), allowed=f"an existing file, relative to {folder}")
+                for path in missing
             )
         self.debs[:] = [str((folder / path).resolve()) for path in self.debs]
         self.files.update({to: str((folder / path).resolve()) for to, path in self.files.items()})

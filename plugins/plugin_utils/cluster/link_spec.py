@@ -9,6 +9,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BaseModel, BeforeValidator, Field, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.quantities import SECONDS
 from ...module_utils.values import parse_instant, quoted, schema_of
 from ..inputs.forms import allows, also_takes
@@ -26,7 +27,7 @@ MAX_MS = 10_000.0
 def _held_ms(value: object) -> object:
     held_ms = parse_instant(value) * 1000
     if held_ms > MAX_MS:
-        raise ValueError(f"given {quoted(value)}; allowed: at most {MAX_MS / 1000:g}s")
+        raise Mistake(given=quoted(value), allowed=f"at most {MAX_MS / 1000:g}s")
     return held_ms
 
 
@@ -35,9 +36,9 @@ def _link(value: object) -> object:
     if isinstance(value, (list, tuple)):
         return {"between": value}
     if not isinstance(value, (Mapping, BaseModel)):
-        raise ValueError(
-            f"given {quoted(value)}; allowed: two nodes such as [n1, n2], or a mapping with between, latency "
-            "and back"
+        raise Mistake(
+            given=quoted(value),
+            allowed="two nodes such as [n1, n2], or a mapping with between, latency and back",
         )
     return value
 
@@ -49,7 +50,7 @@ def _ends(value: object) -> object:
         or len(value) != 2
         or not all(isinstance(one, str) for one in value)
     ):
-        raise ValueError(f"given {quoted(value)}; allowed: the names of two nodes, such as [n1, n2]")
+        raise Mistake(given=quoted(value), allowed="the names of two nodes, such as [n1, n2]")
     return tuple(value)
 
 
@@ -73,7 +74,7 @@ class LinkSpec(HandWritten):
     @model_validator(mode="after")
     def _whole(self) -> LinkSpec:
         if self.back is not None and self.latency is None:
-            raise ValueError("back: given without latency; allowed: together with latency")
+            raise Mistake("back", given="without latency", allowed="together with latency")
         return self
 
 
@@ -123,16 +124,16 @@ class NetworkLatency(HandWritten):
         beside = [key for key in ("min", "max", "symmetrical", "seed") if key in self.model_fields_set]
         if self.matrix is not None:
             if beside:
-                raise ValueError(f"{beside[0]}: given together with matrix; allowed: one of the two")
+                raise Mistake(beside[0], given="together with matrix", allowed="one of the two")
             return self
         if self.min is None or self.max is None:
             key = "min" if self.min is None else "max"
-            raise ValueError(f"{key}: is required but missing")
+            raise Mistake(key, "is required but missing")
         if self.min > self.max:
-            raise ValueError(f"given min {self.min} and max {self.max}; allowed: min <= max")
+            raise Mistake(given=f"min {self.min} and max {self.max}", allowed="min <= max")
         if self.max * self.factor_ms > MAX_MS:
-            raise ValueError(
-                f"max: given {self.max:g} {self.unit}s; allowed: at most {MAX_MS / 1000:g} seconds"
+            raise Mistake(
+                "max", given=f"{self.max:g} {self.unit}s", allowed=f"at most {MAX_MS / 1000:g} seconds"
             )
         return self
 

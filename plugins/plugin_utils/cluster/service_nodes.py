@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.linux.files import read_json, write_json
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ..images.containers import Containers
 from ..images.shared_volumes import provider_problems
 from ..images.store import user_cache
@@ -66,19 +67,23 @@ def with_services(data: Any, services: Mapping[str, Addresses], source: Source, 
     missing = [name for name in owners if name not in names]
     if missing and data.get("provider") == "baremetal":
         if not stopping:
-            raise source.refused([f"nodes: given no host named {missing[0]}; allowed: one for each service"])
+            raise source.refused(
+                Mistake("nodes", given=f"no host named {missing[0]}", allowed="one for each service")
+            )
         missing = []
     nodes = [*listed, *({"name": name} for name in missing)]
     for place, node in enumerate(nodes):
         if str(node.get("name")) in owners:
             nodes[place] = {"applications": [owners[node["name"]]], **node}
         elif not (others or stopping) and "applications" not in node:
-            problem = f"{not_allowed(node.get('name'), owners)}; or a node with `applications` of its own"
-            raise source.refused([f"nodes[{place}].name: {problem}"])
+            advice = "or a node with `applications` of its own"
+            raise source.refused(not_among(f"nodes[{place}].name", node.get("name"), owners, advice=advice))
     return {"node_count": max(2, len(nodes)), **data, "applications": others, "nodes": nodes}
 
 
-def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: Addresses) -> Iterator[str]:
+def container_problems(
+    cluster: Cluster, systems: Mapping[str, System], fixed: Addresses
+) -> Iterator[Mistake]:
     """Yield what keeps the containers from running on this cluster."""
     runs = {
         node.name: cluster.applications if node.applications is None else node.applications
@@ -87,23 +92,35 @@ def container_problems(cluster: Cluster, systems: Mapping[str, System], fixed: A
     for name, containers in ((name, each.containers) for name, each in systems.items() if each.containers):
         nodes = {node for node in runs if name in runs[node]}
         if any(runs[node] != [name] for node in nodes):
-            yield f"applications: given {name} and another system on one node; allowed: an image alone"
+            yield Mistake(
+                "applications", given=f"{name} and another system on one node", allowed="an image alone"
+            )
         tuned = [each.key for each in containers.members.values() if each.container.sysctls]
         if tuned and cluster.provider == "baremetal":
-            yield f"provider: given baremetal, which {tuned[0]}.sysctls would change; allowed: container, vm"
+            yield Mistake(
+                "provider", given=f"baremetal, which {tuned[0]}.sysctls would change", allowed="container, vm"
+            )
         yield from provider_problems(containers, cluster.provider)
         for service in sorted(
             {each.service for each in containers.nodes.values()} & set(cluster.node_groups())
         ):
-            yield f"nodes: given the group {service!r}, a service of {name}; allowed: another name"
+            yield Mistake(
+                "nodes", given=f"the group {service!r}, a service of {name}", allowed="another name"
+            )
         if containers.nodes and not nodes == containers.nodes.keys() <= fixed.keys():
-            yield f"nodes: given nodes for {name}; allowed: `applications: [{name}]` for the whole cluster"
+            yield Mistake(
+                "nodes", given=f"nodes for {name}", allowed=f"`applications: [{name}]` for the whole cluster"
+            )
     for node, address in ((node, address) for node, address in fixed.items() if address):
         if host := cluster.existing_hosts().get(node):
             if str(host.address) != address:
-                yield f"nodes: given {host.address} for {node}; allowed: its fixed address, {address}"
+                yield Mistake(
+                    "nodes", given=f"{host.address} for {node}", allowed=f"its fixed address, {address}"
+                )
         elif address not in cluster.subnet or address in (str(cluster.subnet[place]) for place in (0, 1, -1)):
-            yield f"subnet: given {cluster.subnet}; allowed: one in which {node} can have {address}"
+            yield Mistake(
+                "subnet", given=str(cluster.subnet), allowed=f"one in which {node} can have {address}"
+            )
 
 
 def _containers_on(node: str, systems: Iterable[System]) -> Iterator[Containers]:

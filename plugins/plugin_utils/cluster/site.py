@@ -5,18 +5,21 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 from itertools import combinations
 from typing import Any
 
 from ...module_utils.lab.site_node import OUTSIDE_ADDRESS
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.node_names import is_address
-from ..inputs.validation import Mistakes
 from .twin import Twin, argument_problems
 
 DEFAULT_INTERFACE = "eth0"
+
+KeyName = Callable[[str], str]
+"""Returns what the user's file calls a key of `cluster.yml`, for a mistake that refers to a second key."""
 
 
 @dataclass(frozen=True)
@@ -85,7 +88,7 @@ def _short_names(names: Sequence[str]) -> list[str]:
     return [name.partition(".")[0] for name in names]
 
 
-def lay_out_site(cluster: Any) -> Site:
+def lay_out_site(cluster: Any, key_name: KeyName = str) -> Site:
     """Return the site of a `Cluster` with a twin; hosts without an address get one. Raises Mistakes."""
     twin: Twin = cluster.twin
     networks = [IPv4Network(str(network.subnet)) for network in twin.networks]
@@ -93,11 +96,11 @@ def lay_out_site(cluster: Any) -> Site:
     problems = [
         *_unsupported(cluster),
         *(
-            f"twin.arguments: {problem}"
-            for problem in argument_problems(twin.arguments, "under twin.inventories")
+            problem.under("twin.arguments")
+            for problem in argument_problems(twin.arguments, f"under {key_name('twin.inventories')}")
         ),
-        *_network_problems(twin, networks, cluster.subnet),
-        *_address_problems(claims, networks),
+        *_network_problems(twin, networks, cluster.subnet, key_name),
+        *_address_problems(claims, networks, key_name),
     ]
     if problems:
         raise Mistakes(problems)
@@ -119,40 +122,51 @@ def lay_out_site(cluster: Any) -> Site:
     return Site(twin, gateways, hosts, cluster.observer_names)
 
 
-def keys_without_twin(cluster: Any) -> Iterator[str]:
+def keys_without_twin(cluster: Any) -> Iterator[Mistake]:
     """Yield a problem for each key of a node that only a twin has."""
     for place, node in enumerate(cluster.nodes):
         for key in ("interfaces", "aliases"):
             if getattr(node, key):
-                yield f"nodes[{place}].{key}: given without twin; allowed: only in a twin"
+                yield Mistake(f"nodes[{place}].{key}", given="without twin", allowed="only in a twin")
 
 
-def _unsupported(cluster: Any) -> Iterator[str]:
+def _unsupported(cluster: Any) -> Iterator[Mistake]:
     if not cluster.nodes:
-        yield "nodes: is required but missing; list the hosts of the inventory that the twin has"
+        yield Mistake("nodes", "is required but missing; list the hosts of the inventory that the twin has")
     if cluster.provider == "baremetal":
-        yield "provider: given baremetal for a twin; allowed: container, vm"
+        yield Mistake("provider", given="baremetal for a twin", allowed="container, vm")
     for key in ("bridge", "image", "hypervisor"):
         if cluster.vm and getattr(cluster.vm, key):
-            yield f"vm.{key}: given for a twin; allowed: the testbed's own machines on this machine"
+            yield Mistake(
+                f"vm.{key}", given="for a twin", allowed="the testbed's own machines on this machine"
+            )
     if cluster.topology != "mesh" or cluster.network_latency:
         key = "network_latency" if cluster.network_latency else "topology"
-        yield f"{key}: given for a twin; allowed: the site's own networks, and link faults in scenarios"
+        yield Mistake(
+            key, given="for a twin", allowed="the site's own networks, and link faults in scenarios"
+        )
 
 
-def _network_problems(twin: Twin, networks: Sequence[IPv4Network], lab_subnet: Any) -> Iterator[str]:
+def _network_problems(
+    twin: Twin, networks: Sequence[IPv4Network], lab_subnet: Any, key_name: KeyName
+) -> Iterator[Mistake]:
     for (first, one), (second, other) in combinations(enumerate(networks), 2):
         if one.overlaps(other):
-            yield f"twin.networks[{second}]: given {other}; allowed: one apart from twin.networks[{first}]"
+            allowed = "one apart from " + key_name(f"twin.networks[{first}]")
+            yield Mistake(f"twin.networks[{second}]", given=str(other), allowed=allowed)
     for place, network in enumerate(networks):
         key = f"twin.networks[{place}]"
         gateway = twin.networks[place].gateway
         if network.is_loopback or network.is_multicast or IPv4Address(OUTSIDE_ADDRESS) in network:
-            yield f"{key}.subnet: given {network}; allowed: a network of hosts, without {OUTSIDE_ADDRESS}"
+            yield Mistake(
+                f"{key}.subnet", given=str(network), allowed=f"a network of hosts, without {OUTSIDE_ADDRESS}"
+            )
         elif lab_subnet and network.overlaps(IPv4Network(str(lab_subnet))):
-            yield f"subnet: given {lab_subnet}; allowed: a network of the lab's own, apart from {network}"
+            yield Mistake(
+                "subnet", given=str(lab_subnet), allowed=f"a network of the lab's own, apart from {network}"
+            )
         if gateway and IPv4Address(gateway) not in network:
-            yield f"{key}.gateway: given {gateway}; allowed: an address in {network}"
+            yield Mistake(f"{key}.gateway", given=str(gateway), allowed=f"an address in {network}")
 
 
 def _claimed_addresses(cluster: Any) -> Iterator[tuple[str, str]]:
@@ -167,14 +181,22 @@ def _claimed_addresses(cluster: Any) -> Iterator[tuple[str, str]]:
             yield f"twin.networks[{place}].gateway", network.gateway
 
 
-def _address_problems(claims: Sequence[tuple[str, str]], networks: Sequence[IPv4Network]) -> Iterator[str]:
+def _address_problems(
+    claims: Sequence[tuple[str, str]], networks: Sequence[IPv4Network], key_name: KeyName
+) -> Iterator[Mistake]:
     owners: dict[str, str] = {}
     for key, address in claims:
         if not any(_is_usable(IPv4Address(address), network) for network in networks):
             allowed = ", ".join(map(str, networks))
-            yield f"{key}: given {address}; allowed: the address of a host in twin.networks ({allowed})"
+            yield Mistake(
+                key,
+                given=str(address),
+                allowed=f"the address of a host in {key_name('twin.networks')} ({allowed})",
+            )
         elif owners.setdefault(address, key) != key:
-            yield f"{key}: given {address}, as for {owners[address]}; allowed: each address once"
+            yield Mistake(
+                key, given=f"{address}, as for {key_name(owners[address])}", allowed="each address once"
+            )
 
 
 def _is_usable(address: IPv4Address, network: IPv4Network) -> bool:
@@ -189,11 +211,11 @@ def _in_network(address: str, networks: Sequence[IPv4Network]) -> IPv4Interface:
 def _take_address(
     network: IPv4Network, taken: set[IPv4Address], place: int, from_end: bool = False
 ) -> IPv4Interface:
-    """Return the first or last free address of a network, and add it to `taken`; raises Mistakes."""
+    """Return the first or last free address of a network, and add it to `taken`; raises Mistake."""
     numbers = range(int(network.network_address) + 1, int(network.broadcast_address))
     for address in map(IPv4Address, reversed(numbers) if from_end else numbers):
         if address not in taken:
             taken.add(address)
             return IPv4Interface((address, network.prefixlen))
     allowed = "a network with room for the hosts, a router and the observers"
-    raise Mistakes([f"twin.networks[{place}].subnet: given {network}; allowed: {allowed}"])
+    raise Mistake(f"twin.networks[{place}].subnet", given=str(network), allowed=allowed)

@@ -9,6 +9,7 @@ from typing import Annotated, Any
 import netaddr
 from pydantic import BeforeValidator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.forms import TEXT, allows
 
@@ -18,10 +19,10 @@ def _subnet(value: object) -> netaddr.IPNetwork:
     try:
         network = netaddr.IPNetwork(value if isinstance(value, str) else "")
     except (netaddr.AddrFormatError, ValueError):
-        raise ValueError(f"given {quoted(value)}; allowed: an IPv4 network such as 10.77.0.0/24") from None
+        raise Mistake(given=quoted(value), allowed="an IPv4 network such as 10.77.0.0/24") from None
     if network.version != 4 or network.ip != network.network:
         example = network.cidr if network.version == 4 else "10.77.0.0/24"
-        raise ValueError(f"given {quoted(value)}; allowed: an IPv4 network such as {example}")
+        raise Mistake(given=quoted(value), allowed=f"an IPv4 network such as {example}")
     return network
 
 

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import combinations
 
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.topology import graph
 from ..inputs.seeds import sub_seed
-from ..inputs.validation import Mistakes
 from .link_spec import LinkSpec, NetworkLatency, Pair
 from .topology_problems import (
     foreign_keys,
@@ -112,7 +112,7 @@ def lay_out(
     hub: str | None = None,
     latency: NetworkLatency | None = None,
 ) -> Topology:
-    """Build the topology of a description; raises Mistakes with one line for each mistake."""
+    """Build the topology of a description; raises Mistakes."""
     _refuse(foreign_keys(kind, links, hub, latency))
     matrix = latency.matrix if latency else None
     factor = latency.factor_ms if latency else 1.0
@@ -179,7 +179,7 @@ def _own(links: Iterable[LinkSpec]) -> dict[Pair, float]:
     return held
 
 
-def _refuse(problems: Iterable[str]) -> None:
+def _refuse(problems: Iterable[Mistake]) -> None:
     mistakes = list(problems)
     if mistakes:
         raise Mistakes(mistakes)

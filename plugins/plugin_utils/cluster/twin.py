@@ -10,6 +10,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator, Field, field_validator, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted, text
 from ..inputs.hand_written import HandWritten
 from ..inputs.playbook_fields import FilePath, with_split_arguments
@@ -116,7 +117,7 @@ class Twin(Repository):
     """
 
 
-def argument_problems(arguments: list[str], inventories_place: str) -> Iterator[str]:
+def argument_problems(arguments: list[str], inventories_place: str) -> Iterator[Mistake]:
     """Yield a problem for each option of ansible-playbook that a twin cannot take.
 
     `inventories_place` says where the user lists inventories instead, such as "with --inventory".
@@ -126,4 +127,4 @@ def argument_problems(arguments: list[str], inventories_place: str) -> Iterator[
         option = argument.partition("=")[0] if argument.startswith("--") else argument[:2]
         for options, reason in refused.items():
             if option in options:
-                yield f"given {quoted(argument)}; allowed: arguments without {option}: {reason}"
+                yield Mistake(given=quoted(argument), allowed=f"arguments without {option}: {reason}")

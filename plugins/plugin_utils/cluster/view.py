@@ -13,6 +13,7 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.lab.paths import LabPaths
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
 from ..system.client_values import scenario_secrets
 from ..system.monitoring import system_series
@@ -36,10 +37,11 @@ def cluster_view(
     nodes, observers = groups.get("nodes") or [], groups.get("observers") or []
     if not nodes or not observers:
         raise InputError(
-            [
-                "inventory: given no host in the groups nodes and observers; allowed: an inventory of a "
-                "testbed, such as -i inventories/local"
-            ]
+            Mistake(
+                "inventory",
+                given="no host in the groups nodes and observers",
+                allowed="an inventory of a testbed, such as -i inventories/local",
+            )
         )
     systems = {name: list(hostvars[name]["testbed_applications"]) for name in nodes}
     used = sorted({system for names in systems.values() for system in names})

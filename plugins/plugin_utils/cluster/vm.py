@@ -10,10 +10,10 @@ from typing import Annotated, Any
 
 from pydantic import Field
 
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.vms.domain import domain_name
 from ...module_utils.vms.libvirt import URI
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes
 from . import hypervisor as cluster_hypervisor
 from .baremetal import Address
 
@@ -44,21 +44,22 @@ class Vm(HandWritten):
 
 
 def check(cluster: Any) -> None:
-    """Raise Mistakes with a line for each wrong virtual machine setting of a `Cluster`."""
+    """Raise Mistakes with one for each wrong virtual machine setting of a `Cluster`."""
     problems = list(_problems(cluster))
     if problems:
         raise Mistakes(problems)
 
 
-def _problems(cluster: Any) -> Iterator[str]:
+def _problems(cluster: Any) -> Iterator[Mistake]:
     if cluster.provider != "vm":
         if cluster.vm is not None:
-            yield f"vm: given for provider {cluster.provider}; allowed: with provider vm"
+            yield Mistake("vm", given=f"for provider {cluster.provider}", allowed="with provider vm")
         return
     if cluster.vm is not None and cluster.vm.nameservers is not None and cluster.vm.image is None:
-        yield (
-            "vm.nameservers: given without an image; allowed: only with vm.image, as other machines have no "
-            "DNS"
+        yield Mistake(
+            "vm.nameservers",
+            given="without an image",
+            allowed="only with vm.image, as other machines have no DNS",
         )
     if cluster.vm is not None and cluster.vm.hypervisor is not None:
         yield from cluster_hypervisor.problems(cluster, cluster.vm.hypervisor)
@@ -69,11 +70,15 @@ def _problems(cluster: Any) -> Iterator[str]:
     }
     for key, given in limits.items():
         if given.pids is not None:
-            yield f"{key}.pids: given for provider vm; allowed: memory, cpus, disk"
+            yield Mistake(f"{key}.pids", given="for provider vm", allowed="memory, cpus, disk")
         if given.memory is not None and given.memory < MIN_MEMORY:
-            yield f"{key}.memory: given {given.memory // 2**20}M for provider vm; allowed: at least 256M"
+            yield Mistake(
+                f"{key}.memory", given=f"{given.memory // 2**20}M for provider vm", allowed="at least 256M"
+            )
         if given.disk is not None and given.disk < MIN_DISK:
-            yield f"{key}.disk: given {given.disk // 2**20}M for provider vm; allowed: at least 1G"
+            yield Mistake(
+                f"{key}.disk", given=f"{given.disk // 2**20}M for provider vm", allowed="at least 1G"
+            )
 
 
 def lab_variables(vm: Vm | None, folder: Path) -> dict[str, Any]:

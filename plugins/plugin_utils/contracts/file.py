@@ -6,15 +6,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from ...module_utils.contracts.matching import KEYWORDS, TYPES, is_a
 from ...module_utils.contracts.substitution import variables
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.values import not_among, quoted
 from ..inputs.fields import Duration, Strict
-from ..inputs.validation import Mistakes
 
 DEPRECATED_KEYS = {"requirement": None}
 BUILT_IN = frozenset({"unique", "large"})
@@ -27,15 +28,15 @@ Node = Annotated[
 ]
 
 
-def schema_problems(schema: Any, at: str = "") -> Iterator[str]:
-    """Yield what contracts do not support in a JSON Schema, starting with its key."""
+def schema_problems(schema: Any, at: str = "") -> Iterator[Mistake]:
+    """Yield what contracts do not support in a JSON Schema."""
     key = f"{at}." if at else ""
     if not isinstance(schema, Mapping):
-        yield f"{at}{': ' if at else ''}given {quoted(schema)}; allowed: a mapping, a JSON Schema"
+        yield Mistake(at, given=quoted(schema), allowed="a mapping, a JSON Schema")
         return
     for word, value in schema.items():
         if word not in KEYWORDS:
-            yield f"{key}{word}: {not_allowed(word, KEYWORDS)}"
+            yield not_among(f"{key}{word}", word, KEYWORDS)
         elif word == "additionalProperties" and isinstance(value, bool):
             continue
         elif word in ("items", "contains", "additionalProperties"):
@@ -44,7 +45,7 @@ def schema_problems(schema: Any, at: str = "") -> Iterator[str]:
             for name, inner in value.items():
                 yield from schema_problems(inner, f"{key}{word}.{name}")
         elif not _fits(word, value):
-            yield f"{key}{word}: given {quoted(value)}; allowed: {_ALLOWED[word]}"
+            yield Mistake(f"{key}{word}", given=quoted(value), allowed=_ALLOWED[word])
 
 
 _ALLOWED = {
@@ -213,35 +214,37 @@ def _effects(contract: Contract) -> Iterator[tuple[str, SideEffect]]:
                 yield f"operations.{name}.outcomes.{case}.side_effects", effect
 
 
-def _unknown(contract: Contract) -> Iterator[str]:
+def _unknown(contract: Contract) -> Iterator[Mistake]:
     used: list[tuple[str, Step | SideEffect]] = [(key, step) for key, _case, step in _steps(contract)]
     for key, each in [*used, *_effects(contract)]:
         if each.operation not in contract.operations:
-            yield f"{key}.operation: {not_allowed(each.operation, contract.operations)}"
+            yield not_among(f"{key}.operation", each.operation, contract.operations)
         elif each.outcome not in contract.operations[each.operation].outcomes:
             outcomes = contract.operations[each.operation].outcomes
-            yield f"{key}.outcome: {not_allowed(each.outcome, outcomes)}"
+            yield not_among(f"{key}.outcome", each.outcome, outcomes)
     for name, operation in contract.operations.items():
         for case, outcome in operation.outcomes.items():
             key = f"operations.{name}.outcomes.{case}"
             for looked in outcome.unchanged:
                 if looked not in contract.operations:
-                    yield f"{key}.unchanged: {not_allowed(looked, contract.operations)}"
+                    yield not_among(f"{key}.unchanged", looked, contract.operations)
             if (outcome.patches or outcome.malformed) and operation.body is None:
-                yield f"{key}: given patches or malformed bodies; allowed: where the operation has a body"
+                yield Mistake(
+                    key, given="patches or malformed bodies", allowed="where the operation has a body"
+                )
 
 
-def _without_example(contract: Contract) -> Iterator[str]:
+def _without_example(contract: Contract) -> Iterator[Mistake]:
     """Yield outcomes that no case reaches: such a check could never fail."""
     seen = {(step.operation, step.outcome) for _key, _case, step in _steps(contract)}
     seen |= {(effect.operation, effect.outcome) for _key, effect in _effects(contract)}
     for name, operation in contract.operations.items():
         for outcome in operation.outcomes.keys() - {case for asked, case in seen if asked == name}:
             key = f"operations.{name}.outcomes.{outcome}"
-            yield f"{key}: no case reaches it; allowed: outcomes used by a step or a side effect"
+            yield Mistake(key, "no case reaches it", allowed="outcomes used by a step or a side effect")
 
 
-def _unbound(contract: Contract) -> Iterator[str]:
+def _unbound(contract: Contract) -> Iterator[Mistake]:
     """Yield variables that have no value where they are used."""
     bound: set[str] = set()
     before: Case | None = None
@@ -277,6 +280,6 @@ def _templates(operation: Operation, outcome: Outcome) -> list[Any]:
     return [*_asked(operation), outcome.answer, outcome.patches]
 
 
-def _missing(key: str, template: Any, bound: set[str]) -> Iterator[str]:
+def _missing(key: str, template: Any, bound: set[str]) -> Iterator[Mistake]:
     for name in sorted(variables(template) - bound):
-        yield f"{key}: variable {name} has no value here; {not_allowed(name, bound)}"
+        yield replace(not_among(key, name, bound), reason=f"variable {name} has no value here")

@@ -7,14 +7,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.contracts.substitution import variables
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import no_effect
 from .file import Contract
 
 ONLY_IN_STEPS = ("patches", "malformed", "unchanged", "side_effects")
 
 
-def unused_parts(contract: Contract) -> Iterator[str]:
-    """Yield a warning for each such part, starting with its key."""
+def unused_parts(contract: Contract) -> Iterator[Mistake]:
+    """Yield a warning for each such part."""
     steps = {(step.operation, step.outcome) for case in contract.cases for step in case.steps}
     compared = {f for name, case in steps for f in contract.operations[name].outcomes[case].unchanged}
     for name, operation in contract.operations.items():

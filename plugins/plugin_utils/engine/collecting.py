@@ -45,10 +45,17 @@ def collect_all(run: Run, hosts: Hosts, user: User) -> None:
 def collect(run: Run, host: Host, user: User, helped_s: float = 0.0) -> Answer:
     """Make a host pack its records, then fetch and unpack them into a folder named after the host."""
     answer = pack(run, host, helped_s)
-    if not problem_of(answer):
-        answer |= _fetch(run, host, user)
-    note_uncollected(run.folder, host.name, problem_of(answer))
-    return answer
+    if problem := problem_of(answer):
+        note_uncollected(run.folder, host.name, problem)
+        return answer
+    folder = run.folder / "nodes" / host.name
+    problem = _fetch(run, host, folder)
+    note_uncollected(run.folder, host.name, problem)
+    if problem:
+        message = f"{folder}: {problem}"
+        user.output.warning(message)
+        return {**answer, "failed": True, "msg": message}
+    return {**answer, "folder": str(folder)}
 
 
 def pack(run: Run, host: Host, helped_s: float = 0.0) -> Answer:
@@ -110,19 +117,17 @@ def _timeout_s(run: Run, servers: Sequence[Server]) -> float:
     return PACK_S + sum(time_for_step_s(run.plan.recovery_wait_s) for server in servers if server["step"])
 
 
-def _fetch(run: Run, host: Host, user: User) -> Answer:
-    folder = run.folder / "nodes" / host.name
+def _fetch(run: Run, host: Host, folder: Path) -> str:
+    """Move a host's records into a folder; returns the problem, or an empty string."""
     try:
         with tempfile.NamedTemporaryFile(suffix=".tar.gz") as fetched:
             host.fetch(run.name, Path(fetched.name))
             unpack_whole(Path(fetched.name), folder)
     except (BadArchive, OSError) as error:
-        reason = f"{folder}: its records were not unpacked ({error}); they are still on the node"
-        message = f"{reason}: fix this, then run `testbed report {run.name}`"
-        user.output.warning(message)
-        return {"failed": True, "msg": message}
+        reason = f"its records were not unpacked ({error}); they are still on the node"
+        return f"{reason}: fix this, then run `testbed report {run.name}`"
     host.forget(run.name)
-    return {"folder": str(folder)}
+    return ""
 
 
 def unpack_whole(archive: Path, folder: Path) -> None:

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ...module_utils.workload import Workload
 from ..inputs.validation import InputError
@@ -75,23 +76,23 @@ def read_any(
         with without_collection():
             return _read(path, name, promise, options)
     except LineError as error:
-        raise InputError([f"{path}, line {error.line}: {error}"]) from error
+        raise InputError(Mistake(reason=str(error), file=f"{path}, line {error.line}")) from error
     except HistoryError as error:
-        raise InputError([str(error)]) from error
+        raise InputError(error.mistake) from error
     except RecursionError as error:
-        raise InputError([f"{path}: has a value that is nested too deeply"]) from error
+        raise InputError(Mistake(reason="has a value that is nested too deeply", file=str(path))) from error
 
 
 def _read(path: Path, name: str, promise: str | None, options: Options) -> History:
     text, remarks = text_of(path), Remarks()
     if text.startswith('{"format"'):
         if options != Options():
-            raise HistoryError(f"{path}: is the history of a run, so its only options are model and promise")
+            raise HistoryError(path, "is the history of a run, so its only options are model and promise")
         return _own(path, text.encode(), ALIASES.get(name, name), promise or PROMISES.get(name))
     calls, timed, faults = paired(read_events(text, remarks), options, remarks)
     del text  # it is as large as all operations
     if not calls:
-        raise HistoryError(f"{path}: contains no operation")
+        raise HistoryError(path, "contains no operation")
     if all(is_transaction(call.sent) for call in calls):  # the long fork test names them read and write
         for call in calls:
             call.f = "txn"
@@ -131,13 +132,13 @@ def _own(path: Path, data: bytes, model: str, promise: str | None) -> History:
         model = only(set(workloads.values()) or fitting(names, own=True), names)
     operations = [one for one in recorded if workloads.get(one.generator, model) == model]
     if not operations:
-        raise HistoryError(f"{path}: contains no operation")
+        raise HistoryError(path, "contains no operation")
     if len(operations) < len(recorded):
         remarks.skipped["operations of other workloads"] = len(recorded) - len(operations)
     names = {one.f for one in operations}
     if model in OPERATIONS and model not in fitting(names, own=True):
-        raise HistoryError(f"{path}: has operations that {model} does not have: {listed(sorted(names))}")
+        raise HistoryError(path, f"has operations that {model} does not have: {listed(sorted(names))}")
     if any((one.complete_ns or one.invoke_ns) >= MAX_NS for one in operations):
-        raise HistoryError(f"{path}: has an operation that took place after {MAX_NS} ns")
+        raise HistoryError(path, f"has an operation that took place after {MAX_NS} ns")
     promise = promise or next((one.promise for one in load if one.workload == model), None)
     return History(operations, model, promise=_promising(model, promise).promise, remarks=remarks)

@@ -53,7 +53,7 @@ def histories_in(path: Path) -> list[Path]:
         if name := next((one for one in _RUN_FILES if one in files), None):
             histories[folder] = name
     if not histories:
-        raise HistoryError(f"{path}: contains none of the files {listed(NAMES)}")
+        raise HistoryError(path, f"contains none of the files {listed(NAMES)}")
     return sorted(folder / name for folder, name in histories.items())
 
 
@@ -62,18 +62,18 @@ def text_of(path: Path) -> str:
     try:
         data = _content(path)
     except (OSError, EOFError, zlib.error, lzma.LZMAError, zstd.ZstdError) as error:
-        raise HistoryError(f"{path}: cannot be read: {error}") from error
+        raise HistoryError(path, f"cannot be read: {error}") from error
     for start, what in _UNSUPPORTED.items():
         if re.match(start, data):
-            raise HistoryError(f"{path}: is {what}")
+            raise HistoryError(path, f"is {what}")
     if path.suffix == ".fressian":
-        raise HistoryError(f"{path}: is Fressian, which is not supported; give the history.txt beside it")
+        raise HistoryError(path, "is Fressian, which is not supported; give the history.txt beside it")
     encoding = json.detect_encoding(data)
     try:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
         if not encoding.startswith("utf-8"):
-            raise HistoryError(f"{path}: is not text, or is cut off: {error}") from error
+            raise HistoryError(path, f"is not text, or is cut off: {error}") from error
         text = data.removeprefix(b"\xef\xbb\xbf").decode("latin-1")  # different bytes stay different
     return text if "\n" in text else text.replace("\r", "\n")
 
@@ -97,4 +97,4 @@ def _content(path: Path) -> bytes:
 
 def _check_size(path: Path, count: int) -> None:
     if count > MAX_BYTES:
-        raise HistoryError(f"{path}: is larger than the limit of {size(MAX_BYTES)}, without compression")
+        raise HistoryError(path, f"is larger than the limit of {size(MAX_BYTES)}, without compression")

@@ -15,10 +15,11 @@ from typing import Annotated
 
 from pydantic import Field, ValidationError
 
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among, quoted
 from ..inputs.hand_written import HandWritten
 from ..inputs.printable import printable
-from ..inputs.validation import InputError, joined, no_effect, problems_of
+from ..inputs.validation import InputError, no_effect, problems_of
 from . import copies
 from .build_output import run_build
 from .compose_inputs import REMOTE
@@ -29,7 +30,7 @@ from .service import Container, Platform, Text, Variables
 
 TIMEOUT_S, SHOWN_LINES = 3600, 15
 SERVICE = "service:"
-NOTHING_TO_BUILD = no_effect("--build", "no service has `build`")
+NOTHING_TO_BUILD = str(no_effect("--build", "no service has `build`"))
 
 
 class Build(HandWritten):
@@ -131,20 +132,24 @@ def build_images(
         member = members[service]
         report(f"building {printable(member.container.image, 200)} with {program}")
         if output := _failure(program, builds[service].with_images(members), member.container, report):
-            problem = containers.source.located(f"{member.key}.build: {program} failed. Its last output:")
+            problem = containers.source.placed(
+                Mistake(f"{member.key}.build", f"{program} failed. Its last output:")
+            )
             raise InputError([problem, *(f"  {printable(line, 300)}" for line in output[-SHOWN_LINES:])])
     return len(builds)
 
 
-def _base_problems(builds: Mapping[str, Build]) -> Iterator[str]:
+def _base_problems(builds: Mapping[str, Build]) -> Iterator[Mistake]:
     for service, build in builds.items():
         for base in sorted(set(build.bases.values()) - set(builds)):
-            problem = f"{not_allowed(base, builds)}; a base needs `build`, and its profile must be on"
-            yield f"services.{service}.build.additional_contexts: {problem}"
+            advice = "a base needs `build`, and its profile must be on"
+            yield not_among(f"services.{service}.build.additional_contexts", base, builds, advice=advice)
     try:
         TopologicalSorter({service: build.bases.values() for service, build in builds.items()}).prepare()
     except CycleError as error:
-        yield f"services.{error.args[1][0]}.build.additional_contexts: given a cycle; allowed: none"
+        yield Mistake(
+            f"services.{error.args[1][0]}.build.additional_contexts", given="a cycle", allowed="none"
+        )
 
 
 def _bases_first(builds: Mapping[str, Build]) -> list[str]:
@@ -169,18 +174,18 @@ def _checked(member: Member, containers: Containers) -> Build:
         problems = list(_path_problems(build := build.located(containers.folder), containers))[:1]
     except ValidationError as error:
         advice = f"or leave out --build, and run: {containers.build_command}"
-        problems = [f"{each}; {advice}" for each in problems_of(Build, error)]
+        problems = [problem.with_advice(advice) for problem in problems_of(Build, error)]
     if problems:
-        raise containers.source.refused(joined(f"{member.key}.build", each) for each in problems)
+        raise containers.source.refused(problem.under(f"{member.key}.build") for problem in problems)
     return build
 
 
-def _path_problems(build: Build, containers: Containers) -> Iterator[str]:
+def _path_problems(build: Build, containers: Containers) -> Iterator[Mistake]:
     for key, path in build.paths.items():
         if problem := copies.outside_problem(path, containers.allowed):
-            yield f"{key}: {problem}"
+            yield problem.under(key)
         elif not path.exists():
-            yield f"{key}: given {quoted(str(path))}; allowed: a path that exists"
+            yield Mistake(key, given=quoted(str(path)), allowed="a path that exists")
 
 
 def _private_folders(build: Build) -> Iterator[Path]:
@@ -203,7 +208,7 @@ def _program() -> str:
             output_of(program, "images", "--quiet", timeout_s=30)
             return program
     raise InputError(
-        ["--build: needs a running Docker, Podman or Buildah; run: apt-get install buildah crun"]
+        Mistake("--build", "needs a running Docker, Podman or Buildah; run: apt-get install buildah crun")
     )
 
 

@@ -12,10 +12,10 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BaseModel, BeforeValidator, Field, model_validator
 
-from ...module_utils.values import not_allowed, quoted, text
+from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.values import not_among, quoted, text
 from ...module_utils.words import listed
 from ..inputs.fields import Strict
-from ..inputs.validation import Mistakes
 from .compose_keys import unsupported, used_keys
 from .compose_service import GATEWAY, Service
 from .service import HostName
@@ -70,38 +70,48 @@ class Project(Strict):
             raise Mistakes(problems)
         return self
 
-    def _dependency_problems(self) -> Iterator[str]:
+    def _dependency_problems(self) -> Iterator[Mistake]:
         for name, service in self.services.items():
             for other, how in service.depends_on.items():
                 if how.required and other not in self.services:
-                    yield f"services.{name}.depends_on: {not_allowed(other, self.services)}"
+                    yield not_among(f"services.{name}.depends_on", other, self.services)
         try:
             TopologicalSorter({name: each.depends_on for name, each in self.services.items()}).prepare()
         except CycleError as error:
             cycle = error.args[1]
-            yield f"services.{cycle[0]}.depends_on: given a cycle, {' -> '.join(cycle)}; allowed: none"
+            yield Mistake(
+                f"services.{cycle[0]}.depends_on", given=f"a cycle, {' -> '.join(cycle)}", allowed="none"
+            )
 
-    def _address_problems(self) -> Iterator[str]:
+    def _address_problems(self) -> Iterator[Mistake]:
         for name, service in self.services.items():
             for alias in service.aliases:
                 if alias in self.services.keys() - {name} or re.fullmatch(r"(?i)localhost|observer\d", alias):
                     key = {service.container_name: "container_name", service.hostname: "hostname"}.get(
                         alias, "networks"
                     )
-                    yield f"services.{name}.{key}: given {alias!r}; allowed: a name that no other host has"
+                    yield Mistake(
+                        f"services.{name}.{key}", given=repr(alias), allowed="a name that no other host has"
+                    )
             if len(service.addresses) > 1:
-                yield f"services.{name}.networks: given {listed(service.addresses)}; allowed: one address"
+                yield Mistake(
+                    f"services.{name}.networks", given=listed(service.addresses), allowed="one address"
+                )
         for (name, one), (other, two) in combinations(self.services.items(), 2):
             if one.addresses and one.addresses == two.addresses:
-                yield f"services.{other}.networks: given the address of {name}; allowed: one of its own"
+                yield Mistake(
+                    f"services.{other}.networks", given=f"the address of {name}", allowed="one of its own"
+                )
 
-    def _volume_problems(self) -> Iterator[str]:
+    def _volume_problems(self) -> Iterator[Mistake]:
         for name, service in self.services.items():
             for volume in (each.source for each in service.volumes if each.type == "volume"):
                 own = self.volumes.get(volume) or {}
                 if own.get("external") or own.get("driver_opts") or own.get("driver", "local") != "local":
-                    given = f"given {quoted(volume)}, which is external or has a driver"
-                    yield f"services.{name}.volumes: {given}; allowed: a plain volume, or a bind mount"
+                    given = f"{quoted(volume)}, which is external or has a driver"
+                    yield Mistake(
+                        f"services.{name}.volumes", given=given, allowed="a plain volume, or a bind mount"
+                    )
 
     @property
     def ignored(self) -> list[str]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import word
 from .compose_service import Service
 
@@ -51,9 +52,9 @@ def _asks_for_nothing(key: str, value: Any) -> bool:
     return value is False or value in ("", [], [""], {}) or value in AS_IT_IS.get(key, ())
 
 
-def unsupported(services: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
+def unsupported(services: Mapping[str, Mapping[str, Any]]) -> Iterator[Mistake]:
     """Yield a problem for each key that the testbed can neither apply nor ignore."""
     for name, service in services.items():
         for key in (key for key in service if key not in Service.model_fields):
             allowed = "the keys in docs/reference/images.md" + (f"; {REASONS[key]}" if key in REASONS else "")
-            yield f"services.{word(name)}.{word(key)}: is not supported; allowed: {allowed}"
+            yield Mistake(f"services.{word(name)}.{word(key)}", "is not supported", allowed=allowed)

@@ -10,6 +10,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.oci.installed import Spec
 from ...module_utils.values import quoted, text
 from ..inputs.hand_written import HandWritten
@@ -37,7 +38,7 @@ def _extra_host(given: Any) -> tuple[str, str]:
     try:
         return name, address if address == GATEWAY else str(ipaddress.ip_address(address))
     except ValueError:
-        raise ValueError(f"given {quoted(given)}; allowed: NAME=ADDRESS") from None
+        raise Mistake(given=quoted(given), allowed="NAME=ADDRESS") from None
 
 
 def _mode(value: Any) -> Any:
@@ -139,12 +140,12 @@ class Service(Container):
     @model_validator(mode="after")
     def _replicas_fit(self) -> Service:
         if self.deploy.replicas not in (None, self.replicas):
-            raise ValueError(
-                f"scale: given {self.scale}; allowed: {self.deploy.replicas}, as deploy.replicas"
+            raise Mistake(
+                "scale", given=str(self.scale), allowed=f"{self.deploy.replicas}, as deploy.replicas"
             )
         for key, own in (("container_name", self.container_name), ("networks", "".join(self.addresses))):
             if own and self.replicas > 1:
-                raise ValueError(f"{key}: given {own!r} for {self.replicas} replicas; allowed: for one")
+                raise Mistake(key, given=f"{own!r} for {self.replicas} replicas", allowed="for one")
         return self
 
     @model_validator(mode="after")

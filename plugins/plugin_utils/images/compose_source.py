@@ -13,6 +13,7 @@ from pathlib import Path
 
 import yaml
 
+from ...module_utils.mistake import Mistake
 from ..inputs.source_file import key_lines
 from ..inputs.validation import Source
 
@@ -23,11 +24,11 @@ class MergedSource(Source):
 
     files: Sequence[Path] = ()
 
-    def located(self, problem: str) -> str:
-        """Return a problem with the name and line of the last file that has its key and value."""
+    def placed(self, mistake: Mistake) -> Mistake:
+        """Return a mistake with the name and line of the last file that has its key and value."""
         read = [_read(path) for path in reversed(self.files)]
-        best, text = max(read, key=lambda each: _fit(problem, *each))
-        return (best if _fit(problem, best, text)[0] else Source(self.name)).located(problem)
+        best, text = max(read, key=lambda each: _fit(mistake, *each))
+        return (best if _fit(mistake, best, text)[0] else Source(self.name)).placed(mistake)
 
 
 def _read(path: Path) -> tuple[Source, str]:
@@ -37,9 +38,8 @@ def _read(path: Path) -> tuple[Source, str]:
     return Source(os.path.relpath(path)), ""
 
 
-def _fit(problem: str, source: Source, text: str) -> tuple[int, bool]:
-    """Return how much of a problem's key a file has, and whether it has the value; merging moves items."""
-    parts = re.split(r": |\[", problem)[0].split(".")
-    depth = sum(".".join(parts[: n + 1]) in source.lines for n in range(len(parts)))
-    given = re.search(r"given '([^']+)'", problem)
+def _fit(mistake: Mistake, source: Source, text: str) -> tuple[int, bool]:
+    """Return how much of a mistake's key a file has, and whether it has the value; merging moves items."""
+    depth = sum(key in source.lines for key in mistake.enclosing_keys() if key and "[" not in key)
+    given = re.match(r"'([^']+)'", mistake.given or "")
     return depth, bool(given and given[1].rpartition("/")[2] in text)

@@ -12,6 +12,7 @@ from functools import cached_property
 from hashlib import sha256
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.oci.installed import NODE, UNIT, Spec
 from ...module_utils.oci.planned import PlannedContainer
 from ...module_utils.oci.units import COMMAND
@@ -145,13 +146,13 @@ class Containers:
             )
         return sha256(ascii(parts).encode()).hexdigest()
 
-    def unbuilt(self) -> Iterator[str]:
+    def unbuilt(self) -> Iterator[Mistake]:
         """Yield a problem for each service with `build` whose image neither exists nor can be pulled."""
-        for member, missing in self._missing_builds():
+        for member in self._missing_builds():
             if not origin.may_be_pulled(member.container):
-                yield f"{missing}; {self._build_advice}"
+                yield _not_built(member, f"; {self._build_advice}")
 
-    def absent(self) -> Iterator[str]:
+    def absent(self) -> Iterator[Mistake]:
         """Yield a problem for each image without `build` that must be on this machine, but is not."""
         for member in {member.container.image: member for member in self.members.values()}.values():
             if not (getattr(member.container, "build", None) or origin.may_be_pulled(member.container)):
@@ -162,19 +163,19 @@ class Containers:
 
     def pulled_instead(self) -> Iterator[str]:
         """Yield a warning for each service with `build` that gets its image from a registry."""
-        for member, missing in self._missing_builds():
+        for member in self._missing_builds():
             if origin.may_be_pulled(member.container):
                 yield self.source.located(
-                    f"{missing}, so it is pulled; to test your code, {self._build_advice}"
+                    _not_built(member, f", so it is pulled; to test your code, {self._build_advice}")
                 )
 
-    def _missing_builds(self) -> Iterator[tuple[Member, str]]:
+    def _missing_builds(self) -> Iterator[Member]:
         built = {each.key: each for each in self.members.values() if getattr(each.container, "build", None)}
         for member in built.values():
             try:
                 origin.find(member.container.model_copy(update={"pull_policy": "never"}), self.folder)
             except OSError:
-                yield member, f"{member.key}.build: the image {quoted(member.container.image)} is not built"
+                yield member
 
     @property
     def _build_advice(self) -> str:
@@ -190,13 +191,11 @@ class Containers:
             if unpack:
                 store.unpack(image)
         except (OSError, ValueError) as error:
-            problem = _unusable(member, error)
-            if getattr(container, "build", None):
-                problem += f"; to build it, {self._build_advice}"
-            raise self.source.refused(list(self.unbuilt()) or [problem]) from None
+            advice = f"; to build it, {self._build_advice}" if getattr(container, "build", None) else ""
+            raise self.source.refused(list(self.unbuilt()) or [_unusable(member, error, advice)]) from None
         if is_awaited and not (member.is_job or spec["health"]):
             raise self.source.refused(
-                [f"{member.key}.healthcheck: is required but missing; others wait for it"]
+                Mistake(f"{member.key}.healthcheck", "is required but missing; others wait for it")
             )
         places = {share.target: share.place for share in member.shares}
         for volume in spec["volumes"]:
@@ -208,5 +207,10 @@ class Containers:
         return image, {**spec, **own_part, "is_awaited": is_awaited}
 
 
-def _unusable(member: Member, error: Exception) -> str:
-    return f"{member.key}.image: given {quoted(member.container.image)}, which cannot be used: {error}"
+def _not_built(member: Member, advice: str) -> Mistake:
+    return Mistake(f"{member.key}.build", f"the image {quoted(member.container.image)} is not built{advice}")
+
+
+def _unusable(member: Member, error: Exception, advice: str = "") -> Mistake:
+    given = f"{quoted(member.container.image)}, which cannot be used: {error}{advice}"
+    return Mistake(f"{member.key}.image", given=given)

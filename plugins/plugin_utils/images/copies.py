@@ -11,6 +11,7 @@ from hashlib import sha256
 from itertools import islice
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from .service import Container
 
 MOST_FILES, MOST_BYTES = 20_000, 256 * 2**20
@@ -44,29 +45,33 @@ def entries(path: Path) -> Iterator[Path]:
             yield from entries(each)
 
 
-def outside_problem(path: Path, allowed: Sequence[Path]) -> str:
-    """Return why nodes may not get a path that is in none of the allowed ones; empty if it is in one."""
+def outside_problem(path: Path, allowed: Sequence[Path]) -> Mistake | None:
+    """Return why nodes may not get a path that is in none of the allowed ones; None if it is in one."""
     if any(map(path.is_relative_to, allowed)):
-        return ""
+        return None
     consent = "with --copy-from (in system.yml: copy_from), as nodes are not trusted"
-    return f"given {str(path)!r}; allowed: a path in {allowed[0]}, or one that you name {consent}"
+    return Mistake(given=repr(str(path)), allowed=f"a path in {allowed[0]}, or one that you name {consent}")
 
 
-def source_problem(path: Path, allowed: Sequence[Path]) -> str:
-    """Return why a source cannot be copied; empty if it can."""
-    given = f"given {str(path)!r}"
+def source_problem(path: Path, allowed: Sequence[Path]) -> Mistake | None:
+    """Return why a source cannot be copied; None if it can."""
+    given = repr(str(path))
     try:
         if path.name in ("docker.sock", "podman.sock") and (path.exists() or outside_problem(path, allowed)):
-            return f"{given}, Docker's socket; allowed: a file or a folder, as nodes have no Docker daemon"
+            return Mistake(
+                given=f"{given}, Docker's socket",
+                allowed="a file or a folder, as nodes have no Docker daemon",
+            )
         if path.exists() and not (path.is_file() or path.is_dir()):
-            return f"{given}; allowed: a file or a folder"
+            return Mistake(given=given, allowed="a file or a folder")
         if problem := outside_problem(path, allowed):
             return problem
         sizes = [each.lstat().st_size for each in islice(entries(path), MOST_FILES + 1)]
     except OSError as error:
-        return f"{given}; allowed: a path that can be read ({error})"
-    too_large = len(sizes) > MOST_FILES or sum(sizes) > MOST_BYTES
-    return f"{given}; allowed: at most {MOST_FILES:,} files and {MOST_BYTES >> 20} MiB" * too_large
+        return Mistake(given=given, allowed=f"a path that can be read ({error})")
+    if len(sizes) > MOST_FILES or sum(sizes) > MOST_BYTES:
+        return Mistake(given=given, allowed=f"at most {MOST_FILES:,} files and {MOST_BYTES >> 20} MiB")
+    return None
 
 
 def checksum(source: Path) -> str:

@@ -9,9 +9,10 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.oci.installed import Spec
 from ...module_utils.oci.runtime_config import CAPABILITIES, MORE_CAPABILITIES
-from ...module_utils.values import choice, not_allowed, quoted, text
+from ...module_utils.values import choice, not_among, quoted, text
 from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
 
@@ -33,19 +34,19 @@ def parse_docker_size(value: Any) -> int:
     match = re.fullmatch(r"-1|([0-9]{1,16}(?:\.[0-9]{1,9})?) ?(?:([kmgt])(?:i?b)?|b)?", str(value).lower())
     size = float(match[1] or 0) * 1024 ** " kmgt".index(match[2] or " ") if match else -1
     if not 0 <= size <= 2**50:
-        raise ValueError(f"given {quoted(value)}; allowed: a size such as 512m")
+        raise Mistake(given=quoted(value), allowed="a size such as 512m")
     return int(size)
 
 
 def _memory(size: int) -> int:
     if 0 < size < LEAST_MEMORY:
-        raise ValueError(f"given {size} bytes; allowed: at least 6m, as in Docker")
+        raise Mistake(given=f"{size} bytes", allowed="at least 6m, as in Docker")
     return size
 
 
 def _cpus(count: float) -> float:
     if count and not 0.01 <= count <= 1024:
-        raise ValueError(f"given {count:g}; allowed: 0.01 to 1024")
+        raise Mistake(given=f"{count:g}", allowed="0.01 to 1024")
     return count
 
 
@@ -56,7 +57,7 @@ def _capability(value: Any) -> str:
 def _harmless(name: str) -> str:
     if name not in (*CAPABILITIES, *MORE_CAPABILITIES):
         more = ", ".join(MORE_CAPABILITIES)
-        raise ValueError(f"given {name!r}; allowed: {more}, and Docker's defaults except MKNOD")
+        raise Mistake(given=repr(name), allowed=f"{more}, and Docker's defaults except MKNOD")
     return name
 
 
@@ -68,7 +69,7 @@ def _sysctls(value: Any) -> Any:
         return value
     for name in value:
         if not any(re.fullmatch(re.escape(each).replace(r"\*", r"\w+"), str(name)) for each in SYSCTLS):
-            raise ValueError(not_allowed(name, SYSCTLS))
+            raise not_among("", name, SYSCTLS)
     return {name: text(r"[\w -]+", "numbers or a word")(str(each)) for name, each in value.items()}
 
 
@@ -101,7 +102,7 @@ class Ulimit(HandWritten):
     @model_validator(mode="after")
     def _in_order(self) -> Ulimit:
         if self.soft % 2**64 > self.hard % 2**64:
-            raise ValueError(f"soft: given {self.soft}; allowed: at most the hard limit, {self.hard}")
+            raise Mistake("soft", given=str(self.soft), allowed=f"at most the hard limit, {self.hard}")
         return self
 
 

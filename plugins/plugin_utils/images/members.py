@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from ..inputs.validation import Mistakes
+from ...module_utils.mistake import Mistake, Mistakes
 from .compose import Project, node_name
 from .compose_service import GATEWAY
 from .containers import Member
@@ -32,7 +32,9 @@ def members_of(
     }
     for name, service in sorted(project.services.items()):
         if name in jobs and service.post_start:
-            raise Mistakes([f"services.{name}.post_start: given for a job; allowed: for a server"])
+            raise Mistakes(
+                [Mistake(f"services.{name}.post_start", given="for a job", allowed="for a server")]
+            )
         replaced = {"image": images[service.image], "build": None} if service.image in images else {}
         if replaced and service.pull_policy == "build":
             replaced["pull_policy"] = "missing"
@@ -40,7 +42,9 @@ def members_of(
         for number, node in enumerate(nodes[name], 1):
             numbered = (each.join([project.name, name, str(number)]) for each in "-_")  # Compose 2 and 1
             if twin := members.get(node):
-                raise Mistakes([f"services.{name}: its node would have the name of {twin.key}; rename one"])
+                raise Mistakes(
+                    [Mistake(f"services.{name}", f"its node would have the name of {twin.key}; rename one")]
+                )
             members[node] = Member(
                 key=f"services.{name}",
                 container=service.model_copy(update=replaced, deep=True),
@@ -70,4 +74,6 @@ def members_of(
 def _check_aliases(members: Mapping[str, Member], replicas: set[str]) -> None:
     for member in members.values():
         if taken := replicas.intersection(member.aliases):
-            raise Mistakes([f"{member.key}: given the name {min(taken)!r}; allowed: one that no replica has"])
+            raise Mistakes(
+                [Mistake(member.key, given=f"the name {min(taken)!r}", allowed="one that no replica has")]
+            )

@@ -8,7 +8,8 @@ import posixpath
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake, mistakes_in
+from ...module_utils.values import not_among, quoted
 from . import copies
 from .compose import FileSource, Project
 from .compose_service import MountedFile, Service
@@ -22,21 +23,21 @@ def attach_files(
     folder: Path,
     allowed: Sequence[Path],
     values_of: Callable[[set[str]], Mapping[str, str]],
-) -> list[str]:
+) -> list[Mistake]:
     """Give each service its secrets and configs, and return the problems; `values_of` looks up variables."""
     problems, values = [], values_of(project.file_variables)
     for name, kind, used in _uses(project):
         sources = getattr(project, kind)
         try:
             if used.source not in sources:
-                raise ValueError(not_allowed(used.source, sources))
+                raise not_among("", used.source, sources)
             used.target = parse_target(posixpath.join(FOLDERS[kind], used.target or used.source))
             if path := _local(used, sources[used.source]).file:
                 _mount(project.services[name], used, copies.absolute(path, folder), allowed)
             else:
                 used.content = _content(sources[used.source], values)
         except ValueError as error:
-            problems.append(f"services.{name}.{kind}: {error}")
+            problems += mistakes_in(error, f"services.{name}.{kind}")
     return problems
 
 
@@ -49,20 +50,20 @@ def _uses(project: Project) -> Iterator[tuple[str, str, MountedFile]]:
 
 def _local(used: MountedFile, source: FileSource) -> FileSource:
     if source.external or source.driver or source.template_driver:
-        given = f"given {quoted(used.source)}, which is external or has a driver"
-        raise ValueError(f"{given}; allowed: one with file, environment or content")
+        given = f"{quoted(used.source)}, which is external or has a driver"
+        raise Mistake(given=given, allowed="one with file, environment or content")
     return source
 
 
 def _mount(service: Service, used: MountedFile, path: Path, allowed: Sequence[Path]) -> None:
     if problem := copies.source_problem(path, allowed):
-        raise ValueError(problem)
+        raise problem
     if not path.exists():
-        raise ValueError(f"given {str(path)!r}; allowed: a file that exists")
+        raise Mistake(given=repr(str(path)), allowed="a file that exists")
     service.volumes.append(Volume(type="bind", source=str(path), target=used.target, read_only=True))
 
 
 def _content(source: FileSource, values: Mapping[str, str]) -> str:
     if source.environment and source.environment not in values:
-        raise ValueError(f"given the variable {source.environment}; allowed: one that is set in .env")
+        raise Mistake(given=f"the variable {source.environment}", allowed="one that is set in .env")
     return values.get(source.environment, source.content)

@@ -14,10 +14,11 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.values import not_among
 from ...module_utils.words import listed
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes, Source, parse_model
+from ..inputs.validation import Source, parse_model
 from . import copies, sharing
 from .compose import Project
 from .compose_inputs import Inputs
@@ -105,7 +106,7 @@ class ComposeFile:
         try:
             members = members_of(whole, system, settings.clients_use, jobs, settings.images)
         except Mistakes as error:
-            raise self.source.refused(error.problems) from None
+            raise self.source.refused(error.mistakes) from None
         options = (f"--file={os.path.relpath(path)}" for path in self.files)
         texts = [path.read_text("latin-1") for path in self.files] if self._inputs else []
         containers = Containers(
@@ -127,7 +128,7 @@ class ComposeFile:
         _check_volumes(containers, boundary, whole.volume_names)
         return containers
 
-    def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[str]:
+    def _setting_problems(self, settings: Compose, jobs: set[str]) -> Iterator[Mistake]:
         services = self.project.services
         allowed = {
             "clients_use": {name for name, each in services.items() if each.replicas} - jobs,
@@ -138,7 +139,7 @@ class ComposeFile:
         }
         for key, names in allowed.items():
             for name in sorted(set(getattr(settings, key)) - names):
-                yield f"compose.{key}: {not_allowed(name, names)}"
+                yield not_among(f"compose.{key}", name, names)
 
     def _warnings(self, project: Project, boundary: Boundary) -> Iterator[str]:
         if unset := self._resolved.unset:
@@ -156,12 +157,12 @@ def _check_volumes(containers: Containers, boundary: Boundary, volume_names: Map
         copies.locate(member.container, containers.folder)
         sources |= dict.fromkeys(copies.sources(member.container), member.key)
     problems = [
-        (key, why)
+        problem.under(f"{key}.volumes")
         for path, key in sources.items()
-        if (why := copies.source_problem(path, containers.allowed))
+        if (problem := copies.source_problem(path, containers.allowed))
     ]
     if problems:
-        raise containers.source.refused(f"{key}.volumes: {why}" for key, why in sorted(problems))
+        raise containers.source.refused(sorted(problems, key=str))
     shared = sharing.decide(members, containers.folder, volume_names)
     for node, shares in shared.shares.items():
         members[node] = replace(members[node], shares=tuple(shares))

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ..inputs.printable import printable
 from ..inputs.source_file import read_source
 from ..inputs.validation import InputError
@@ -62,7 +63,7 @@ def resolve(given: Sequence[Path], profiles: Sequence[str], variables: Mapping[s
             _keep_profiles(data, profiles or re.findall(r"[^,\s]+", settings.get("COMPOSE_PROFILES", "")))
         if not data.get("services") and (known := reader.profiles(options)):
             how = "with --profile (in system.yml: profiles)"
-            raise ValueError(f"services: all have a profile; switch one on {how}: {', '.join(known)}")
+            raise Mistake("services", f"all have a profile; switch one on {how}: {', '.join(known)}")
     except ERRORS as error:
         raise _refused(files, error) from None
     unset = sorted(set(re.findall(r"(\w+)\W* variable is not set", warnings)))

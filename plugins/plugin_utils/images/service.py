@@ -13,6 +13,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import parse_instant, quoted, text
 from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
@@ -29,7 +30,7 @@ def _words(value: Any) -> Any:
     try:
         return shlex.split(value) if isinstance(value, str) else value
     except ValueError as error:
-        raise ValueError(f"given {quoted(value)}; allowed: a command ({error})") from None
+        raise Mistake(given=quoted(value), allowed=f"a command ({error})") from None
 
 
 @allows("mapping or list", {"type": ["object", "array"]})
@@ -43,7 +44,7 @@ def parse_target(value: Any) -> str:
     """Parse a path in a container at which something may be mounted; raises ValueError."""
     path: str = posixpath.normpath("/" + text(r"/[^\x00-\x1f]*", "an absolute path")(value).lstrip("/"))
     if path in ("/", "/etc/hosts", "/etc/resolv.conf") or re.match(r"/(proc|sys|dev(?!/shm$))(/|$)", path):
-        raise ValueError(f"given {quoted(value)}; allowed: a path that the testbed does not provide itself")
+        raise Mistake(given=quoted(value), allowed="a path that the testbed does not provide itself")
     return path
 
 
@@ -53,14 +54,14 @@ def signal_number(value: Any) -> int:
     name, _, offset = str(value).upper().removeprefix("SIG").partition("+")
     number = int(name) if name.isdecimal() else signal.Signals.__members__.get(f"SIG{name}", 0)
     if not 0 < number <= 64 or not re.fullmatch(r"\d?\d?", offset):
-        raise ValueError(f"given {quoted(value)}; allowed: a signal such as SIGINT")
+        raise Mistake(given=quoted(value), allowed="a signal such as SIGINT")
     return number + int(offset or 0)
 
 
 def _test(value: Any) -> Any:
     is_marked = isinstance(value, list) and (value == ["NONE"] or value[:-1][:1] in (["CMD"], ["CMD-SHELL"]))
     if not (isinstance(value, str) or is_marked):
-        raise ValueError(f"given {quoted(value)}; allowed: a shell command, [CMD, ...] or [CMD-SHELL, ...]")
+        raise Mistake(given=quoted(value), allowed="a shell command, [CMD, ...] or [CMD-SHELL, ...]")
     return value if is_marked else ["CMD-SHELL", value]
 
 
@@ -146,7 +147,7 @@ class Volume(HandWritten):
         source, target, *rest = given.split(":") if ":" in given else ("", given)
         modes = {mode for part in rest for mode in part.split(",")}
         if modes - {"ro", "rw", "z", "Z", "nocopy", "cached", "delegated", "consistent"}:
-            raise ValueError(f"given {quoted(given)}; allowed: TARGET, SOURCE:TARGET or SOURCE:TARGET:ro")
+            raise Mistake(given=quoted(given), allowed="TARGET, SOURCE:TARGET or SOURCE:TARGET:ro")
         return {
             "type": "bind" if re.search(r"^[.~]|/", source) else "volume", "source": source, "target": target,
             "read_only": "ro" in modes, "volume": {"nocopy": "nocopy" in modes},
@@ -203,16 +204,17 @@ class Container(Process, Limits):
     @model_validator(mode="after")
     def _mounts_fit(self) -> Container:
         for place, volume in enumerate(self.volumes):
-            key = f"volumes[{place}]: given {quoted(volume.target)}"
+            key = f"volumes[{place}]"
+            given = quoted(volume.target)
             # A bind mount may lie below a tmpfs, but not in its place.
             path = volume.target if volume.type == "bind" else f"{volume.target}/"
             hiding = () if volume.type == "bind" else map("{}/".format, self.in_memory)
             if volume.type != "tmpfs" and (path in self.in_memory or path.startswith((*hiding, "/dev/"))):
-                raise ValueError(f"{key}; allowed: a path outside of any tmpfs")
+                raise Mistake(key, given=given, allowed="a path outside of any tmpfs")
             if volume.type == "bind" and not volume.source:
-                raise ValueError(f"{key} without a source; allowed: a bind mount with one")
+                raise Mistake(key, given=f"{given} without a source", allowed="a bind mount with one")
         if not all(hook.command for hook in self.post_start):
-            raise ValueError("post_start: given a hook without a command; allowed: hooks with one")
+            raise Mistake("post_start", given="a hook without a command", allowed="hooks with one")
         _ = self.in_memory
         return self
 

@@ -8,31 +8,37 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ...module_utils.words import listed
 from ..inputs.printable import printable
 from .containers import Containers
 
 
-def share_problems(containers: Containers) -> Iterator[str]:
+def share_problems(containers: Containers) -> Iterator[Mistake]:
     """Yield a problem for each shared volume that no provider can give."""
     for member in containers.members.values():
         for share in member.shares:
-            given = f"{member.key}.volumes: given {quoted(share.name)}"
+            key = f"{member.key}.volumes"
+            name = quoted(share.name)
             if not containers.nodes:
-                yield f"{given} for two mounts; allowed: one source for each"
+                yield Mistake(key, given=f"{name} for two mounts", allowed="one source for each")
             elif any(map(Path(share.target).is_relative_to, member.container.in_memory)):
-                yield f"{given}, which is shared, in a tmpfs; allowed: a path outside of any tmpfs"
+                yield Mistake(
+                    key, given=f"{name}, which is shared, in a tmpfs", allowed="a path outside of any tmpfs"
+                )
 
 
-def provider_problems(containers: Containers, provider: str) -> Iterator[str]:
+def provider_problems(containers: Containers, provider: str) -> Iterator[Mistake]:
     """Yield why a provider cannot run these containers, with the override that avoids it."""
     names = _names(containers)
     if names and provider != "container":
-        yield (
-            f"provider: given {provider}, whose nodes cannot share {names}; allowed: container. "
-            "If the services do not need each other's files, give each a volume of its own: save this "
-            f"as an override, and add it to compose.files in system.yml: {_override(containers)}"
+        yield Mistake(
+            "provider",
+            given=f"{provider}, whose nodes cannot share {names}",
+            allowed="container. If the services do not need each other's files, give each a volume "
+            "of its own: save this as an override, and add it to compose.files in "
+            f"system.yml: {_override(containers)}",
         )
 
 

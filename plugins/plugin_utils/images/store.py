@@ -19,6 +19,7 @@ from typing import Any
 
 from ...module_utils.lab.paths import unpacked_images
 from ...module_utils.linux.files import read_json, write_json
+from ...module_utils.mistake import mistakes_in
 from ...module_utils.values import parse_bytes
 from ..inputs.validation import InputError
 from .allowance import DEFAULT_BYTES, SETTING
@@ -175,7 +176,7 @@ def store_for(task_vars: Mapping[str, Any], templar: Any) -> Store:
     try:
         limit = parse_bytes(templar.template(task_vars.get(SETTING, DEFAULT_BYTES)))
     except ValueError as error:
-        raise InputError([f"{SETTING}: {error}"]) from None
+        raise InputError(mistakes_in(error, SETTING)) from None
     return Store(Path(task_vars["testbed_state_dir"]), limit)
 
 

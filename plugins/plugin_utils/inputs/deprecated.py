@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from .validation import Source
 
 
@@ -20,9 +21,13 @@ def without_deprecated(data: Any, source: Source, keys: Mapping[str, str | None]
     given = {old: new for old, new in keys.items() if old in data}
     for old, new in given.items():
         if new and new in data:
-            raise source.refused([f"{old}: given together with {new}, its new name; allowed: one of them"])
+            raise source.refused(
+                Mistake(old, given=f"together with {new}, its new name", allowed="one of them")
+            )
     warnings = [
-        source.located(f"{old}: is deprecated; {f'write {new}' if new else 'it has no effect, so remove it'}")
+        source.located(
+            Mistake(old, f"is deprecated; {f'write {new}' if new else 'it has no effect, so remove it'}")
+        )
         for old, new in given.items()
     ]
     kept = {key: value for key, value in data.items() if key not in given}

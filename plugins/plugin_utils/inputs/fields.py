@@ -20,9 +20,10 @@ from pydantic import (
     WithJsonSchema,
 )
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.quantities import NUMBER_PATTERN, PERCENT_PATTERN, as_number, percent
 from ...module_utils.values import (
-    not_allowed,
+    not_among,
     parse_duration,
     parse_fault_duration,
     parse_instant,
@@ -54,7 +55,7 @@ def figure(value: Any) -> Any:
             return value
     except OverflowError:
         pass
-    raise ValueError(f"given {quoted(value)}; allowed: a number")
+    raise Mistake(given=quoted(value), allowed="a number")
 
 
 def _finite(value: float) -> bool:
@@ -70,14 +71,14 @@ def scalar(value: Any) -> Any:
             return figure(value)
     except ValueError:
         pass
-    raise ValueError(f"given {quoted(value)}; allowed: a string, a number, true or false")
+    raise Mistake(given=quoted(value), allowed="a string, a number, true or false")
 
 
 def query(value: Any) -> Any:
     """Return a PromQL expression or None; raises ValueError. Prometheus checks the syntax later."""
     if value is None or (isinstance(value, str) and value.strip()):
         return value if value is None else value.strip()
-    raise ValueError(f"given {quoted(value)}; allowed: a PromQL expression, as a non-empty string")
+    raise Mistake(given=quoted(value), allowed="a PromQL expression, as a non-empty string")
 
 
 def given_keys(data: Mapping[str, Any], words: Iterable[str]) -> list[str]:
@@ -89,9 +90,7 @@ def one_of(model: Strict, words: tuple[str, ...], what: str = "") -> str:
     """Return the one key in `words` that has a value; raises ValueError if there is none or several."""
     given = given_keys(model.model_dump(by_alias=True), words)
     if len(given) != 1:
-        raise ValueError(
-            f"given {' and '.join(given) or 'nothing'}{what}; allowed: one of {', '.join(words)}"
-        )
+        raise Mistake(given=f"{' and '.join(given) or 'nothing'}{what}", allowed=f"one of {', '.join(words)}")
     return given[0]
 
 
@@ -128,7 +127,7 @@ def short_name(system: str) -> str:
 
 def _workload(name: str) -> str:
     if name not in all_workloads():
-        raise ValueError(not_allowed(name, all_workloads()))
+        raise not_among("", name, all_workloads())
     return name
 
 
@@ -142,7 +141,7 @@ def _regular_expression(text: str) -> str:
     try:
         re.compile(text)
     except re.error as error:
-        raise ValueError(f"given {quoted(text)}; allowed: a regular expression ({error})") from None
+        raise Mistake(given=quoted(text), allowed=f"a regular expression ({error})") from None
     return text
 
 

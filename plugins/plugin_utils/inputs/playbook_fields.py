@@ -9,6 +9,7 @@ from typing import Annotated, Any
 
 from pydantic import Field
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 
 FilePath = Annotated[str, Field(pattern=r"^[^\x00]+$")]
@@ -22,4 +23,4 @@ def with_split_arguments(given: Any) -> Any:
     try:
         return {**given, "arguments": shlex.split(line)}
     except ValueError:
-        raise ValueError(f"arguments: given {quoted(line)}; allowed: closed quotes") from None
+        raise Mistake("arguments", given=quoted(line), allowed="closed quotes") from None

@@ -8,12 +8,14 @@ import json
 import re
 from collections.abc import Iterator
 from copy import deepcopy
+from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from ...module_utils.mistake import Mistake
 from .secrets import is_secret
 from .text import TabLoader, read_text
 from .unquoted_text import cut_texts, quoting_hint
@@ -47,20 +49,21 @@ def _parsed(text: str, called: str) -> tuple[Any, Source]:
         lines = {"": 1} if root is None else _lines(root)
     except yaml.reader.ReaderError as error:
         line, problem = text.count("\n", 0, error.position) + 1, f"{error.reason}: {chr(error.character)!r}"
-        raise InputError([f"{called}:{line}: is not valid YAML: {problem}"]) from error
+        raise InputError(Mistake(reason=f"is not valid YAML: {problem}", file=called, line=line)) from error
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
         line = 1 if mark is None else mark.line + 1
         hint = _invisible_cause(text, line) or quoting_hint(text, error)
         problem = f"{error.problem or error.context}{hint}"
-        raise InputError([f"{called}:{line}: is not valid YAML: {problem}"]) from error
+        raise InputError(Mistake(reason=f"is not valid YAML: {problem}", file=called, line=line)) from error
     except Exception as error:
         # PyYAML does not wrap errors of value constructors, such as those for 31 February or !!int x.
         reason = " ".join(str(error).split()) or "no details"
         problem = f"holds a value that cannot be read: {type(error).__name__}: {reason}"
-        raise InputError([f"{called}:{loader.value_line if loader else 1}: {problem}"]) from error
+        line = loader.value_line if loader else 1
+        raise InputError(Mistake(reason=problem, file=called, line=line)) from error
     if loader.problems:
-        raise InputError([f"{called}:{problem}" for problem in loader.problems])
+        raise InputError(replace(problem, file=called) for problem in loader.problems)
     warnings = map(Source(called, lines).located, _misread_numbers(root, (), loader))
     return data, Source(called, lines, list(warnings))
 
@@ -72,7 +75,7 @@ def _invisible_cause(text: str, last_line: int) -> str:
     return f"; line {number} has a no-break space" if number else ""
 
 
-def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader) -> Iterator[str]:
+def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loader) -> Iterator[Mistake]:
     """Yield a warning for each number that YAML 1.1 does not read as decimal; secrets are not shown."""
     if isinstance(node, yaml.SequenceNode):
         for i, value in enumerate(node.value):
@@ -85,7 +88,9 @@ def _misread_numbers(node: yaml.Node | None, path: tuple[Any, ...], loader: _Loa
         if ":" in node.value or number != int(node.value):
             meaning = "is another number" if any(map(is_secret, path)) else f"{node.value} means {number}"
             rule = "colons as base 60" if ":" in node.value else "a leading zero as octal"
-            yield f"{key_text(path)}: {meaning}, as YAML reads {rule}; write the plain number, or quote it"
+            yield Mistake(
+                key_text(path), f"{meaning}, as YAML reads {rule}; write the plain number, or quote it"
+            )
 
 
 class _Loader(TabLoader):
@@ -96,7 +101,7 @@ class _Loader(TabLoader):
 
     def __init__(self, text: str):
         super().__init__(text)
-        self.problems: list[str] = []
+        self.problems: list[Mistake] = []
         self.value_line = 1
         self._depth = 0
 
@@ -125,9 +130,10 @@ class _Loader(TabLoader):
         for key in (key for key, _value in mapping.value if isinstance(key, yaml.ScalarNode)):
             before = first.setdefault((key.tag, key.value), key)
             if before is not key:
+                given = f"again, first on line {before.start_mark.line + 1}"
+                line = key.start_mark.line + 1
                 self.problems.append(
-                    f"{key.start_mark.line + 1}: {word(key.value)}: given again, first on line "
-                    f"{before.start_mark.line + 1}; allowed: each key once"
+                    Mistake(word(key.value), given=given, allowed="each key once", line=line)
                 )
         return mapping
 

@@ -10,15 +10,18 @@ from itertools import pairwise
 
 import yaml
 
+from ...module_utils.mistake import Mistake
+
 TEXT_KEYS = ("command", "http", "log", "shell", "sql", "undo")
 _UNQUOTED = re.compile(rf"""[{{,]\s*({"|".join(TEXT_KEYS)}):\s+[^\s"'\[{{]""")
 
 
-def cut_texts(mapping: yaml.MappingNode) -> Iterator[str]:
-    """Yield a problem, starting with its line, for each text whose rest has become a key without a value."""
+def cut_texts(mapping: yaml.MappingNode) -> Iterator[Mistake]:
+    """Yield a mistake with its line for each text whose rest has become a key without a value."""
     for (key, value), (_rest, after) in pairwise(mapping.value if mapping.flow_style else ()):
         if key.value in TEXT_KEYS and _is_plain(value) and _has_no_colon(after):
-            yield f"{key.start_mark.line + 1}: {key.value}: ends at its first comma; {_advice(key.value)}"
+            line = key.start_mark.line + 1
+            yield Mistake(key.value, "ends at its first comma", advice=_advice(key.value), line=line)
 
 
 def quoting_hint(text: str, error: yaml.MarkedYAMLError) -> str:

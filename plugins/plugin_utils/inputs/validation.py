@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, TypeVar
 
 from pydantic import BaseModel, ValidationError
 
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake, mistakes_in
+from ...module_utils.values import not_among, quoted, unknown_key
 
 Model = TypeVar("Model", bound=BaseModel)
 
@@ -31,24 +32,20 @@ _ALLOWED = {
 
 
 class InputError(Exception):
-    """The user's input is wrong; `problems` holds one line for each mistake."""
+    """The user's input is wrong. A plain text is a mistake without place or key, such as a line of advice."""
 
-    def __init__(self, problems: Sequence[str]):
-        self.problems = list(problems)
-        super().__init__("\n".join(self.problems))
+    def __init__(self, mistakes: Mistake | Iterable[Mistake | str]):
+        items = [mistakes] if isinstance(mistakes, Mistake) else mistakes
+        self.mistakes = [Mistake(reason=item) if isinstance(item, str) else item for item in items]
+        super().__init__(self.mistakes)
 
+    @property
+    def problems(self) -> list[str]:
+        """The sentence of each mistake."""
+        return [str(mistake) for mistake in self.mistakes]
 
-class Mistakes(ValueError):
-    """Several mistakes in one value; `problems` holds one line for each, starting with its key."""
-
-    def __init__(self, problems: Sequence[str]):
-        self.problems = list(problems)
-        super().__init__("; ".join(self.problems))
-
-
-def reasons_of(error: ValueError) -> list[str]:
-    """Return the problems in an error, one line for each."""
-    return error.problems if isinstance(error, Mistakes) else [str(error)]
+    def __str__(self) -> str:
+        return "\n".join(self.problems)
 
 
 @dataclass(frozen=True)
@@ -59,68 +56,59 @@ class Source:
     lines: Mapping[str, int] = field(default_factory=dict)
     warnings: Sequence[str] = ()
 
-    def located(self, problem: str) -> str:
-        """Return a problem with its file name and line; a missing key is reported at its parent's line."""
-        ends = [len(problem), *(match.start() for match in re.finditer(r": |[.\[]", problem))]
-        numbers = (self.lines.get(problem[:end]) for end in sorted(ends, reverse=True))
-        line = next((line for line in numbers if line is not None), self.lines.get(""))
-        text = "".join(character if character.isprintable() else " " for character in problem)
-        return f"{self.name}: {text}" if line is None else f"{self.name}:{line}: {text}"
+    def placed(self, mistake: Mistake) -> Mistake:
+        """Return a mistake with its file name and line; a missing key is reported at its parent's line."""
+        line = next((self.lines[key] for key in mistake.enclosing_keys() if key in self.lines), None)
+        return replace(mistake, file=self.name, line=line)
 
-    def refused(self, problems: Iterable[str]) -> InputError:
-        """Return an InputError with these problems and their lines."""
-        return InputError([self.located(problem) for problem in problems])
+    def located(self, mistake: Mistake) -> str:
+        """Return the sentence of a mistake or a warning, with its file name and line."""
+        return str(self.placed(mistake))
+
+    def refused(self, mistakes: Mistake | Iterable[Mistake]) -> InputError:
+        """Return an InputError with one or several mistakes, each with its file name and line."""
+        if isinstance(mistakes, Mistake):
+            return InputError(self.placed(mistakes))
+        return InputError(map(self.placed, mistakes))
 
 
-def parse_model(model: type[Model], data: object, source: str | Source) -> Model:
-    """Validate plain data against a model; raises InputError with one line for each mistake."""
+def parse_model(model: type[Model], data: object, source: str | Source, context: object = None) -> Model:
+    """Validate plain data against a model; raises InputError. `context` is for its validators."""
     where = source if isinstance(source, Source) else Source(source)
     if not isinstance(data, Mapping):
-        raise where.refused([f"given {quoted(data)}; allowed: a mapping with {_field_names(model)}"])
+        raise where.refused(Mistake(given=quoted(data), allowed=f"a mapping with {_field_names(model)}"))
     try:
-        return model.model_validate(dict(data))
+        return model.model_validate(dict(data), context=context)
     except ValidationError as error:
         raise where.refused(problems_of(model, error)) from error
 
 
-def problems_of(model: type[BaseModel], error: ValidationError) -> list[str]:
-    """Return pydantic's errors as the testbed words them, one line for each mistake."""
-    return [problem for detail in error.errors() for problem in _problems(model, detail)]
+def problems_of(model: type[BaseModel], error: ValidationError) -> list[Mistake]:
+    """Return pydantic's errors as the testbed words them."""
+    return [mistake for detail in error.errors() for mistake in _mistakes(model, detail)]
 
 
-def _problems(model: type[BaseModel], detail: Any) -> list[str]:
-    if detail["type"] == "value_error":
-        key = key_text(detail["loc"])
-        return [joined(key, problem) for problem in reasons_of(detail["ctx"]["error"])]
-    return [joined(key_text(detail["loc"]), _message(model, detail))]
-
-
-def _message(model: type[BaseModel], detail: Any) -> str:
+def _mistakes(model: type[BaseModel], detail: Any) -> list[Mistake]:
+    key = key_text(detail["loc"])
     given, context, kind = detail["input"], detail.get("ctx", {}), detail["type"]
+    if kind == "value_error":
+        return mistakes_in(context["error"], key)
     if kind == "extra_forbidden":
-        return f"unknown key; {not_allowed(detail['loc'][-1], _siblings(model, detail['loc']))}"
+        return [unknown_key(key, detail["loc"][-1], _siblings(model, detail["loc"]))]
     if kind == "missing":
-        return "is required but missing"
+        return [Mistake(key, "is required but missing")]
     if kind in ("literal_error", "enum"):
         expected = context.get("expected", "")
-        return not_allowed(given, re.findall(r"'([^']*)'", expected) or [expected])
+        return [not_among(key, given, re.findall(r"'([^']*)'", expected) or [expected])]
     if kind in _ALLOWED:
-        return f"given {quoted(given)}; allowed: {_ALLOWED[kind]}"
+        return [Mistake(key, given=quoted(given), allowed=_ALLOWED[kind])]
     allowed = detail["msg"].removeprefix("Input should be ").removeprefix("a valid ")
-    return f"given {quoted(given)}; allowed: {allowed[0].lower()}{allowed[1:]}"
+    return [Mistake(key, given=quoted(given), allowed=f"{allowed[0].lower()}{allowed[1:]}")]
 
 
-def joined(key: str, message: str) -> str:
-    """Append the keys at the start of a message to `key`: `a` and `b: message` become `a.b: message`."""
-    while inner := re.match(r"([\w.\[\]-]+): ", message):
-        key = f"{key}.{inner[1]}" if key else inner[1]
-        message = message[inner.end() :]
-    return f"{key}: {message}" if key else message
-
-
-def no_effect(key: str, reason: str) -> str:
+def no_effect(key: str, reason: str) -> Mistake:
     """Return the warning about a key that is accepted but changes nothing."""
-    return f"{key}: has no effect, as {reason}"
+    return Mistake(key, f"has no effect, as {reason}")
 
 
 def key_text(loc: tuple[Any, ...]) -> str:

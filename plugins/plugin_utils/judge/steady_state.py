@@ -94,4 +94,6 @@ def _health(answer: Mapping[str, Any]) -> Mapping[str, Any] | None:
 
 
 def _expected(condition: PlannedSteadyState) -> str:
-    return f"expected: {condition.bound_words.removeprefix('is ')}"
+    if "is" in condition.bounds:
+        return f"expected: {value_words(condition.bounds['is'])}"
+    return f"expected: {condition.bound_words}"

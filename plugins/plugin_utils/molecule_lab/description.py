@@ -37,11 +37,11 @@ FIXED_KEYS = {
     **{key: f"driver.{key}" for key in ("networks", "users", "floating_addresses", "reserved_addresses")},
 }
 _RENAMED_KEYS = (
-    (r"\bnodes(\[\d+\])\.interfaces", r"platforms\1.addresses"),
-    (r"\bnodes(?=\[\d+\])|^nodes(?=:)|^node_count(?=:)", "platforms"),
-    (r"\btwin\.arguments", "ansible.executor.args.ansible_playbook"),
-    (r"\btwin\.playbooks", "ansible.playbooks"),
-    (r"\btwin\.(?=[a-z])", "driver."),
+    (r"^nodes(\[\d+\])\.interfaces", r"platforms\1.addresses"),
+    (r"^nodes(?=\[|$)|^node_count$", "platforms"),
+    (r"^twin\.arguments", "ansible.executor.args.ansible_playbook"),
+    (r"^twin\.playbooks", "ansible.playbooks"),
+    (r"^twin\.", "driver."),
     (rf"^(?=({'|'.join(sorted(CLUSTER_KEYS))}|resource_limits)\b)", "driver."),
 )
 
@@ -144,8 +144,8 @@ def changed_key(created: Mapping[str, Any], present: Mapping[str, Any]) -> str:
     return ""
 
 
-def with_molecules_keys(problem: str) -> str:
-    """Return a problem of the twin's description with the keys that `molecule.yml` has for it."""
+def molecules_key(key: str) -> str:
+    """Return the key that `molecule.yml` has for a key of the twin's description."""
     for pattern, replacement in _RENAMED_KEYS:
-        problem = re.sub(pattern, replacement, problem)
-    return problem
+        key = re.sub(pattern, replacement, key)
+    return key

@@ -22,6 +22,7 @@ from ...module_utils.lab.paths import LabPaths
 from ...module_utils.lab.site_network import SiteNetwork
 from ...module_utils.linux.files import write_json
 from ...module_utils.linux.parent_death import die_with_parent
+from ...module_utils.mistake import Mistake
 from ..cluster.description import Cluster, parse_cluster
 from ..cluster.hosts import STATE_DIR, expand
 from ..cluster.site import lay_out_site
@@ -34,7 +35,7 @@ from ..twin.inputs import Inputs, differences, read_inputs, store
 from ..twin.logins import root_login
 from ..twin.playbooks import Deployment
 from ..users_ansible.installation import PROGRAM, UsersAnsible, find_ansible
-from .description import changed_key, describe_hosts, with_molecules_keys
+from .description import changed_key, describe_hosts, molecules_key
 from .record import LabRecord, free_subnet
 from .scenario import MoleculeScenario
 
@@ -137,7 +138,7 @@ class MoleculeLab:
         cluster, described = self._checked(hosts, playbook)
         if key := changed_key(recorded, hosts):
             allowed = "the value with which the hosts were created; run `molecule destroy` first"
-            raise self._scenario.source.refused([f"{key}: given a new value; allowed: {allowed}"])
+            raise self._scenario.source.refused(Mistake(key, given="a new value", allowed=allowed))
         file = self._record.write_cluster(self._scenario.name, described)
         twin = twin_lab(cluster, lay_out_site(cluster), file, [], cluster.testbed_id)
         return replace(twin, file=self._scenario.source.name), file
@@ -155,7 +156,7 @@ class MoleculeLab:
         described = {**hosts, "twin": hosts["twin"] | running}
         with self._errors_of_molecule():
             cluster = parse_cluster(
-                described, scenario.source.name, set(hosts["applications"]), scenario.folder
+                described, scenario.source.name, set(hosts["applications"]), scenario.folder, molecules_key
             )
         return cluster, {**described, "image": cluster.image.given}
 
@@ -168,14 +169,13 @@ class MoleculeLab:
     def _errors_of_molecule(self) -> Iterator[None]:
         """Give the errors in the twin's description the keys and lines of `molecule.yml`."""
         source = self._scenario.source
-        prefix = f"{source.name}: "
         try:
             yield
         except InputError as error:
-            if not all(problem.startswith(prefix) for problem in error.problems):
+            if any(mistake.file != source.name for mistake in error.mistakes):
                 raise
-            problems = (problem.removeprefix(prefix) for problem in error.problems)
-            raise source.refused(map(with_molecules_keys, problems)) from None
+            renamed = (replace(mistake, key=molecules_key(mistake.key)) for mistake in error.mistakes)
+            raise source.refused(renamed) from None
 
     def _play(
         self, cluster_file: Path, *arguments: str, heeds_interrupt: bool = True, **variables: str
@@ -233,4 +233,6 @@ def _lab_addresses(twin: TwinLab) -> dict[str, str]:
 
 
 def _refuse_prompt(_question: str) -> str:
-    raise InputError(["vault: given a prompt; allowed: a file or a script, as every step needs the password"])
+    raise InputError(
+        Mistake("vault", given="a prompt", allowed="a file or a script, as every step needs the password")
+    )

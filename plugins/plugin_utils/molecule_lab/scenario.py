@@ -15,7 +15,8 @@ from typing import Any
 
 import yaml
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ..inputs.source_file import key_lines
 from ..inputs.validation import Source
 from .description import LabKeys, parse_keys
@@ -92,26 +93,31 @@ class MoleculeScenario:
             if self.playbook(step).exists():
                 given = self._shown(self.playbook(step))
                 problems.append(
-                    f"ansible.playbooks.{step}: given {given}; allowed: none, as the driver takes this step"
+                    Mistake(
+                        f"ansible.playbooks.{step}",
+                        given=given,
+                        allowed="none, as the driver takes this step",
+                    )
                 )
         if (backend := self.config["ansible"]["executor"]["backend"]) != "ansible-playbook":
-            problems.append(f"ansible.executor.backend: given {backend}; allowed: ansible-playbook")
+            problems.append(
+                Mistake("ansible.executor.backend", given=str(backend), allowed="ansible-playbook")
+            )
         if driver.system and (problem := self._system_problem(driver.system)):
-            problems.append(f"driver.system: {problem}")
+            problems.append(problem.under("driver.system"))
         if problems:
             raise self.source.refused(problems)
 
-    def _system_problem(self, name: str) -> str:
+    def _system_problem(self, name: str) -> Mistake | None:
         roles = [file.parent for folder in self.roles for file in folder.glob("*/system.yml")]
         matches = sorted({self._shown(role.resolve()) for role in roles if role.name == name})
         if len(matches) > 1:
-            return (
-                f"given {name!r}, which is both {matches[0]} and {matches[1]}; allowed: one system of a name"
-            )
+            given = f"{name!r}, which is both {matches[0]} and {matches[1]}"
+            return Mistake(given=given, allowed="one system of a name")
         if not matches:
             wanted = self._shown(self.roles[0] / name / "system.yml")
-            return f"{not_allowed(name, {role.name for role in roles})}; {wanted} does not exist"
-        return ""
+            return not_among("", name, {role.name for role in roles}, advice=f"{wanted} does not exist")
+        return None
 
     def fault_scenario(self, argument: Path, key: str = "scenario") -> Path | None:
         """Return the testbed's scenario for an argument of `side_effect`; None if that is a playbook.
@@ -124,18 +130,18 @@ class MoleculeScenario:
             name = self.keys.driver.side_effect or ""
             if not name:
                 raise self.source.refused(
-                    [f"{key}: is required but missing, as a side_effect names no scenario"]
+                    Mistake(key, "is required but missing, as a side_effect names no scenario")
                 )
         elif argument.is_file():
             return None
         files = {file.stem: file for home in reversed(self._homes) for file in home.glob("scenarios/*.yml")}
         if name not in files:
             wanted = self._shown(self.folder / "scenarios")
-            raise self.source.refused(
-                [f"{key}: {not_allowed(name, files)}; that is, a scenario in {wanted}/"]
-            )
+            raise self.source.refused(not_among(key, name, files, advice=f"that is, a scenario in {wanted}/"))
         if not self.keys.driver.system:
-            raise self.source.refused([f"driver.system: is required but missing, as {name} needs a system"])
+            raise self.source.refused(
+                Mistake("driver.system", f"is required but missing, as {name} needs a system")
+            )
         return files[name]
 
     def all_fault_scenarios(self) -> list[Path]:

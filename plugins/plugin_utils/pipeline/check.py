@@ -9,7 +9,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.fault import ClusterView
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among, quoted
 from ...module_utils.words import duration
 from ..campaign import regress
 from ..campaign.beginning import parse_budget, require_reset
@@ -36,7 +37,7 @@ class References:
         self.testbeds = dict.fromkeys(self.scenarios, "")
         self._source, self._home = source, home
         self._parallel: set[str] = set()
-        self._problems: list[str] = []
+        self._problems: list[Mistake] = []
         for number, stage in enumerate(pipeline.stages):
             self._check_tests(f"stages[{number}]", stage)
             if stage.cluster:
@@ -44,44 +45,45 @@ class References:
         if self._problems:
             raise InputError(self._problems)
 
-    def _refuse(self, key: str, problem: str) -> None:
-        self._problems.append(self._source.located(f"{key}: {problem}"))
+    def _refuse(self, mistake: Mistake) -> None:
+        self._problems.append(self._source.placed(mistake))
 
     def _check_tests(self, key: str, stage: Stage) -> None:
         for place, test in enumerate(stage.tests):
             if not (self._home / test.split("::")[0]).exists():
-                self._refuse(
-                    f"{key}.tests[{place}]", f"given {quoted(test)}; allowed: an existing file or folder"
-                )
+                allowed = "an existing file or folder"
+                self._refuse(Mistake(f"{key}.tests[{place}]", given=quoted(test), allowed=allowed))
 
     def _check_cluster(self, key: str, stage: Stage, read_cluster: ReadCluster) -> None:
         inventory = self._home / str(stage.cluster)
         if not (inventory / "cluster.yml").is_file():
-            given = f"given {quoted(stage.cluster)}; allowed: a folder with a cluster.yml"
-            self._refuse(f"{key}.cluster", given)
+            allowed = "a folder with a cluster.yml"
+            self._refuse(Mistake(f"{key}.cluster", given=quoted(stage.cluster), allowed=allowed))
             return
         try:
             view = read_cluster(inventory)
         except InputError as error:
-            self._problems += error.problems
+            self._problems += error.mistakes
             return
         view = replace(view, secrets={*view.secrets, *stage.variables})
         if stage.parallel and view.testbed_id in self._parallel:
-            given = f"given {quoted(stage.cluster)}, which another parallel stage uses"
-            self._refuse(f"{key}.cluster", f"{given}; allowed: a cluster with its own testbed_id")
+            given = f"{quoted(stage.cluster)}, which another parallel stage uses"
+            self._refuse(Mistake(f"{key}.cluster", given=given, allowed="a cluster with its own testbed_id"))
         self._parallel |= {view.testbed_id} if stage.parallel else set()
         self.testbeds[stage.name] = view.testbed_id
         contracts = [ALL, *(path.stem for path in contract_files(sorted(view.workloads)))]
         for place, name in enumerate(stage.contracts):
             if name not in contracts:
-                self._refuse(f"{key}.contracts[{place}]", not_allowed(name, contracts))
+                self._refuse(not_among(f"{key}.contracts[{place}]", name, contracts))
         self._choose(key, stage, view)
         for step in campaign_steps(stage, self._home):
             try:
                 _check_campaign(step, view)
             except InputError as error:
                 for problem in error.problems:
-                    self._refuse(f"{key}.{'searches' if step.kind == 'search' else step.kind}", problem)
+                    self._refuse(
+                        Mistake(f"{key}.{'searches' if step.kind == 'search' else step.kind}", problem)
+                    )
 
     def _choose(self, key: str, stage: Stage, view: ClusterView) -> None:
         """Compile the stage's scenarios for its cluster."""
@@ -94,17 +96,17 @@ class References:
                     str(near) if near.is_file() else name, view, how=Importing(overrides=overrides)
                 )
             except InputError as error:
-                for problem in error.problems:
-                    if problem.startswith("scenario: "):
-                        self._refuse(f"{key}.scenarios[{place}]", problem.removeprefix("scenario: "))
+                for mistake in error.mistakes:
+                    if mistake.key == "scenario" and not mistake.file:
+                        self._refuse(mistake.moved("scenario", f"{key}.scenarios[{place}]"))
                     else:
-                        self._problems.append(problem)  # with the line in the scenario's own file
+                        self._problems.append(mistake)  # with the line in the scenario's own file
                 continue
             self.scenarios[stage.name] += chosen.paths
             total_s += sum(chosen.durations_s.values())
         if total_s >= stage.time_limit:
-            given = f"given {duration(stage.time_limit)} for scenarios of {duration(total_s)}"
-            self._refuse(f"{key}.time_limit", f"{given}; allowed: more than that")
+            given = f"{duration(stage.time_limit)} for scenarios of {duration(total_s)}"
+            self._refuse(Mistake(f"{key}.time_limit", given=given, allowed="more than that"))
 
 
 def _check_campaign(step: Step, view: ClusterView) -> None:

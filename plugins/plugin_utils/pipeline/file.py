@@ -14,10 +14,11 @@ from typing import Annotated, Any, Literal, get_args
 
 from pydantic import AfterValidator, Field, PlainValidator, WithJsonSchema, model_validator
 
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.values import quoted
 from ..inputs.fields import Duration, Scalar, Strict
 from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Mistakes, Source, no_effect, parse_model
+from ..inputs.validation import InputError, Source, no_effect, parse_model
 from ..strategy.coverage import MIN_EPISODES, MOST_MIN_EPISODES
 
 Context = Literal["feature", "main", "release"]
@@ -30,18 +31,16 @@ def _required(value: object) -> list[str]:
         return list(CONTEXTS) if value else []
     if isinstance(value, list) and all(context in CONTEXTS for context in value):
         return value
-    raise ValueError(
-        f"given {quoted(value)}; allowed: true, false or a list of contexts ({', '.join(CONTEXTS)})"
-    )
+    raise Mistake(given=quoted(value), allowed=f"true, false or a list of contexts ({', '.join(CONTEXTS)})")
 
 
 def _command(text: str) -> str:
     try:
         words = shlex.split(text)
     except ValueError as error:
-        raise ValueError(f"given {quoted(text)}; allowed: a command with its arguments ({error})") from None
+        raise Mistake(given=quoted(text), allowed=f"a command with its arguments ({error})") from None
     if not words:
-        raise ValueError(f"given {quoted(text)}; allowed: a command with its arguments")
+        raise Mistake(given=quoted(text), allowed="a command with its arguments")
     return text
 
 
@@ -117,30 +116,31 @@ class Pipeline(Strict):
         return self
 
 
-def _repeated(stages: list[Stage]) -> Iterator[str]:
+def _repeated(stages: list[Stage]) -> Iterator[Mistake]:
     first: dict[str, int] = {}
     for number, stage in enumerate(stages):
         before = first.setdefault(stage.slug, number)
         if before != number:
-            yield (
-                f"stages[{number}].name: given {quoted(stage.name)}, the name of stages[{before}]; "
-                "allowed: a different name for each stage"
+            yield Mistake(
+                f"stages[{number}].name",
+                given=f"{quoted(stage.name)}, the name of stages[{before}]",
+                allowed="a different name for each stage",
             )
 
 
-def _incomplete(stages: list[Stage]) -> Iterator[str]:
+def _incomplete(stages: list[Stage]) -> Iterator[Mistake]:
     for number, stage in enumerate(stages):
         has_episodes = stage.regress or stage.searches
         if not (stage.contracts or stage.scenarios or stage.tests or stage.commands or has_episodes):
             allowed = "contracts, scenarios, regress, searches, tests or commands"
-            yield f"stages[{number}]: given nothing to run; allowed: {allowed}"
+            yield Mistake(f"stages[{number}]", given="nothing to run", allowed=allowed)
         if (stage.contracts or stage.scenarios) and not stage.cluster:
-            yield f"stages[{number}].cluster: is required for contracts and scenarios but missing"
+            yield Mistake(f"stages[{number}].cluster", "is required for contracts and scenarios but missing")
         elif has_episodes and not stage.cluster:
-            yield f"stages[{number}].cluster: is required for regress and searches but missing"
+            yield Mistake(f"stages[{number}].cluster", "is required for regress and searches but missing")
 
 
-def unused_parts(stages: list[Stage]) -> Iterator[str]:
+def unused_parts(stages: list[Stage]) -> Iterator[Mistake]:
     """Yield a warning for each key of a stage that can have no effect, starting with the key."""
     for number, stage in enumerate(stages):
         if stage.variables and not stage.cluster:
@@ -160,7 +160,7 @@ def _next_to_parallel(stage: Stage, stages: list[Stage], context: str) -> bool:
 def load_pipeline(path: Path, limit_scale: float = 1.0) -> tuple[Pipeline, Source]:
     """Read and check a pipeline file, and multiply its time limits; raises InputError."""
     if not 0 < limit_scale < math.inf:
-        raise InputError([f"limit_scale: given {limit_scale:g}; allowed: a factor above 0"])
+        raise InputError(Mistake("limit_scale", given=f"{limit_scale:g}", allowed="a factor above 0"))
     data, source = read_source(path, path.name)
     pipeline = parse_model(Pipeline, data, source)
     for stage in pipeline.stages:

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from pathlib import Path
 
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among, quoted
 from ...module_utils.words import duration
 from ..inputs.validation import InputError, as_duration
 from ..scenario.scenario import ALL
@@ -21,10 +22,10 @@ from .job import Job, Step
 def selected(stages: Sequence[Stage], context: str) -> list[Stage]:
     """Return the stages that run in a context; raises InputError."""
     if context not in CONTEXTS:
-        raise InputError([f"context: {not_allowed(context, CONTEXTS)}"])
+        raise InputError(not_among("context", context, CONTEXTS))
     chosen = [stage for stage in stages if context in stage.contexts]
     if not chosen:
-        raise InputError([f"context: given {quoted(context)}; allowed: a context with a stage"])
+        raise InputError(Mistake("context", given=quoted(context), allowed="a context with a stage"))
     return chosen
 
 
@@ -33,7 +34,7 @@ def place_of(stages: Sequence[Stage], name: str) -> int:
     for place, stage in enumerate(stages):
         if name in (stage.name, stage.slug):
             return place
-    raise InputError([f"from: {not_allowed(name, [stage.name for stage in stages])}"])
+    raise InputError(not_among("from", name, [stage.name for stage in stages]))
 
 
 def job(

@@ -12,6 +12,7 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.fault_variant import Cell
+from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.words import counted, listed
 from ..cluster.attached_terms import Terms
 
@@ -30,22 +31,26 @@ def require_allowed(faults: Sequence[Entry], terms: Terms) -> None:
             and other["start_s"] < playbook["end_s"]
             and playbook["start_s"] < other["end_s"]
         ):
-            raise ValueError(
-                f"at: given {other['id']} during a playbook; allowed: before or after it, on attached hosts"
+            raise Mistake(
+                "at",
+                given=f"{other['id']} during a playbook",
+                allowed="before or after it, on attached hosts",
             )
     faults = [fault for fault in faults if fault["nodes"] or fault.get("power") or not fault.get("playbook")]
     hit = [_hit_hosts(fault, terms) for fault in faults]
     for fault, hosts in zip(faults, hit, strict=True):
         _require_type(fault, terms)
         for host in fault["targets"] if "where" in fault else sorted(hosts):
-            if reason := _protection(host, _units(fault, host), terms):
-                raise ValueError(f"nodes: given {host}, {reason}")
+            if mistake := _protection(host, _units(fault, host), terms):
+                raise mistake
         active = [other["start_s"] <= fault["start_s"] < _end_s(other) for other in faults]
         together = sorted({host for own, is_on in zip(hit, active, strict=True) if is_on for host in own})
         if len(together) > terms.hosts_at_once:
-            raise ValueError(
-                f"nodes: given {listed(together)} at once; allowed: "
-                f"{counted(terms.hosts_at_once, 'attached host')}, as partition_tolerance in cluster.yml says"
+            raise Mistake(
+                "nodes",
+                given=f"{listed(together)} at once",
+                allowed=f"{counted(terms.hosts_at_once, 'attached host')}, as partition_tolerance in "
+                "cluster.yml says",
             )
 
 
@@ -54,7 +59,7 @@ def _end_s(fault: Entry) -> float:
     return math.inf if fault_class(fault["type"]).boots(fault["params"]) else float(fault["end_s"])
 
 
-def plan_problems(plan: Entry, cluster: ClusterView) -> Iterator[str]:
+def plan_problems(plan: Entry, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield what a whole plan asks of attached hosts beyond their terms; nothing for other hosts."""
     terms: Terms | None = cluster.terms
     if terms is None:
@@ -62,37 +67,43 @@ def plan_problems(plan: Entry, cluster: ClusterView) -> Iterator[str]:
     try:
         require_allowed(plan["faults"], terms)
     except ValueError as error:
-        yield str(error)
+        yield from mistakes_in(error)
     yield from dict.fromkeys(_load_problems(plan, cluster, terms))
 
 
-def _load_problems(plan: Entry, cluster: ClusterView, terms: Terms) -> Iterator[str]:
+def _load_problems(plan: Entry, cluster: ClusterView, terms: Terms) -> Iterator[Mistake]:
     own = cluster.own_tests[plan["scenario"]["system"]].load
     for part in plan["load"]:
         if part.get("command") is None or own is None:
             if not terms.allow_writes:
-                yield "workload: given one that writes to attached hosts; allowed: with attach.allow_writes"
+                yield Mistake(
+                    "workload", given="one that writes to attached hosts", allowed="with attach.allow_writes"
+                )
             continue
         agreed = own.rate if own.url else own.users * part["generators"]
         if (peak := max(level for _at_s, level in part["levels"])) > agreed:
             key = "rate" if own.url else "users"
-            yield f"workload.{key}: given {peak:g} for attached hosts; allowed: {agreed:g}, as in system.yml"
+            yield Mistake(
+                f"workload.{key}",
+                given=f"{peak:g} for attached hosts",
+                allowed=f"{agreed:g}, as in system.yml",
+            )
 
 
 def _require_type(fault: Entry, terms: Terms) -> None:
     kind = fault_class(fault["type"])
     if kind.corrupts_data(fault["params"]):
-        raise ValueError(f"type: given {fault['type']}, which damages data; allowed: never on attached hosts")
+        raise Mistake("type", given=f"{fault['type']}, which damages data", allowed="never on attached hosts")
     if "pattern" in fault["params"]:
-        raise ValueError("pattern: given for attached hosts; allowed: a `unit` that system.yml lists")
+        raise Mistake("pattern", given="for attached hosts", allowed="a `unit` that system.yml lists")
     if "during" in fault["params"] and "action" not in terms.also_faults:
-        raise ValueError("during: given on attached hosts; allowed: with action in attach.also_faults")
+        raise Mistake("during", given="on attached hosts", allowed="with action in attach.also_faults")
     cells = [cell for cell in kind.cells if _is_like(cell, fault)]
     names = [*(cell.name for cell in cells), fault["type"]]
     if not (any(cell.is_mild for cell in cells) or set(names) & set(terms.also_faults)):
         hint = ", or one `unit`" if any(len(_units(fault, host)) > 1 for host in fault["targets"]) else ""
         allowed = f"with {names[0]} in attach.also_faults{hint}"
-        raise ValueError(f"type: given {fault['type']} on attached hosts; allowed: {allowed}")
+        raise Mistake("type", given=f"{fault['type']} on attached hosts", allowed=allowed)
 
 
 def _is_like(cell: Cell, fault: Entry) -> bool:
@@ -110,15 +121,18 @@ def _units(fault: Entry, host: str) -> list[str]:
     return [program["unit"]] if program.get("unit") else list(program.get("units") or ())
 
 
-def _protection(host: str, units: Sequence[str], terms: Terms) -> str:
-    """Return why some units of a host, or else all of it, must not be hit; empty if they may."""
+def _protection(host: str, units: Sequence[str], terms: Terms) -> Mistake | None:
+    """Return why some units of a host, or else all of it, must not be hit; None if they may."""
     if host in terms.spared:
-        return "which sends the load or is kept from faults; allowed: other attached hosts"
+        given = f"{host}, which sends the load or is kept from faults"
+        return Mistake("nodes", given=given, allowed="other attached hosts")
     if unlisted := [unit for unit in units if unit not in terms.units[host]]:
-        return f"with {unlisted[0]}; allowed: the units that system.yml lists for this attached host"
+        allowed = "the units that system.yml lists for this attached host"
+        return Mistake("nodes", given=f"{host}, with {unlisted[0]}", allowed=allowed)
     if set(units or terms.units[host]) & set(terms.single_points.get(host, ())):
-        return "a single point of failure; allowed: with its tier in attach.also_hit"
-    return ""
+        given = f"{host}, a single point of failure"
+        return Mistake("nodes", given=given, allowed="with its tier in attach.also_hit")
+    return None
 
 
 def _hit_hosts(fault: Entry, terms: Terms) -> set[str]:

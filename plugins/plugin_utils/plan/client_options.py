@@ -11,15 +11,16 @@ from typing import Any
 from ...module_utils.fault import ClusterView
 from ...module_utils.load.client_settings import REPLACED
 from ...module_utils.load.client_variables import with_secrets
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake, mistakes_in
+from ...module_utils.values import quoted, unknown_key
 from ..inputs.secrets import HIDDEN, is_secret, without_secrets
-from ..inputs.validation import reasons_of, word
+from ..inputs.validation import word
 
 Options = Mapping[str, Any]
 
 
-def wrong_client_options(options: Options, system: str, cluster: ClusterView) -> list[str]:
-    """Return a problem for each option that the system's client does not allow, starting with its name."""
+def wrong_client_options(options: Options, system: str, cluster: ClusterView) -> list[Mistake]:
+    """Return a problem for each option that the system's client does not allow."""
     if (unset := list(_unset_secrets(options, cluster))) or not cluster.checks_client_options(system):
         return unset
     described = cluster.described.get(system)
@@ -29,28 +30,28 @@ def wrong_client_options(options: Options, system: str, cluster: ClusterView) ->
         try:
             described.client_with(options)
         except ValueError as error:
-            return reasons_of(error)
+            return mistakes_in(error)
     return problems
 
 
-def _unset_secrets(options: Options, cluster: ClusterView) -> Iterator[str]:
+def _unset_secrets(options: Options, cluster: ClusterView) -> Iterator[Mistake]:
     for key, value in options.items():
         names: list[str] = []
         with_secrets(value, names.append)
         for name in (name for name in dict.fromkeys(names) if name not in cluster.secrets):
             allowed = "text for all hosts, from -e @FILE, the inventory or its unlocked vault"
-            yield f"{word(key)}: given the variable {word(name)}, which is not set; allowed: {allowed}"
+            yield Mistake(word(key), given=f"the variable {word(name)}, which is not set", allowed=allowed)
 
 
-def _undeclared(options: Options, declared: Options, settable: Collection[str]) -> Iterator[str]:
+def _undeclared(options: Options, declared: Options, settable: Collection[str]) -> Iterator[Mistake]:
     for name, value in options.items():
         if name not in declared:
             if name not in settable:
-                yield f"{word(name)}: unknown key; {not_allowed(name, {*declared, *settable})}"
+                yield unknown_key(word(name), name, {*declared, *settable})
         elif json.dumps(value) not in map(json.dumps, declared[name]):  # as JSON, since True == 1
             allowed = ", ".join(json.dumps(without_secrets(each, name)).strip('"') for each in declared[name])
             given = HIDDEN if is_secret(name, value) else quoted(without_secrets(value))
-            yield f"{word(name)}: given {given}; allowed: {allowed}"
+            yield Mistake(word(name), given=given, allowed=allowed)
 
 
 def planned_options(options: Options, system: str, cluster: ClusterView) -> dict[str, Any]:

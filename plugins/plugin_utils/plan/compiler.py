@@ -10,9 +10,9 @@ from typing import Any
 
 from ...module_utils.agent.comeback import time_for_step_s
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import FORMAT
-from ...module_utils.values import not_allowed
-from ..inputs.validation import word
+from ...module_utils.values import not_among
 from ..judge.criteria import GENERAL, all_criteria
 from ..records.plan import RECOVERY_WINDOW_S, PlannedOutage
 from ..scenario.promises import HEALTHY, planned_criterion
@@ -164,56 +164,59 @@ def _value_text(value: Any) -> str:
     return "[\n" + ",\n".join(f"  {json.dumps(item, sort_keys=True)}" for item in value) + "\n ]"
 
 
-def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield what the scenario needs but the cluster does not have."""
     if scenario.node_count not in (None, len(cluster.nodes)):
-        yield f"node_count: given {scenario.node_count}; allowed: {len(cluster.nodes)}, as the cluster has"
+        yield Mistake(
+            "node_count", given=str(scenario.node_count), allowed=f"{len(cluster.nodes)}, as the cluster has"
+        )
     if scenario.system not in cluster.workloads:
-        yield f"system: {not_allowed(scenario.system, cluster.workloads)}"
+        yield not_among("system", scenario.system, cluster.workloads)
     elif scenario.workload.runs_commands:
         yield from _command_misfits(scenario, cluster)
     elif not cluster.workloads[scenario.system] and not scenario.locustfile:
-        yield "workload: given for a system without a client; allowed: none, or `engine: command`"
+        yield Mistake("workload", given="for a system without a client", allowed="none, or `engine: command`")
     elif scenario.locustfile:
         if "client" not in cluster.ports[scenario.system]:
-            yield f"workload.engine: Locust needs `ports.client` in the system.yml of {scenario.system}"
+            yield Mistake(
+                "workload.engine", f"Locust needs `ports.client` in the system.yml of {scenario.system}"
+            )
     else:
         for each in scenario.workload.workloads:
             if each.type not in cluster.workloads[scenario.system]:
-                yield f"workload.type: {not_allowed(each.type, cluster.workloads[scenario.system])}"
+                yield not_among("workload.type", each.type, cluster.workloads[scenario.system])
             else:
                 yield from dict.fromkeys(_missing_operations(scenario, each.shares, cluster))
                 if scenario.workload.value_size:
                     groups = [group.options for group in scenario.workload.clients]
                     for problem in value_size_problems(scenario.system, each.type, groups, cluster):
-                        yield f"workload.{problem}"
+                        yield problem.under("workload")
     if "log_errors" in scenario.success_criteria and not cluster.log_errors.get(scenario.system):
-        yield f"success_criteria.log_errors: {scenario.system} has no log_errors in its system.yml"
-    for name, wrong in wrong_options(scenario.options, cluster.options.get(scenario.system, {})):
-        yield f"options.{word(name)}: {wrong}"
+        yield Mistake("success_criteria.log_errors", f"{scenario.system} has no log_errors in its system.yml")
+    for problem in wrong_options(scenario.options, cluster.options.get(scenario.system, {})):
+        yield problem.under("options")
     states = [HEALTHY, *cluster.states.get(scenario.system, ())]
     for i, steady in enumerate(scenario.steady_state):
         if steady.state is not None and steady.state not in states:
-            yield f"steady_state[{i}].state: {not_allowed(steady.state, states)}"
+            yield not_among(f"steady_state[{i}].state", steady.state, states)
     runs_system = cluster.endpoints(scenario.system)
     yield from load_problems(scenario.workload, cluster, runs_system)
     targets = {"each", "any", *runs_system} | {"leader"} & set(states)
     for i, group in enumerate(scenario.workload.clients):
         if group.to not in targets:
-            hint = "; leader needs `states: [leader]` in system.yml" * (group.to == "leader")
-            yield f"workload.clients[{i}].to: {not_allowed(group.to, targets)}{hint}"
+            advice = "leader needs `states: [leader]` in system.yml" if group.to == "leader" else ""
+            yield not_among(f"workload.clients[{i}].to", group.to, targets, advice=advice)
         for problem in wrong_client_options(group.options, scenario.system, cluster):
-            yield f"workload.clients[{i}].options.{problem}"
+            yield problem.under(f"workload.clients[{i}].options")
 
 
-def _command_misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _command_misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     if not tests_of(scenario.system, cluster).has_load:
-        given = (
-            ".engine: given 'command'"
-            if "workload" in scenario.model_fields_set
-            else ": is required but missing"
-        )
-        yield f"workload{given}; the system.yml of {scenario.system} has no `load`"
+        advice = f"the system.yml of {scenario.system} has no `load`"
+        if "workload" in scenario.model_fields_set:
+            yield Mistake("workload.engine", given="'command'", advice=advice)
+        else:
+            yield Mistake("workload", "is required but missing", advice=advice)
         return
     yield from own_load_problems(scenario, cluster)
     of_histories = {
@@ -223,14 +226,18 @@ def _command_misfits(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         *all_criteria().keys() - GENERAL.keys(),
     }
     for name in sorted(of_histories & scenario.success_criteria.keys()):
-        yield f"success_criteria.{name}: given with a command as the load; allowed: checks in system.yml"
+        yield Mistake(
+            f"success_criteria.{name}", given="with a command as the load", allowed="checks in system.yml"
+        )
 
 
-def _missing_operations(scenario: Scenario, mix: Mapping[str, float], cluster: ClusterView) -> Iterator[str]:
+def _missing_operations(
+    scenario: Scenario, mix: Mapping[str, float], cluster: ClusterView
+) -> Iterator[Mistake]:
     for group in scenario.workload.clients:
         if operations := operations_of(group.options, scenario.system, cluster):
             for f in sorted({f for f, share in (group.mix or mix).items() if share} - set(operations)):
-                yield f"workload.mix: {not_allowed(f, operations)}, the operations in system.yml"
+                yield not_among("workload.mix", f, operations, ", the operations in system.yml")
 
 
 def _least_operations(scenario: Scenario, cluster: ClusterView) -> int:

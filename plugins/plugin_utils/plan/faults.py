@@ -12,10 +12,10 @@ from itertools import pairwise
 from typing import Any
 
 from ...module_utils.fault import ClusterView, Targets, fault_class
+from ...module_utils.mistake import Mistake, mistakes_of_fault
 from ...module_utils.node_names import node_label
-from ...module_utils.values import not_allowed
+from ...module_utils.values import not_among
 from ..inputs.seeds import sub_seed
-from ..inputs.validation import joined, reasons_of
 from ..scenario.conditions import Condition, FaultClass, StateCondition
 from ..scenario.scenario import Scenario
 from ..scenario.schedule import Span, own_id, spans
@@ -29,32 +29,29 @@ Entry = dict[str, Any]
 BOOT_S = 5.0
 
 
-class TooManyDown(ValueError):
+class TooManyDown(Mistake):
     """More nodes would be down at once than `max_down` allows."""
 
 
-def compile_faults(scenario: Scenario, cluster: ClusterView) -> tuple[list[Entry], list[str]]:
-    """Return the faults of the plan, and a line for each problem."""
+def compile_faults(scenario: Scenario, cluster: ClusterView) -> tuple[list[Entry], list[Mistake]]:
+    """Return the faults of the plan, and the mistakes in its conditions."""
     faults, errors = _compile_conditions(scenario, cluster)
-    problems = [
-        joined(f"conditions[{i}]", problem) for i, error in errors.items() for problem in reasons_of(error)
-    ]
-    return faults, problems
+    return faults, [mistake.under(f"conditions[{i}]") for i in errors for mistake in errors[i]]
 
 
-def first_fault_error(scenario: Scenario, cluster: ClusterView) -> ValueError | None:
-    """Return the error of the first condition that cannot be compiled; None if all can."""
+def first_fault_mistake(scenario: Scenario, cluster: ClusterView) -> Mistake | None:
+    """Return the first mistake in a condition, with its key in that condition; None if all compile."""
     _faults, errors = _compile_conditions(scenario, cluster)
-    return next(iter(errors.values()), None)
+    return next((mistakes[0] for mistakes in errors.values()), None)
 
 
 def _compile_conditions(
     scenario: Scenario, cluster: ClusterView
-) -> tuple[list[Entry], dict[int, ValueError]]:
-    """Return the faults of the valid conditions, and the errors of the others by their places."""
+) -> tuple[list[Entry], dict[int, list[Mistake]]]:
+    """Return the faults of the valid conditions, and the mistakes in the others by their places."""
     cluster = with_all_holders(scenario.conditions, cluster)
     faults: list[Entry] = []
-    errors: dict[int, ValueError] = {}
+    errors: dict[int, list[Mistake]] = {}
     first: dict[str, int] = {}
     for i, times in enumerate(spans(scenario.conditions, scenario.seed)):
         try:
@@ -63,7 +60,7 @@ def _compile_conditions(
             if cluster.terms:
                 require_allowed([*faults, *repeated], cluster.terms)
         except ValueError as error:
-            errors[i] = error
+            errors[i] = mistakes_of_fault(error)
         else:
             faults += repeated
     return faults, errors
@@ -74,9 +71,10 @@ def _once(number: int, planned: Sequence[Entry], first: dict[str, int]) -> None:
     for fault in planned:
         other = first.setdefault(fault["id"], number)
         if other != number:
-            raise ValueError(
-                f"id: given {fault['id']!r} a second time, first by conditions[{other}]; allowed: each id "
-                "once, including the -1, -2, ... of repetitions"
+            raise Mistake(
+                "id",
+                given=f"{fault['id']!r} a second time, first by conditions[{other}]",
+                allowed="each id once, including the -1, -2, ... of repetitions",
             )
 
 
@@ -107,7 +105,7 @@ def _turns(
         yield "", span_s, condition
         return
     if condition.when or condition.until or condition.nodes == "followers":
-        raise ValueError("nodes: given with a state of the system; allowed: without, as the nodes take turns")
+        raise Mistake("nodes", given="with a state of the system", allowed="without, as the nodes take turns")
     nodes = _chosen(condition, system, cluster, draw, set())
     edges_s = [round(span_s[0] + (span_s[1] - span_s[0]) * i / len(nodes), 3) for i in range(len(nodes) + 1)]
     for node, own_s in zip(nodes, pairwise(edges_s), strict=True):
@@ -128,9 +126,10 @@ def _fault(
     states = dict(_states(condition, system, cluster))
     takes_down = condition.kind.takes_down(condition.params)
     if takes_down and condition.targets is None:
-        raise ValueError(
-            "nodes: is required but missing for a fault that takes nodes out of service; write "
-            f"`nodes: {{random: 1}}`, or `nodes: all` with `max_down: {len(cluster.nodes)}`"
+        raise Mistake(
+            "nodes",
+            "is required but missing for a fault that takes nodes out of service; write "
+            f"`nodes: {{random: 1}}`, or `nodes: all` with `max_down: {len(cluster.nodes)}`",
         )
     down = {name for fault in beside if "where" not in fault for name in fault["targets"]}
     chosen = _chosen(condition, system, cluster, draw, down if takes_down else set())
@@ -167,8 +166,8 @@ def _states(condition: Condition, system: str, cluster: ClusterView) -> Iterator
     allowed = cluster.states.get(system, ())
     if condition.nodes in ("leader", "followers"):
         if "leader" not in allowed:
-            raise ValueError(
-                f"nodes: given {condition.nodes!r}; allowed: names, as {system} has no such state"
+            raise Mistake(
+                "nodes", given=repr(condition.nodes), allowed=f"names, as {system} has no such state"
             )
         yield "where", {"state": "leader", "is": condition.nodes == "leader", "system": system}
     given: dict[str, StateCondition | None] = {"when": condition.when, "until": condition.until}
@@ -176,11 +175,12 @@ def _states(condition: Condition, system: str, cluster: ClusterView) -> Iterator
         if state is None:
             continue
         if state.state not in allowed:
-            raise ValueError(f"{key}.state: {not_allowed(state.state, allowed)}")
+            raise not_among(f"{key}.state", state.state, allowed)
         if not condition.kind.on_node:
-            raise ValueError(
-                f"{key}: given for {condition.type}; allowed: at and for, as this fault is applied from "
-                "outside the node"
+            raise Mistake(
+                key,
+                given=f"for {condition.type}",
+                allowed="at and for, as this fault is applied from outside the node",
             )
         extra = {"within_s": condition.within} if key == "when" else {}
         yield key, {**state.model_dump(by_alias=True, exclude_none=True), "system": system, **extra}
@@ -193,7 +193,7 @@ def _chosen(
     if condition.nodes in ("leader", "followers"):
         return list(cluster.endpoints(system))
     if isinstance(condition.nodes, list) and (jobs := cluster.jobs & set(condition.nodes)):
-        raise ValueError(f"nodes: given {min(jobs)}, a job that ends before the run; allowed: a server")
+        raise Mistake("nodes", given=f"{min(jobs)}, a job that ends before the run", allowed="a server")
     down = down | cluster.jobs
     unfit = unfit_nodes(condition.kind, condition.params, cluster)
     if down and not isinstance(condition.nodes, list):
@@ -253,10 +253,15 @@ def has_outage(faults: Sequence[Entry], system: str, cluster: ClusterView) -> bo
     return any(2 * len(_down_at(down, fault["start_s"]) - others) >= len(members) for fault in down)
 
 
-def at_most(allowed: int, down: Collection[str], key: str) -> None:
-    """Raise TooManyDown if more nodes would be down at once than allowed."""
+def at_most(allowed: int, down: Collection[str], key: str, assignment: str = ": ") -> None:
+    """Raise TooManyDown if more nodes would be down at once than allowed.
+
+    `assignment` is what the user writes between a key and its value: a colon in YAML, `=` in Python.
+    """
     if len(down) > allowed:
         raise TooManyDown(
-            f"{key}: given {len(down)} nodes down at once ({', '.join(sorted(down))}); "
-            f"allowed: max_down, {allowed}; if this is intended, write `max_down: {len(down)}`"
+            key,
+            given=f"{len(down)} nodes down at once ({', '.join(sorted(down))})",
+            allowed=f"max_down, {allowed}",
+            advice=f"if this is intended, write `max_down{assignment}{len(down)}`",
         )

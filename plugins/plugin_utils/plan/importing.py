@@ -14,7 +14,8 @@ from typing import Any
 import yaml
 
 from ...module_utils.fault import ClusterView
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among, quoted
 from ..chaos_toolkit.experiment import is_experiment, translate
 from ..chaos_toolkit.words import Surroundings
 from ..inputs.source_file import read_source
@@ -59,7 +60,9 @@ def compiled(path: Path, cluster: ClusterView, how: Importing) -> Compiled:
     """Compile a scenario, experiment or saved plan; raises InputError with one line for each mistake."""
     if is_saved_plan(path):
         for key, value in how.overrides.items():
-            raise InputError([f"{key}: given {quoted(value)} for a saved plan; allowed: only for a scenario"])
+            raise InputError(
+                Mistake(key, given=f"{quoted(value)} for a saved plan", allowed="only for a scenario")
+            )
         plan, text = load_plan(path, cluster)
         return Compiled(plan, text, warnings=list(plan_warnings(plan, cluster)))
     if named := named_playbook(path, cluster):
@@ -81,26 +84,25 @@ def _imported(path: Path, data: Any, source: Source, cluster: ClusterView, how: 
     """Compile an experiment; errors and warnings refer to its activities."""
     for name in how.nodes:
         if name not in cluster.nodes:
-            raise InputError([f"experiment_nodes: {not_allowed(name, cluster.nodes)}"])
+            raise InputError(not_among("experiment_nodes", name, cluster.nodes))
     system = next(iter(sorted(cluster.workloads)), "")
     around = Surroundings(cluster.nodes, list(cluster.observers), list(how.nodes))
     try:
         done = translate(data, system, around)
     except InputError as error:
-        raise source.refused(error.problems) from None
+        raise source.refused(error.mistakes) from None
     if done.unmapped and not how.allow_unmapped:
         hint = "nothing was run; -e allow_unmapped=true skips the items above"
-        raise source.refused([*done.unmapped, hint])
+        raise source.refused([*done.unmapped, Mistake(reason=hint)])
     plain = json.loads(json.dumps(done.scenario))  # PyYAML cannot dump Ansible's string types
     imported = "---\n" + yaml.safe_dump(plain, sort_keys=False, width=100, allow_unicode=True)
     try:
         scenario = parse_model(Scenario, {**plain, **how.overrides}, Source(path.name))
         read = _compiled(path, scenario, cluster)
     except InputError as error:
-        problems = (problem.partition(": ")[2] for problem in error.problems)
-        raise source.refused(map(done.in_experiment, problems)) from None
+        raise source.refused(map(done.in_experiment, error.mistakes)) from None
     warnings = [*source.warnings, *map(source.located, done.warnings), *read.warnings]
-    return replace(read, imported=imported, unmapped=done.unmapped, warnings=warnings)
+    return replace(read, imported=imported, unmapped=list(map(str, done.unmapped)), warnings=warnings)
 
 
 def is_saved_plan(path: Path) -> bool:

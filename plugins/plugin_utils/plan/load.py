@@ -12,6 +12,7 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.load.schedule import total
+from ...module_utils.mistake import Mistake
 from ...module_utils.workload import all_workloads
 from ..inputs.seeds import sub_seed
 from ..scenario.scenario import Scenario
@@ -109,14 +110,17 @@ def default_criteria(load: Sequence[Mapping[str, Any]]) -> dict[str, float]:
     return {**defaults, "throughput": min(1000.0, round(0.95 * rate, 3))}
 
 
-def load_problems(workload: Workload, cluster: ClusterView, endpoints: Mapping[str, str]) -> Iterator[str]:
+def load_problems(
+    workload: Workload, cluster: ClusterView, endpoints: Mapping[str, str]
+) -> Iterator[Mistake]:
     """Check that there are enough users for all client groups of all generators."""
     groups = sum(len(endpoints) if group.to == "each" else 1 for group in workload.clients)
     least = groups * len(workload.workloads) * len(generator_hosts(workload, cluster))
     if not workload.closed and workload.users is not None and workload.users < least:
-        yield (
-            f"workload.users: given {workload.users}; allowed: at least {least}, one for each client "
-            "group of each generator"
+        yield Mistake(
+            "workload.users",
+            given=str(workload.users),
+            allowed=f"at least {least}, one for each client group of each generator",
         )
 
 

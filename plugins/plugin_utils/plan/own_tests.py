@@ -11,6 +11,7 @@ from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks.sighting import EVENTUALLY
 from ...module_utils.checks.templates import LONGEST_S
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.shared_volumes import sharing_notes
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
@@ -55,7 +56,7 @@ def load_hosts(system: str, cluster: ClusterView) -> list[str]:
     return cluster.layout(system).nodes_named(key, names) or list(cluster.observers)[:1]
 
 
-def naming_problems(system: str, cluster: ClusterView) -> Iterator[str]:
+def naming_problems(system: str, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the first service or node of a `system.yml` that the cluster does not have."""
     try:
         cluster.layout(system).nodes_named("no_faults_on", tests_of(system, cluster).no_faults_on)
@@ -64,7 +65,7 @@ def naming_problems(system: str, cluster: ClusterView) -> Iterator[str]:
         exempt_units(system, cluster)
         planned_checks(system, cluster)
     except ValueError as error:
-        yield str(error)
+        yield from mistakes_in(error)
 
 
 def promised_restarts(system: str, cluster: ClusterView) -> dict[str, list[str]]:
@@ -131,22 +132,27 @@ def outage_of(scenario: Scenario, cluster: ClusterView) -> PlannedOutage:
     return planned_outage(scenario.outage, tests_of(scenario.system, cluster).outage)
 
 
-def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def own_load_problems(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the keys of a scenario's `workload` that do not fit the load of `system.yml`."""
     own = tests_of(scenario.system, cluster).load
     workload = scenario.workload
     if not (own and own.url):
         if workload.rate is not None:
-            yield "workload.rate: given, but the load of system.yml is a command; allowed: with a URL"
+            yield Mistake(
+                "workload.rate", "given, but the load of system.yml is a command", allowed="with a URL"
+            )
         return
     for key in sorted({"users", "think_time"} & workload.model_fields_set):
-        yield f"workload.{key}: given, but the load of system.yml is a URL; allowed: rate"
+        yield Mistake(f"workload.{key}", "given, but the load of system.yml is a URL", allowed="rate")
     if workload.rate is not None and not 1 <= workload.rate <= MAX_URL_RATE:
-        yield f"workload.rate: given {workload.rate:g}; allowed: from 1 to {MAX_URL_RATE} for a URL"
+        yield Mistake(
+            "workload.rate", given=f"{workload.rate:g}", allowed=f"from 1 to {MAX_URL_RATE} for a URL"
+        )
     if workload.operation_timeout > MAX_URL_TIMEOUT_S:
-        yield (
-            f"workload.operation_timeout: given {as_duration(workload.operation_timeout)}; "
-            f"allowed: at most {as_duration(MAX_URL_TIMEOUT_S)} for a URL"
+        yield Mistake(
+            "workload.operation_timeout",
+            given=as_duration(workload.operation_timeout),
+            allowed=f"at most {as_duration(MAX_URL_TIMEOUT_S)} for a URL",
         )
 
 

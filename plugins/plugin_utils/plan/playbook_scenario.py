@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ..inputs.text import read_text
 from ..inputs.validation import InputError
 from ..scenario.scenario import find_scenario
@@ -43,7 +44,8 @@ def find_runnable(name: str, cluster: ClusterView, folder: Path | None = None) -
         if name in names:
             return Path(name)
         if names:
-            raise InputError([f"{error}; or a playbook's file or action: {', '.join(names)}"]) from None
+            advice = f"or a playbook's file or action: {', '.join(names)}"
+            raise InputError(error.mistakes[0].with_advice(advice)) from None
         raise
 
 
@@ -63,8 +65,8 @@ def named_playbook(path: Path, cluster: ClusterView) -> NamedPlaybook | None:
         ]:
             return named
     if len(cluster.workloads) != 1:
-        given = f"given the playbook {path.name} for {len(cluster.workloads)} systems"
-        raise InputError([f"scenario: {given}; allowed: the name of an action in one system.yml"])
+        given = f"the playbook {path.name} for {len(cluster.workloads)} systems"
+        raise InputError(Mistake("scenario", given=given, allowed="the name of an action in one system.yml"))
     (system,) = cluster.workloads
     added = {UNDECLARED: PlaybookAction(playbook=[str(path)]).model_dump()}
     return NamedPlaybook(system, UNDECLARED, replace(cluster, actions={system: added}))

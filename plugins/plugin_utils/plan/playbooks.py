@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import as_duration
 from ..records.plan import Plan
 from ..scenario.conditions import Condition
@@ -22,15 +23,15 @@ def playbook_fault(
     """Return a fault that no node has a part in, and whose end is only a limit; raises ValueError."""
     for key in ("nodes", "affected_percentage"):
         if getattr(condition, key) is not None:
-            raise ValueError(f"{key}: given for a playbook; allowed: --limit in the action's arguments")
+            raise Mistake(key, given="for a playbook", allowed="--limit in the action's arguments")
     for key in ("when", "until"):
         if getattr(condition, key) is not None:
-            raise ValueError(f"{key}: given for a playbook; allowed: at and for")
+            raise Mistake(key, given="for a playbook", allowed="at and for")
     start_s, end_s = (round(at_s, 6) for at_s in span_s)
     for other in earlier:
         if "playbook" in other and other["start_s"] < end_s and start_s < other["end_s"]:
             given = f"{as_duration(start_s)}, so that it may run beside {other['id']}"
-            raise ValueError(f"at: given {given}; allowed: one playbook at a time")
+            raise Mistake("at", given=given, allowed="one playbook at a time")
     return {
         "id": fault_id,
         "type": condition.type,
@@ -45,11 +46,15 @@ def playbook_fault(
     }
 
 
-def undeclared_playbooks(plan: Plan, cluster: ClusterView) -> Iterator[str]:
+def undeclared_playbooks(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield each playbook of a saved plan that `system.yml` does not name."""
     for place, fault in enumerate(plan.faults):
         if fault.playbook and fault.playbook.model_dump() != _declared(fault.params, cluster):
-            yield f"faults[{place}].playbook: given {fault.playbook.title}; allowed: an action of system.yml"
+            yield Mistake(
+                f"faults[{place}].playbook",
+                given=str(fault.playbook.title),
+                allowed="an action of system.yml",
+            )
 
 
 def _declared(params: Mapping[str, Any], cluster: ClusterView) -> Entry:

@@ -12,11 +12,12 @@ from typing import Any, NoReturn
 from pydantic import ValidationError
 
 from ...module_utils.fault import ClusterView, fault_kinds
+from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.values import not_among, quoted
 from ...module_utils.workload import all_workloads
 from ..inputs.text import read_text
-from ..inputs.validation import InputError, Source, joined, key_text, parse_model, problems_of, word
+from ..inputs.validation import InputError, Source, key_text, parse_model, problems_of
 from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
 from ..records.plan import Plan, PlannedChecks, PlannedLoad, PlannedState
@@ -46,7 +47,7 @@ def load_plan(path: Path, cluster: ClusterView) -> tuple[dict[str, Any], str]:
     except UnknownFormat as error:
         raise InputError([str(error)]) from None
     except InputError as error:
-        raise source.refused(error.problems) from None
+        raise source.refused(error.mistakes) from None
     plan = parse_model(Plan, data, source)
     problems = (
         [*_contradictions(plan)]
@@ -73,7 +74,7 @@ def _read(path: Path) -> tuple[Any, str]:
 
 
 def _no_number(word: str) -> NoReturn:
-    raise ValueError(f"given {word}; allowed: finite numbers")
+    raise Mistake(given=str(word), allowed="finite numbers")
 
 
 def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -81,74 +82,90 @@ def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     if len(mapping) != len(pairs):
         keys = [key for key, _value in pairs]
         twice = next(key for key in keys if keys.count(key) > 1)
-        raise ValueError(f"given {quoted(twice)} twice in one object; allowed: each key once")
+        raise Mistake(given=f"{quoted(twice)} twice in one object", allowed="each key once")
     return mapping
 
 
-def _contradictions(plan: Plan) -> Iterator[str]:
+def _contradictions(plan: Plan) -> Iterator[Mistake]:
     """Yield what is wrong with the plan on any cluster."""
     for i, fault in enumerate(plan.faults):
         if fault.type not in fault_kinds():
-            yield f"faults[{i}].type: {not_allowed(fault.type, fault_kinds())}"
+            yield not_among(f"faults[{i}].type", fault.type, fault_kinds())
         elif fault.end_s <= fault.start_s:
-            yield f"faults[{i}].end_s: given {fault.end_s:g}; allowed: more than start_s, {fault.start_s:g}"
+            yield Mistake(
+                f"faults[{i}].end_s",
+                given=f"{fault.end_s:g}",
+                allowed=f"more than start_s, {fault.start_s:g}",
+            )
         elif bool(fault.power) == fault.kind.on_node:
             given = f"{len(fault.power)} programs for {fault.type}"
-            yield f"faults[{i}].power: given {given}; allowed: as compiled"
+            yield Mistake(f"faults[{i}].power", given=given, allowed="as compiled")
     for i, criterion in enumerate(plan.criteria):
         if criterion.query is None and criterion.name not in all_criteria():
-            yield f"criteria[{i}].name: {not_allowed(criterion.name, all_criteria())}"
+            yield not_among(f"criteria[{i}].name", criterion.name, all_criteria())
         elif criterion.query is None:
             try:
                 threshold(criterion.name, criterion.threshold)
             except ValueError as error:
-                yield f"criteria[{i}].threshold: {error}"
+                yield from mistakes_in(error, f"criteria[{i}].threshold")
     for i, state in enumerate(plan.steady_state):
         try:
             SteadyState.model_validate(state.model_dump(by_alias=True))
         except ValidationError as error:
-            yield from (joined(f"steady_state[{i}]", problem) for problem in problems_of(SteadyState, error))
+            yield from (problem.under(f"steady_state[{i}]") for problem in problems_of(SteadyState, error))
     for i, abort in enumerate(plan.abort_conditions):
         if abort.measure not in AbortCondition.model_fields:
-            yield f"abort_conditions[{i}].measure: {not_allowed(abort.measure, AbortCondition.model_fields)}"
+            yield not_among(f"abort_conditions[{i}].measure", abort.measure, AbortCondition.model_fields)
         elif len(abort.bounds.keys() & {"above", "below"}) != 1:
-            yield f"abort_conditions[{i}]: given both or neither; allowed: one of above, below"
+            yield Mistake(f"abort_conditions[{i}]", given="both or neither", allowed="one of above, below")
 
 
-def _other_cluster(plan: Mapping[str, Any], cluster: ClusterView) -> Iterator[str]:
+def _other_cluster(plan: Mapping[str, Any], cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the differences between the plan's cluster and the inventory's."""
     if plan["testbed_id"] != cluster.testbed_id:
-        yield f"testbed_id: given {quoted(plan['testbed_id'])}; allowed: {cluster.testbed_id}, {_HERE}"
+        yield Mistake(
+            "testbed_id", given=quoted(plan["testbed_id"]), allowed=f"{cluster.testbed_id}, {_HERE}"
+        )
     for key, here in (("nodes", cluster.nodes), ("observers", cluster.observers)):
         there = {host["name"]: host["address"] for host in plan[key]}
         for i, (name, address) in enumerate(there.items()):
             if name not in here:
-                yield f"{key}[{i}].name: {not_allowed(name, here)}, {_HERE}"
+                yield not_among(f"{key}[{i}].name", name, here, f", {_HERE}")
             elif here[name] != address:
-                yield f"{key}[{i}].address: given {quoted(address)} of {name}; allowed: {here[name]}, {_HERE}"
+                yield Mistake(
+                    f"{key}[{i}].address",
+                    given=f"{quoted(address)} of {name}",
+                    allowed=f"{here[name]}, {_HERE}",
+                )
         for name in here:
             if name not in there:
-                yield f"{key}: {name} is missing; allowed: {', '.join(here)}, {_HERE}"
+                yield Mistake(key, f"{name} is missing", allowed=f"{', '.join(here)}, {_HERE}")
         if len(there) != len(plan[key]):
-            yield f"{key}: given a name twice; allowed: each host once"
+            yield Mistake(key, given="a name twice", allowed="each host once")
 
 
-def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
+def _within(plan: Plan, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield what the plan needs but this cluster does not have."""
     hosts, system = [*cluster.nodes, *cluster.observers], plan.scenario.system
     ids = [fault.id for fault in plan.faults]
     if system not in cluster.workloads:
-        yield f"scenario.system: {not_allowed(system, cluster.workloads)}"
+        yield not_among("scenario.system", system, cluster.workloads)
     options = cluster.options.get(system, {})
-    for name, wrong in wrong_options(plan.scenario.options, options):
-        yield f"scenario.options.{word(name)}: {wrong}"
+    for problem in wrong_options(plan.scenario.options, options):
+        yield problem.under("scenario.options")
     if plan.role_variables != (here := role_variables(plan.scenario.options, options)):
-        yield f"role_variables: given {quoted(plan.role_variables)}; allowed: {here}, as set by its options"
+        yield Mistake(
+            "role_variables", given=quoted(plan.role_variables), allowed=f"{here}, as set by its options"
+        )
     for i, fault in enumerate(plan.faults):
         if fault.end_s > plan.duration_s:
-            yield f"faults[{i}].end_s: given {fault.end_s:g}; allowed: at most {plan.duration_s:g}"
+            yield Mistake(
+                f"faults[{i}].end_s", given=f"{fault.end_s:g}", allowed=f"at most {plan.duration_s:g}"
+            )
         if ids.count(fault.id) > 1:
-            yield f"faults[{i}].id: given {fault.id!r} {ids.count(fault.id)} times; allowed: each id once"
+            yield Mistake(
+                f"faults[{i}].id", given=f"{fault.id!r} {ids.count(fault.id)} times", allowed="each id once"
+            )
         for key, names in (("targets", fault.targets), ("nodes", fault.nodes), ("power", fault.power)):
             yield from _unknown(f"faults[{i}].{key}", names, hosts)
         for key in ("when", "where", "until"):
@@ -159,7 +176,9 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
     checks = PlannedChecks.model_validate(planned_checks(system, cluster) or {})
     has_judges = checks.named or checks.assertions or checks.verify.paths
     if plan.checks != checks and (plan.checks != PlannedChecks() or has_judges):
-        yield "checks: given others than those of system.yml; allowed: as compiled. Run the scenario instead"
+        yield Mistake(
+            "checks", given="others than those of system.yml", allowed="as compiled. Run the scenario instead"
+        )
     for i, part in enumerate(plan.load):
         yield from _unknown(f"load[{i}].host", [part.host], hosts)
         if part.command is not None:
@@ -170,20 +189,24 @@ def _within(plan: Plan, cluster: ClusterView) -> Iterator[str]:
                 or (part.request and part.request.model_dump()) != (own.load and own.load.request)
                 or part.host not in load_hosts(system, cluster)
             ):
-                yield f"load[{i}].command: given {quoted(part.command)}; allowed: the load of system.yml"
+                yield Mistake(
+                    f"load[{i}].command", given=quoted(part.command), allowed="the load of system.yml"
+                )
         elif part.system != system or not (
             part.locustfile or part.workload in cluster.workloads.get(system, ())
         ):
-            yield f"load[{i}]: given {quoted(part.workload)} of {quoted(part.system)}; allowed: as compiled"
+            yield Mistake(
+                f"load[{i}]", given=f"{quoted(part.workload)} of {quoted(part.system)}", allowed="as compiled"
+            )
         else:
-            yield from (f"load[{i}].{problem}" for problem in _terms(part, cluster))
+            yield from (problem.under(f"load[{i}]") for problem in _terms(part, cluster))
         for j, client in enumerate(part.clients):
             yield from _unknown(f"load[{i}].clients[{j}].endpoints", client.endpoints, cluster.nodes)
             for problem in wrong_client_options(client.options, system, cluster):
-                yield f"load[{i}].clients[{j}].options.{problem}"
+                yield problem.under(f"load[{i}].clients[{j}].options")
 
 
-def _terms(part: PlannedLoad, cluster: ClusterView) -> Iterator[str]:
+def _terms(part: PlannedLoad, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield what is wrong with a generator's promise and value size."""
     if part.promise is not None:
         yield from _promise(part, cluster)
@@ -192,45 +215,47 @@ def _terms(part: PlannedLoad, cluster: ClusterView) -> Iterator[str]:
         yield from value_size_problems(part.system, part.workload, groups, cluster)
 
 
-def _promise(part: PlannedLoad, cluster: ClusterView) -> Iterator[str]:
+def _promise(part: PlannedLoad, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield what is wrong with a generator's promise."""
     try:
         converges = all_workloads()[part.workload].promising(part.promise).terms().converges
     except LookupError as error:
-        yield f"promise: {error}"
+        yield from mistakes_in(error, "promise")
         return
     if converges != bool(part.replicas):
-        yield f"replicas: given {quoted(part.replicas)}; allowed: as compiled"
+        yield Mistake("replicas", given=quoted(part.replicas), allowed="as compiled")
     yield from _unknown("replicas", part.replicas or (), cluster.nodes)
 
 
-def _unknown(key: str, names: Iterable[str], allowed: Iterable[str]) -> Iterator[str]:
+def _unknown(key: str, names: Iterable[str], allowed: Iterable[str]) -> Iterator[Mistake]:
     for name in names:
         if name not in allowed:
-            yield f"{key}: {not_allowed(name, allowed)}"
+            yield not_among(key, name, allowed)
 
 
-def _state(key: str, state: PlannedState | None, cluster: ClusterView) -> Iterator[str]:
+def _state(key: str, state: PlannedState | None, cluster: ClusterView) -> Iterator[Mistake]:
     if state is None:
         return
     states = cluster.states.get(state.system, ())
     if state.state not in states:
-        yield f"{key}.state: {not_allowed(state.state, states)}"
+        yield not_among(f"{key}.state", state.state, states)
     if not state.bounds and not state.changed:
-        yield f"{key}: given nothing; allowed: one of is, above, below, changed"
+        yield Mistake(key, given="nothing", allowed="one of is, above, below, changed")
     if key.endswith("when") and state.within_s is None:
-        yield f"{key}.within_s: given None; allowed: a number of seconds"
+        yield Mistake(f"{key}.within_s", given="None", allowed="a number of seconds")
 
 
-def _addresses(data: Any, cluster: ClusterView, path: tuple[Any, ...] = ()) -> Iterator[str]:
+def _addresses(data: Any, cluster: ClusterView, path: tuple[Any, ...] = ()) -> Iterator[Mistake]:
     """Yield addresses that differ from the inventory's, and faults that would cut off the controller."""
     addresses = {**cluster.nodes, **cluster.observers}
     items = data.items() if isinstance(data, dict) else enumerate(data) if isinstance(data, list) else ()
     for key, value in items:
         here = (*path, key)
         if isinstance(value, str) and path[:1] == ("faults",) and value in cluster.management:
-            yield f"{key_text(here)}: {value} is the controller's own route to the nodes; it cannot be cut"
+            yield Mistake(
+                key_text(here), f"{value} is the controller's own route to the nodes; it cannot be cut"
+            )
         elif isinstance(value, str) and key in addresses and value != addresses[key]:
-            yield f"{key_text(here)}: given {quoted(value)}; allowed: {addresses[key]}, {_HERE}"
+            yield Mistake(key_text(here), given=quoted(value), allowed=f"{addresses[key]}, {_HERE}")
         else:
             yield from _addresses(value, cluster, here)

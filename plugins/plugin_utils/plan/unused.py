@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ...module_utils.workload import workload_class
 from ..inputs.validation import no_effect
@@ -20,17 +21,16 @@ from ..system.client_warnings import client_warnings
 from ..system.system_warnings import template_warnings
 
 
-def unused_parts(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def unused_parts(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield a warning for each such part."""
-    yield from (
-        f"workload.{line}" for line in (*_of_load(scenario, cluster), *_of_clients(scenario, cluster))
-    )
+    for warning in (*_of_load(scenario, cluster), *_of_clients(scenario, cluster)):
+        yield warning.under("workload")
     yield from _of_conditions(scenario, cluster)
     yield from _of_abort_conditions(scenario, cluster)
     yield from _of_criteria(scenario, cluster)
 
 
-def _of_load(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _of_load(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     load = scenario.workload
     if load.runs_commands:
         return
@@ -46,31 +46,35 @@ def _of_load(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
         if all(key in workload_class(name, scenario.system).ignores for name in names):
             yield no_effect(key, f"it does not apply to {listed(names)}")
     for shape in load_shapes(scenario.locustfile):
-        yield no_effect(f"locustfile: {shape}", "users and stages set the load, not a LoadTestShape")
+        warning = no_effect(shape, "users and stages set the load, not a LoadTestShape")
+        yield Mistake("locustfile", str(warning))
     if load.closed and "minimum_rate_share" in given:
         yield no_effect("minimum_rate_share", "the load has no rate")
     if load.closed and cluster.max_rate < math.inf:
-        yield f"{'users' if 'users' in given else 'stages'}: the cluster's max_rate does not limit users"
+        yield Mistake(
+            "users" if "users" in given else "stages", "the cluster's max_rate does not limit users"
+        )
 
 
-def _of_clients(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _of_clients(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     for i, group in enumerate(scenario.workload.clients):
-        lines = [*template_warnings(group.options), *_of_options(group.options, scenario, cluster)]
-        yield from (f"clients[{i}].options.{line}" for line in lines)
+        warnings = [*template_warnings(group.options), *_of_options(group.options, scenario, cluster)]
+        yield from (warning.under(f"clients[{i}].options") for warning in warnings)
 
 
-def _of_options(options: Mapping[str, Any], scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _of_options(options: Mapping[str, Any], scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     """Yield the warnings about those parts of a ready-made client that the options change."""
     if described := cluster.described.get(scenario.system):
         workloads = [workload_class(each.type, scenario.system) for each in scenario.workload.workloads]
-        changed = [f"{key}:" for key in options]
-        for key in (key for key in options if isinstance(options[key], dict)):
-            changed += [f"{key}.{name}{end}" for name in options[key] for end in ".:"]
-        lines = client_warnings(described.client_with(options), workloads)
-        yield from (line for line in lines if line.startswith(tuple(changed)))
+        changed = [
+            f"{key}.{name}" for key, value in options.items() if isinstance(value, dict) for name in value
+        ]
+        for warning in client_warnings(described.client_with(options), workloads):
+            if warning.key in options or any(map(warning.is_within, changed)):
+                yield warning
 
 
-def _of_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _of_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     if "recovery_window" in scenario.model_fields_set and not scenario.conditions:
         yield no_effect("recovery_window", "there is no fault to recover from")
     for i, condition in enumerate(scenario.conditions):
@@ -79,7 +83,7 @@ def _of_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
             yield no_effect(f"conditions[{i}].max_down", "this fault takes no node down")
 
 
-def _of_abort_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _of_abort_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     members = sum(scenario.system in systems for systems in cluster.systems.values())
     highest = {"error_rate": 1, "unhealthy_nodes": members, "throughput": math.inf}
     for i, abort in enumerate(each.planned() for each in scenario.abort_conditions):
@@ -93,7 +97,7 @@ def _of_abort_conditions(scenario: Scenario, cluster: ClusterView) -> Iterator[s
             yield no_effect(f"{key}.for", "it is longer than the duration")
 
 
-def _of_criteria(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
+def _of_criteria(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
     timeout_ms = max(scenario.workload.operation_timeout, cluster.min_operation_timeout_s) * 1000
     for name, given in scenario.success_criteria.items():
         if is_built_in(name, given):
@@ -105,4 +109,6 @@ def _of_criteria(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
             elif (at_least and bound <= 0) or (not at_least and criterion.unit == "ratio" and bound >= 1):
                 yield no_effect(key, f"every run meets {bound:g}")
             elif criterion.unit == "ms" and bound >= timeout_ms and not scenario.workload.runs_commands:
-                yield f"{key}: requests that time out cannot fail it, as they count with {timeout_ms:g} ms"
+                yield Mistake(
+                    key, f"requests that time out cannot fail it, as they count with {timeout_ms:g} ms"
+                )

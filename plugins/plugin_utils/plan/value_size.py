@@ -7,12 +7,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from .client_options import Options, wrong_client_options
 
 
 def value_size_problems(
     system: str, workload: str, groups: Iterable[Options], cluster: ClusterView
-) -> Iterator[str]:
+) -> Iterator[Mistake]:
     """Yield why a client group, given by its options, would store no filler; starts with the key."""
     described, sized = cluster.described.get(system), set(cluster.workloads[system])
     for options in groups:
@@ -21,7 +22,8 @@ def value_size_problems(
         sized.intersection_update(own)
     if workload not in sized:
         allowed = f"with {', '.join(sorted(sized))}" if sized else "with none of its workloads"
-        yield (
-            f"value_size: given with {workload}, for which {system}'s client stores no filler; "
-            f"allowed: {allowed} (docs/reference/clients.md#large-values)"
+        yield Mistake(
+            "value_size",
+            given=f"with {workload}, for which {system}'s client stores no filler",
+            allowed=f"{allowed} (docs/reference/clients.md#large-values)",
         )

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ..inputs.validation import as_duration, word
 from ..records.anomaly_kinds import KINDS
@@ -20,13 +21,17 @@ from .own_tests import system_caveats, tests_of
 from .unused import unused_parts
 
 
-def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[str]:
-    """Yield a line for each key of a scenario that is deprecated or has no effect, starting with the key."""
+def scenario_warnings(scenario: Scenario, cluster: ClusterView) -> Iterator[Mistake]:
+    """Yield a warning for each key of a scenario that is deprecated or has no effect."""
     if each := scenario.workload.max_in_flight:
         users = min(each * len(generator_hosts(scenario.workload, cluster)), MOST_USERS)
-        yield f"workload.max_in_flight: is deprecated; write `users: {users}`, the limit of all generators"
+        yield Mistake(
+            "workload.max_in_flight", f"is deprecated; write `users: {users}`, the limit of all generators"
+        )
     if scenario.expect and scenario.expect not in KINDS:
-        yield f"expect: {word(scenario.expect)} is no standard kind; only a checker of your own can find it"
+        yield Mistake(
+            "expect", f"{word(scenario.expect)} is no standard kind; only a checker of your own can find it"
+        )
     yield from unused_parts(scenario, with_all_holders(scenario.conditions, cluster))
 
 

@@ -12,7 +12,7 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.values import not_allowed
+from ...module_utils.values import not_among
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
 from ..records.log_lines import Logs
@@ -32,11 +32,11 @@ def show_merged(
     """Show the events that pass all filters; raises InputError."""
     least = {"warn": WARNING}.get(given := (level or DEBUG).strip().lower(), given)
     if least not in LEVELS:
-        raise InputError([f"--level: {not_allowed(level, LEVELS)}"])
+        raise InputError(not_among("--level", level, LEVELS))
     folder = find_run(runs_dir, run)
     plan, names = Plan.read(folder), [name for each in nodes for name in each.replace(",", " ").split()]
     for name in (each for each in names if each not in plan.hosts):
-        raise InputError([f"--node: {not_allowed(name, plan.hosts)}"])
+        raise InputError(not_among("--node", name, plan.hosts))
     try:
         results = Results.read(folder)
     except (OSError, ValueError):

@@ -11,6 +11,7 @@ import ssl
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
 from ..system.clients import Driver, Sql
 from ..system.system_model import System
@@ -40,14 +41,16 @@ def find_server(given: str, system: System, timeout_s: float) -> Server:
         port = url.port or PORTS.get(url.scheme) or system.ports["client"]
         socket.create_connection((host, port), timeout_s).close()
     except (OSError, ValueError, KeyError) as error:
-        raise InputError([f"server: given {shown!r} ({error}); {ALLOWED}"]) from None
+        raise InputError(Mistake("server", f"given {shown!r} ({error}); {ALLOWED}")) from None
     client = system.client
     is_plain = isinstance(client, Driver) and not client.tls and not isinstance(client, Sql)
     if is_plain and (url.scheme in ("https", "rediss", "amqps") or _speaks_tls(host, port, timeout_s)):
         remedy = "give the client in system.yml `tls: {ca: FILE}`, or `tls: {verify: false}`"
-        raise InputError([f"server: given {shown!r}, which speaks TLS; {remedy}"])
+        raise InputError(Mistake("server", f"given {shown!r}, which speaks TLS; {remedy}"))
     if isinstance(client, Driver) and client.tls and url.scheme in ("http", "redis", "amqp"):
-        raise InputError([f"server: given {shown!r}; allowed: {url.scheme}s://, as the client has tls"])
+        raise InputError(
+            Mistake("server", given=repr(shown), allowed=f"{url.scheme}s://, as the client has tls")
+        )
     parts = {"login": "@" in given, "path": url.path.strip("/"), "query": url.query}
     return Server(host, port, [name for name, part in parts.items() if part])
 

@@ -21,6 +21,7 @@ from ...module_utils.load.clients import Outcome, make_client
 from ...module_utils.load.engine import GRACE_S
 from ...module_utils.load.leader import CLAIMS
 from ...module_utils.load.main import run_load
+from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ...module_utils.workload import Workload, workload_class
 from ..inputs.exit_status import ExitStatus
@@ -244,7 +245,11 @@ def try_client(
     described.require_load()
     if described.has_load and not described.workloads:
         raise InputError(
-            [f"system: given {system}, which has no client; `testbed run` tries its load and checks"]
+            Mistake(
+                "system",
+                given=f"{system}, which has no client",
+                advice="`testbed run` tries its load and checks",
+            )
         )
     trial = Trial(system, server, timeout_s, variables)
     if trial.unused:

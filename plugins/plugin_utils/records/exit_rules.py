@@ -8,7 +8,8 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator, Field, model_validator
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ..inputs.fields import RegularExpression, Strict
 from ..inputs.hand_written import HandWritten
 
@@ -25,7 +26,7 @@ def _cause(given: Any) -> Any:
     causes = [MEMORY, *SIGNALS.values()]
     if given is None or given in causes or (type(given) is int and 0 <= given <= 255):
         return given
-    raise ValueError(f"{not_allowed(given, causes)}; or an exit status from 0 to 255")
+    raise not_among("", given, causes, advice="or an exit status from 0 to 255")
 
 
 class AllowedCrash(HandWritten):
@@ -43,7 +44,7 @@ class AllowedCrash(HandWritten):
     @model_validator(mode="after")
     def _says_something(self) -> AllowedCrash:
         if self.by is None and not self.log:
-            raise ValueError("given neither by nor log; allowed: at least one of them")
+            raise Mistake(given="neither by nor log", allowed="at least one of them")
         return self
 
 

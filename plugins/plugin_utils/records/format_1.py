@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
 from .history import Operation
 from .ledger_entry import number
@@ -26,7 +27,7 @@ def converted_plan(data: Any) -> Any:
         return {**data, "load": [_generator(part) for part in data["load"]]}
     except (ArithmeticError, AttributeError, KeyError, TypeError, ValueError) as error:
         what = f"no {error}" if isinstance(error, KeyError) else "a value of the wrong type"
-        raise InputError([f"load: given {what}; allowed: as compiled for format 1"]) from None
+        raise InputError(Mistake("load", given=what, allowed="as compiled for format 1")) from None
 
 
 def _generator(old: Entry) -> Entry:

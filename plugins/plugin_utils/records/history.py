@@ -25,6 +25,7 @@ from sys import intern
 from typing import Any, Literal
 
 from ...module_utils.checks.receipts import is_receipt
+from ...module_utils.mistake import Mistake
 
 Outcome = Literal["ok", "fail", "info", "drop"]
 
@@ -46,7 +47,14 @@ _scan: Callable[[str, int], tuple[Any, int]] = vars(json.JSONDecoder())["scan_on
 
 
 class HistoryError(ValueError):
-    """A history file violates its format."""
+    """A history file violates its format. `place` is the file, with the line if that is known."""
+
+    def __init__(self, place: Path | str, reason: str):
+        super().__init__(place, reason)
+        self.mistake = Mistake(reason=reason, file=str(place))
+
+    def __str__(self) -> str:
+        return str(self.mistake)
 
 
 @dataclass(slots=True, unsafe_hash=True)  # frozen ones take longer to create, and there may be a million
@@ -125,7 +133,7 @@ def _content(path: Path) -> bytes:
     except EOFError:
         pass
     except (OSError, zlib.error) as problem:
-        raise HistoryError(f"{path}: cannot be read: {problem}") from problem
+        raise HistoryError(path, f"cannot be read: {problem}") from problem
     return b"".join(chunks)
 
 
@@ -261,7 +269,7 @@ class _Reader:
         )  # fmt: skip
 
     def _error(self, number: int, what: str) -> HistoryError:
-        return HistoryError(f"{self.path}, line {number}: {what}")
+        return HistoryError(f"{self.path}, line {number}", what)
 
 
 def _unfinished(line: str) -> bool:

@@ -39,10 +39,14 @@ class Outage(BaseModel):
     @property
     def words(self) -> str:
         """The length, such as `3.3 s`, `at least 16.0 s` or, for waiting users, `2.0 to 4.1 s`."""
+        return self.length_words("at least")
+
+    def length_words(self, at_least: str) -> str:
+        """Return the length; `at_least` marks that of an outage that was cut short."""
         length = f"{self.length_s:.1f} s"
         if self.length_s - self.proved_s >= VAGUE_S:
             length = f"{self.proved_s:.1f} to {length}"
-        return f"at least {length}" if self.is_cut_short else length
+        return f"{at_least} {length}" if self.is_cut_short else length
 
 
 class FaultCost(BaseModel):

@@ -15,6 +15,7 @@ from pydantic import BeforeValidator, Field, PrivateAttr, ValidationError, model
 from ...module_utils.fault import Fault, fault_class, fault_kinds
 from ...module_utils.load.filler import MAX_VALUE_SIZE
 from ...module_utils.load.schedule import total
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import text
 from ..inputs.fields import Figure, Query, Scalar, Strict
 from ..inputs.printable import printable
@@ -415,7 +416,7 @@ class Plan(Strict):
     @model_validator(mode="after")
     def _judges_something(self) -> Plan:
         if not (self.criteria or self.runs_commands):
-            raise ValueError("criteria: given none; allowed: at least one")
+            raise Mistake("criteria", given="none", allowed="at least one")
         return self
 
     @classmethod

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
-from ...module_utils.values import not_allowed
+from ...module_utils.values import not_among
 from ..inputs.validation import InputError
 from .metric_pieces import join_pieces
 from .plan import Plan
@@ -82,7 +82,7 @@ def find_run(runs_dir: Path, name: str) -> Path:
     newest = sorted(runs, reverse=True)[:5]
     of_findings = (str(path.parent.relative_to(runs_dir)) for path in runs_dir.glob("*/records/*/run.json"))
     allowed = ["latest", *newest] if newest else sorted(of_findings, reverse=True)[:5]
-    raise InputError([f"run: {not_allowed(name, allowed)}"])
+    raise InputError(not_among("run", name, allowed))
 
 
 def require_readable(folder: Path) -> None:

@@ -17,7 +17,7 @@ def note_uncollected(folder: Path, host: str, reason: str) -> None:
     note = folder / FOLDER / host
     if reason:
         note.parent.mkdir(exist_ok=True)
-        note.write_text(printable(str(reason).removeprefix(f"{folder / 'nodes' / host}: "), 500), "utf-8")
+        note.write_text(printable(str(reason), 500), "utf-8")
     else:
         note.unlink(missing_ok=True)
 

@@ -24,10 +24,18 @@ from pydantic import (
 )
 
 from ...module_utils.fault import ClusterView, Fault, fault_class, fault_id, fault_kinds
-from ...module_utils.values import not_allowed, parse_duration, quoted, read_parameters, schema_of
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in, mistakes_of_fault
+from ...module_utils.values import (
+    not_among,
+    parse_duration,
+    parse_parameters,
+    quoted,
+    schema_of,
+    unknown_key,
+)
 from ..inputs.fields import Duration, FaultDuration, Figure, Instant, Percentage, given_keys, scalar
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes, as_duration, joined, problems_of, word
+from ..inputs.validation import as_duration, problems_of, word
 from .selection import NodesField, Selection
 from .short_forms import SHORT_FORMS, required
 
@@ -42,7 +50,7 @@ def answer(value: Any) -> Any:
 def _true(value: Any) -> Any:
     if value is None or value is True:
         return value
-    raise ValueError(f"given {quoted(value)}; allowed: true")
+    raise Mistake(given=quoted(value), allowed="true")
 
 
 Answer = Annotated[
@@ -70,9 +78,7 @@ class StateCondition(HandWritten):
     def _one(self) -> StateCondition:
         given = list(self.model_dump(by_alias=True, exclude_none=True, exclude={"state"}))
         if len(given) != 1:
-            raise ValueError(
-                f"given {' and '.join(given) or 'nothing'}; allowed: one of is, above, below, changed"
-            )
+            raise Mistake(given=" and ".join(given) or "nothing", allowed="one of is, above, below, changed")
         return self
 
 
@@ -88,22 +94,22 @@ def _every(value: object) -> Every | None:
     if value is None or isinstance(value, str):
         return None if value is None else Every(parse_duration(value))
     if not isinstance(value, Mapping):
-        raise ValueError(f"given {quoted(value)}; allowed: a duration, or a mapping of interval, jitter")
+        raise Mistake(given=quoted(value), allowed="a duration, or a mapping of interval, jitter")
     keys = ("interval", "jitter")
-    problems = [f"{word(key)}: unknown key; {not_allowed(key, keys)}" for key in value if key not in keys]
+    problems = [unknown_key(word(key), key, keys) for key in value if key not in keys]
     values = {}
     for key in keys:
         try:
             if key in value:
                 values[key] = parse_duration(value[key])
         except ValueError as error:
-            problems.append(f"{key}: {error}")
+            problems += mistakes_in(error, key)
     if "interval" not in value:
-        problems.append("interval: is required but missing")
+        problems.append(Mistake("interval", "is required but missing"))
     if not problems and "jitter" in values and values["jitter"] >= values["interval"] / 2:
         half = as_duration(values["interval"] / 2)
         problems.append(
-            f"jitter: given {quoted(value['jitter'])}; allowed: less than half of interval, {half}"
+            Mistake("jitter", given=quoted(value["jitter"]), allowed=f"less than half of interval, {half}")
         )
     if problems:
         raise Mistakes(problems)
@@ -129,19 +135,19 @@ EVERY_SCHEMA = {"anyOf": [schema_of(parse_duration), REPETITION_SCHEMA]}
 class Broken:
     """Placeholder for a condition in short form that could not be translated."""
 
-    problems: tuple[str, ...]
+    mistakes: tuple[Mistake, ...]
 
 
-def _no_kind(given: object) -> str:
+def _no_kind(given: object) -> Mistake:
     """Return the error for an unknown fault type, or for a short form that is used as one."""
+    kinds = ", ".join(fault_kinds())
     if isinstance(given, str) and given in SHORT_FORMS:
-        return (
-            f"given {given!r}, a short form; allowed: {', '.join(fault_kinds())}; or, without type, "
-            f"{{{given}: {{{', '.join(f'{key}: ...' for key in required(given))}}}}}"
-        )
+        parameters = ", ".join(f"{key}: ..." for key in required(given))
+        advice = f"or, without type, {{{given}: {{{parameters}}}}}"
+        return Mistake("type", given=f"{given!r}, a short form", allowed=kinds, advice=advice)
     if given is None:
-        return f"given nothing; allowed: {', '.join(fault_kinds())}"
-    return not_allowed(given, fault_kinds())
+        return Mistake("type", given="nothing", allowed=kinds)
+    return not_among("type", given, fault_kinds())
 
 
 class Condition(HandWritten):
@@ -191,16 +197,14 @@ class Condition(HandWritten):
     def _with_all_mistakes(cls, data: Any, handler: ModelWrapValidatorHandler[Condition]) -> Condition:
         """Check the whole condition, and report all of its mistakes at once."""
         if isinstance(data, Broken):
-            raise Mistakes(data.problems)
+            raise Mistakes(data.mistakes)
         if not isinstance(data, Mapping):
             return handler(data)
         if data.get("type") not in fault_kinds():
-            raise ValueError(f"type: {_no_kind(data.get('type'))}")
+            raise _no_kind(data.get("type"))
         kind, shared = fault_class(data["type"]), shared_keys()
         allowed = [*shared, *kind.parameters]
-        problems = [
-            f"{word(key)}: unknown key; {not_allowed(key, allowed)}" for key in data if key not in allowed
-        ]
+        problems = [unknown_key(word(key), key, allowed) for key in data if key not in allowed]
         condition = None
         try:
             condition = handler({key: value for key, value in data.items() if key in shared})
@@ -259,25 +263,31 @@ def shared_keys() -> list[str]:
     return [field.alias or name for name, field in Condition.model_fields.items()]
 
 
-def _read(kind: FaultClass, given: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
-    params, wrong = read_parameters(kind.parameters, given)
-    return params, [joined("", problem) for problem in wrong] or list(kind.problems(params))
+def _read(kind: FaultClass, given: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:
+    params, wrong = parse_parameters(kind.parameters, given)
+    if wrong:
+        return params, wrong
+    return params, [mistake for problem in kind.problems(params) for mistake in mistakes_of_fault(problem)]
 
 
-def _clashes(data: Mapping[str, Any], kind: FaultClass, params: Mapping[str, Any] | None) -> Iterator[str]:
+def _clashes(
+    data: Mapping[str, Any], kind: FaultClass, params: Mapping[str, Any] | None
+) -> Iterator[Mistake]:
     """Yield conflicts between keys, and missing keys; `params` is None if the parameters are wrong."""
     given = set(given_keys(data, data))
     if not given & {"at", "after"}:
-        yield "at: is required but missing; allowed: at, or after"
+        yield Mistake("at", "is required but missing", allowed="at, or after")
     if ("when" in given) != ("within" in given):
-        yield "within: belongs to when; allowed: both, or neither"
+        yield Mistake("within", "belongs to when", allowed="both, or neither")
     if ("every" in given) != ("count" in given):
-        yield "count: belongs to every; allowed: both, or neither"
+        yield Mistake("count", "belongs to every", allowed="both, or neither")
     if {"end", "when"} <= given:
-        yield "end: given together with when; allowed: one of them, as only the node knows when it started"
+        yield Mistake(
+            "end", given="together with when", allowed="one of them, as only the node knows when it started"
+        )
     if {"affected_percentage", "nodes"} <= given:
-        yield "affected_percentage: given together with nodes; allowed: one of them"
+        yield Mistake("affected_percentage", given="together with nodes", allowed="one of them")
     named_by = None if params is None else kind.names_nodes(params)
     for key in ("nodes", "affected_percentage"):
         if named_by and key in given:
-            yield f"{key}: given together with {named_by}; allowed: one of them"
+            yield Mistake(key, given=f"together with {named_by}", allowed="one of them")

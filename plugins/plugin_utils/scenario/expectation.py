@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import re
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ...module_utils.workload import all_workloads
 from ..records.anomaly_kinds import KINDS
 from .workload import Workload
@@ -24,11 +25,11 @@ def _plain(name: str) -> str:
 def expected_kind(given: str, workload: Workload) -> str:
     """Return the kind that `expect` names; raises ValueError. A system's own checker may have any kind."""
     if workload.engine != "testbed":
-        raise ValueError(
-            "expect: given with the engine locust; allowed: with testbed, whose answers are checked"
+        raise Mistake(
+            "expect", given="with the engine locust", allowed="with testbed, whose answers are checked"
         )
     kinds = {_plain(name): OTHER_NAMES.get(name, name) for name in (*KINDS, *OTHER_NAMES)}
     has_own_checker = any(".roles." in all_workloads()[each.type].__module__ for each in workload.workloads)
     if _plain(given) not in kinds and not has_own_checker:
-        raise ValueError(f"expect: {not_allowed(given, KINDS)}")
+        raise not_among("expect", given, KINDS)
     return kinds.get(_plain(given), given)

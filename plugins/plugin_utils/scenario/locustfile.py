@@ -12,6 +12,8 @@ from modulefinder import ModuleFinder
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
+
 
 def read_locustfile(path: Path) -> dict[str, Any]:
     """Return its module's name, and its text with that of the modules that it imports from its own folder.
@@ -19,7 +21,7 @@ def read_locustfile(path: Path) -> dict[str, Any]:
     Raises ValueError.
     """
     if not path.is_file() or not re.fullmatch(r"[\w-]+\.py", path.name) or path.stem == "locust":
-        raise ValueError(f"given {str(path)!r}; allowed: an existing .py file, not named locust.py")
+        raise Mistake(given=repr(str(path)), allowed="an existing .py file, not named locust.py")
     path = path.absolute()
     finder = ModuleFinder([str(path.parent)])
     try:

@@ -9,11 +9,12 @@ from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
 
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.quantities import as_number, percent
-from ...module_utils.values import not_allowed, parse_duration, quoted, schema_of
+from ...module_utils.values import not_among, parse_duration, quoted, schema_of
 from ..inputs.fields import SHARE_SCHEMA, Duration, Figure, Query, Share, figure, given_keys, one_of
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes, problems_of
+from ..inputs.validation import problems_of
 from ..judge.criteria import all_criteria
 from .conditions import Answer
 
@@ -55,7 +56,7 @@ def _criterion(value: object) -> float | str | QueryCriterion:
             return float(figure(value))
     except ValueError:
         pass
-    raise ValueError(f"given {quoted(value)}; allowed: {allowed}")
+    raise Mistake(given=quoted(value), allowed=allowed)
 
 
 def _threshold_schema(unit: str) -> dict[str, Any]:
@@ -105,19 +106,20 @@ Criteria = Annotated[
 ]
 
 
-def _criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> Iterator[str]:
+def _criteria_problems(criteria: Mapping[str, float | str | QueryCriterion]) -> Iterator[Mistake]:
     """Yield unknown criteria, and thresholds that do not fit their criterion."""
     for name, given in criteria.items():
         if is_built_in(name, given):
             try:
                 threshold(name, given)
             except ValueError as error:
-                yield f"{name}: {error}"
+                yield from mistakes_in(error, name)
         elif not isinstance(given, QueryCriterion):
-            allowed = not_allowed(name, all_criteria())
-            yield f"{name}: {allowed}; or any name, with a mapping of promql and a bound"
+            yield not_among(
+                name, name, all_criteria(), advice="or any name, with a mapping of promql and a bound"
+            )
         elif not name.isprintable() or not 0 < len(name) <= 60:
-            yield f"given {quoted(name)}; allowed: names of 1 to 60 printable characters"
+            yield Mistake(given=quoted(name), allowed="names of 1 to 60 printable characters")
 
 
 def is_built_in(name: str, given: float | str | QueryCriterion) -> bool:
@@ -129,15 +131,15 @@ def threshold(name: str, given: float | str | QueryCriterion) -> float:
     """Return a threshold in the criterion's unit; text is a duration or percentage. Raises ValueError."""
     unit = all_criteria()[name].unit
     if isinstance(given, QueryCriterion):
-        raise ValueError(f"given promql; allowed: a number ({unit}), as the testbed measures it itself")
+        raise Mistake(given="promql", allowed=f"a number ({unit}), as the testbed measures it itself")
     if not isinstance(given, str):
         return _ratio(given) if unit == "ratio" else float(given)
     if unit == "ratio" and (ratio := percent(given, of=1)) is not None:
         if ratio > 1:
-            raise ValueError(f"given {given!r}; allowed: a ratio from 0 to 1, or up to 100%")
+            raise Mistake(given=repr(given), allowed="a ratio from 0 to 1, or up to 100%")
         return ratio
     if unit not in ("s", "ms"):
-        raise ValueError(f"given {given!r}; allowed: a number ({unit})")
+        raise Mistake(given=repr(given), allowed=f"a number ({unit})")
     return round(parse_duration(given) * (1000.0 if unit == "ms" else 1.0), 9)
 
 
@@ -146,7 +148,7 @@ def _ratio(given: float) -> float:
     if 0 <= given <= 1:
         return float(given)
     meant = f" (did you mean {given / 100:g}?)" if 1 < given <= 100 else ""
-    raise ValueError(f"given {given:g}; allowed: a ratio from 0 to 1{meant}")
+    raise Mistake(given=f"{given:g}", allowed=f"a ratio from 0 to 1{meant}")
 
 
 def planned_criterion(name: str, given: float | str | QueryCriterion) -> dict[str, Any]:
@@ -192,10 +194,9 @@ class SteadyState(HandWritten):
             one_of(self, tuple(BOUNDS))
             wrong = given_keys(self.model_dump(by_alias=True), ("is", "nodes"))
         for key in wrong:
-            raise ValueError(
-                f"{key}: given together with {'state' if self.promql is None else 'promql'}; allowed: "
-                + ("is, above, below" if self.promql is None else ", ".join(BOUNDS))
-            )
+            if self.promql is None:
+                raise Mistake(key, given="together with state", allowed="is, above, below")
+            raise Mistake(key, given="together with promql", allowed=", ".join(BOUNDS))
         return self
 
     def planned(self) -> dict[str, Any]:
@@ -245,7 +246,7 @@ class AbortCondition(HandWritten):
             try:
                 _ratio(getattr(self.error_rate, side))
             except ValueError as error:
-                raise ValueError(f"{measure}.{side}: {error}") from None
+                raise Mistakes(mistakes_in(error, f"{measure}.{side}")) from None
         return self
 
     def planned(self) -> dict[str, Any]:

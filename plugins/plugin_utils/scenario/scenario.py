@@ -12,11 +12,12 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, ValidationInfo, model_validator
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
+from ...module_utils.values import not_among
 from ..inputs.fields import Duration, Instant, Scalar, short_name
 from ..inputs.hand_written import HandWritten
 from ..inputs.source_file import read_source
-from ..inputs.validation import InputError, Mistakes, Source, parse_model, reasons_of
+from ..inputs.validation import InputError, Source, parse_model
 from ..records.plan import RECOVERY_WINDOW_S
 from ..system.outage import OutageDefinition
 from .conditions import Broken, Condition
@@ -46,7 +47,7 @@ def _translated(entry: Any, duration_s: float) -> Any:
     try:
         return translated(entry, duration_s)
     except ValueError as error:
-        return Broken(tuple(reasons_of(error)))
+        return Broken(tuple(mistakes_in(error)))
 
 
 class Scenario(HandWritten):
@@ -122,16 +123,16 @@ class Scenario(HandWritten):
         if self.time_scale != 1.0:
             self._scale_times()
         if self.expect and self.workload.runs_commands:
-            raise ValueError("expect: given with a command as the load; allowed: with a workload")
+            raise Mistake("expect", given="with a command as the load", allowed="with a workload")
         if self.expect:
             self.expect = expected_kind(self.expect, self.workload)
             if "detection_power" in self.success_criteria:
-                raise ValueError(
-                    "expect: given with detection_power, which needs no anomaly; allowed: one of them"
+                raise Mistake(
+                    "expect", given="with detection_power, which needs no anomaly", allowed="one of them"
                 )
             self.success_criteria = self.success_criteria or {"data_consistency": 1.0}
         if not self.success_criteria and self.conditions and not self.workload.runs_commands:
-            raise ValueError("success_criteria: is required but missing; only a load test has defaults")
+            raise Mistake("success_criteria", "is required but missing; only a load test has defaults")
         problems = [
             *schedule_problems(self.conditions, self.duration),
             *self.workload.stage_problems(self.duration),
@@ -169,8 +170,8 @@ def find_scenario(name: str, folder: Path | None = None) -> Path:
     if name not in files:
         nearby = [each for each, file in files.items() if file.parent == folders[-1]]
         listed = {*nearby, *get_close_matches(name, files, n=1)} if nearby else files
-        allowed = f"{not_allowed(name, listed)}; or the path of a .yml, plan.json or experiment's file"
-        raise InputError([f"scenario: {allowed}"])
+        advice = "or the path of a .yml, plan.json or experiment's file"
+        raise InputError(not_among("scenario", name, listed, advice=advice))
     return files[name]
 
 
@@ -186,5 +187,5 @@ def load_scenario(path: Path, overrides: Mapping[str, Any] | None = None) -> Sce
         try:
             scenario._locustfile = read_locustfile(path.parent / scenario.workload.locustfile)
         except (OSError, ValueError) as error:
-            raise source.refused([f"workload.locustfile: {error}"]) from None
+            raise source.refused(mistakes_in(error, "workload.locustfile")) from None
     return scenario

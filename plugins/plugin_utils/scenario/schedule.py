@@ -12,7 +12,8 @@ import math
 import random
 from collections.abc import Callable, Iterator, Sequence
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
 from .conditions import Condition
@@ -87,23 +88,25 @@ def _places(conditions: Sequence[Condition]) -> dict[str, int]:
     return {name: names.index(name) for name in names}
 
 
-def schedule_problems(conditions: Sequence[Condition], duration_s: float) -> list[str]:
+def schedule_problems(conditions: Sequence[Condition], duration_s: float) -> list[Mistake]:
     """Return what is wrong with the times of conditions in a scenario of this duration."""
     problems = list(_sequence_problems(conditions))
     for i, condition in enumerate(conditions):
         if _whole_seconds(condition):
             problems += [
-                f"conditions[{i}].{key}: given {as_duration(value)}; allowed: whole seconds"
+                Mistake(f"conditions[{i}].{key}", given=as_duration(value), allowed="whole seconds")
                 for key, value in _fractions(condition).items()
             ]
     if problems:
         return problems
     for i, spans in enumerate(_resolved(conditions, _latest)):
-        problems += [f"conditions[{i}]{problem}" for problem in _beyond(conditions[i], spans, duration_s)]
+        problems += [
+            problem.under(f"conditions[{i}]") for problem in _beyond(conditions[i], spans, duration_s)
+        ]
     return problems
 
 
-def _sequence_problems(conditions: Sequence[Condition]) -> Iterator[str]:
+def _sequence_problems(conditions: Sequence[Condition]) -> Iterator[Mistake]:
     """Yield unknown ids in `after`, and cycles."""
     place = _places(conditions)
     for i, condition in enumerate(conditions):
@@ -111,13 +114,15 @@ def _sequence_problems(conditions: Sequence[Condition]) -> Iterator[str]:
         follows = condition.after
         if follows is not None and follows not in place:
             others = [name for name in place if name != way[0]]
-            yield f"conditions[{i}].after: {not_allowed(follows, others)}"
+            yield not_among(f"conditions[{i}].after", follows, others)
         while follows in place and follows not in way:
             way.append(follows)
             follows = conditions[place[follows]].after
         if follows == way[0]:
             circle = " after ".join([*way, follows])
-            yield f"conditions[{i}].after: given {condition.after!r}, {circle}; allowed: no cycle"
+            yield Mistake(
+                f"conditions[{i}].after", given=f"{condition.after!r}, {circle}", allowed="no cycle"
+            )
 
 
 def _fractions(condition: Condition) -> dict[str, float]:
@@ -130,21 +135,21 @@ def _fractions(condition: Condition) -> dict[str, float]:
     return {key: value for key, value in times.items() if value is not None and value != int(value)}
 
 
-def _beyond(condition: Condition, spans: Sequence[Span], duration_s: float) -> Iterator[str]:
+def _beyond(condition: Condition, spans: Sequence[Span], duration_s: float) -> Iterator[Mistake]:
     """Yield a start or end that is too late, assuming the maximum jitter."""
     limit = "the duration" if condition.end is None else "end"
     limit_s = duration_s if condition.end is None else condition.end
     key = "at" if condition.after is None else "after"
     first_s, last_s = spans[0][0], spans[-1][0]
     latest_s = max(end_s for _start_s, end_s in spans)
+    before_limit = f"before {limit}, {as_duration(limit_s)}"
     if first_s >= limit_s:
-        yield f".{key}: given {_begin(condition, first_s)}; allowed: before {limit}, {as_duration(limit_s)}"
+        yield Mistake(key, given=_begin(condition, first_s), allowed=before_limit)
     elif last_s >= limit_s:
-        allowed = f"allowed: before {limit}, {as_duration(limit_s)}"
-        yield f".every: given a start at {as_duration(last_s)}; {allowed}"
+        yield Mistake("every", given=f"a start at {as_duration(last_s)}", allowed=before_limit)
     elif latest_s > duration_s:
-        allowed = f"allowed: at most the duration, {as_duration(duration_s)}"
-        yield f": given an end at {as_duration(latest_s)}; {allowed}"
+        allowed = f"at most the duration, {as_duration(duration_s)}"
+        yield Mistake(given=f"an end at {as_duration(latest_s)}", allowed=allowed)
 
 
 def _begin(condition: Condition, first_s: float) -> str:

@@ -11,13 +11,14 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, PlainValidator, ValidationError, WithJsonSchema, model_validator
 
 from ...module_utils.fault import fault_class, fault_kinds
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.quantities import percent
 from ...module_utils.record_format import CAMPAIGN_FORMAT, UnknownFormat, require_known_format
-from ...module_utils.values import flag, not_allowed, quoted
+from ...module_utils.values import flag, not_among, quoted
 from ..inputs.fields import Duration
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes, as_duration, problems_of
+from ..inputs.validation import as_duration, problems_of
 from .conditions import Condition, shared_keys
 
 SHORTEST_EPISODE_S, LONGEST_EPISODE_S = 1.0, 3600.0
@@ -40,21 +41,17 @@ def _share(given: Any) -> float | None:
         return None if given is None else SWEEPING * flag(given)
     share = percent(given)
     if share is None or not 0 <= share <= 100:
-        raise ValueError(f"given {quoted(given)}; allowed: true, false, or a share such as 80%")
+        raise Mistake(given=quoted(given), allowed="true, false, or a share such as 80%")
     return share / 100
 
 
 def _fault(given: Any) -> str | dict[str, Any]:
     if not isinstance(given, Mapping):
         if given not in fault_names():
-            raise ValueError(
-                f"{not_allowed(given, fault_names())}; or a mapping of a type and its parameters"
-            )
+            raise not_among("", given, fault_names(), advice="or a mapping of a type and its parameters")
         return str(given)
     for key in (key for key in given if key != "type" and key in shared_keys()):
-        raise ValueError(
-            f"{key}: given, but the search draws nodes and times; allowed: the fault's parameters"
-        )
+        raise Mistake(key, "given, but the search draws nodes and times", allowed="the fault's parameters")
     try:
         Condition.model_validate({**given, "at": 0, "for": "1s"})
     except ValidationError as error:
@@ -117,7 +114,7 @@ class Search(HandWritten):
     @model_validator(mode="after")
     def _sound(self) -> Search:
         if self.episode and not SHORTEST_EPISODE_S <= self.episode <= LONGEST_EPISODE_S:
-            raise ValueError(f"episode: given {as_duration(self.episode)}; allowed: from 1s to 1h")
+            raise Mistake("episode", given=as_duration(self.episode), allowed="from 1s to 1h")
         return self
 
 
@@ -139,11 +136,11 @@ class Certified(HandWritten):
         try:
             require_known_format(given, "", CAMPAIGN_FORMAT)
         except UnknownFormat as error:
-            raise ValueError(str(error).removeprefix(": ")) from None
+            raise error.mistake from None
         return given
 
     @model_validator(mode="after")
     def _sound(self) -> Certified:
         if self.failed > self.runs:
-            raise ValueError(f"failed: given {self.failed}; allowed: at most runs, {self.runs}")
+            raise Mistake("failed", given=str(self.failed), allowed=f"at most runs, {self.runs}")
         return self

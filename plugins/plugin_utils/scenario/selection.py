@@ -12,9 +12,18 @@ from typing import Annotated, Any
 from pydantic import PlainValidator, WithJsonSchema
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.quantities import as_number
-from ...module_utils.values import many, name, not_allowed, percentage, quoted, schema_of
-from ..inputs.validation import Mistakes, word
+from ...module_utils.values import (
+    many,
+    name,
+    not_among,
+    percentage,
+    quoted,
+    schema_of,
+    unknown_key,
+)
+from ..inputs.validation import word
 
 NODE_WORDS = ("all", "leader", "followers")
 
@@ -41,27 +50,25 @@ def parse_nodes(value: object) -> Nodes:
         return names
     if isinstance(value, Mapping):
         return _selection(value)
-    raise ValueError(
-        f"given {quoted(value)}; allowed: {', '.join(NODE_WORDS)}, a list of names, or a mapping of "
-        f"{', '.join(_PARSERS)}"
+    raise Mistake(
+        given=quoted(value),
+        allowed=f"{', '.join(NODE_WORDS)}, a list of names, or a mapping of {', '.join(_PARSERS)}",
     )
 
 
 def _selection(value: Mapping[Any, Any]) -> Selection:
-    problems = [
-        f"{word(key)}: unknown key; {not_allowed(key, _PARSERS)}" for key in value if key not in _PARSERS
-    ]
+    problems = [unknown_key(word(key), key, _PARSERS) for key in value if key not in _PARSERS]
     values = {}
     for key in (key for key in value if key in _PARSERS):
         try:
             values[key] = _PARSERS[key](value[key])
         except ValueError as error:
-            problems.append(f"{key}: {error}")
+            problems += mistakes_in(error, key)
     if not value:
-        problems.append(f"given {{}}; allowed: {', '.join(_PARSERS)}")
+        problems.append(Mistake(given="{}", allowed=", ".join(_PARSERS)))
     for pair in (("group", "role"), ("random", "percentage")):
         if set(pair) <= set(value):
-            problems.append(f"given {quoted(value)}; allowed: one of {', '.join(pair)}")
+            problems.append(Mistake(given=quoted(value), allowed=f"one of {', '.join(pair)}"))
     if problems:
         raise Mistakes(problems)
     return Selection(**values)
@@ -70,7 +77,7 @@ def _selection(value: Mapping[Any, Any]) -> Selection:
 def _how_many(value: object) -> int:
     value = as_number(value)
     if isinstance(value, bool) or not isinstance(value, int) or value < 1:
-        raise ValueError(f"given {quoted(value)}; allowed: a whole number from 1")
+        raise Mistake(given=quoted(value), allowed="a whole number from 1")
     return value
 
 
@@ -116,7 +123,7 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random, unfit: Colle
     pool = [node for node in pool if node not in unfit] or pool
     wanted = nodes.random or max(1, round(len(pool) * (nodes.percentage or 0) / 100))
     if wanted > len(pool):
-        raise ValueError(f"nodes.random: given {wanted}; allowed: at most {len(pool)} nodes")
+        raise Mistake("nodes.random", given=str(wanted), allowed=f"at most {len(pool)} nodes")
     drawn = draw.sample(pool, wanted)
     return [node for node in pool if node in drawn]
 
@@ -124,9 +131,9 @@ def choose(nodes: Nodes, cluster: ClusterView, draw: random.Random, unfit: Colle
 def _named(names: list[str], cluster: ClusterView) -> list[str]:
     """Return the nodes that these nodes, groups and services stand for; raises ValueError."""
     by_name = cluster.nodes_by_name()
-    wrong = [f"nodes: {not_allowed(each, by_name)}" for each in names if each not in by_name]
+    wrong = [not_among("nodes", each, by_name) for each in names if each not in by_name]
     wrong += [
-        f"nodes: given {each}, a job that ends before the run; allowed: a server"
+        Mistake("nodes", given=f"{each}, a job that ends before the run", allowed="a server")
         for each in names
         if each not in cluster.nodes and cluster.jobs.intersection(by_name.get(each, ()))
     ]
@@ -141,14 +148,14 @@ def _pool(nodes: Selection, cluster: ClusterView) -> list[str]:
     if nodes.group is not None:
         groups = {**cluster.service_nodes(), **cluster.groups, **cluster.node_groups}
         if nodes.group not in groups:
-            raise ValueError(f"nodes.group: {not_allowed(nodes.group, groups)}")
+            raise not_among("nodes.group", nodes.group, groups)
         members = groups[nodes.group]
     if nodes.role is not None:
         roles = sorted({role for roles_here in cluster.systems.values() for role in roles_here})
         if nodes.role not in roles:
-            raise ValueError(f"nodes.role: {not_allowed(nodes.role, roles)}")
+            raise not_among("nodes.role", nodes.role, roles)
         members = [name for name, roles_here in cluster.systems.items() if nodes.role in roles_here]
     pool = everyone if members is None else [name for name in everyone if name in members]
     if not pool:
-        raise ValueError("nodes: all selected nodes are already down; allowed: at least one that is up")
+        raise Mistake("nodes", "all selected nodes are already down", allowed="at least one that is up")
     return pool

@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ...module_utils.fault import fault_id
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.quantities import as_number
 from ...module_utils.values import (
     Parameter,
@@ -19,17 +20,18 @@ from ...module_utils.values import (
     described,
     many,
     name,
-    not_allowed,
+    not_among,
     number,
     parse_duration,
     parse_instant,
+    parse_parameters,
     percentage,
     quoted,
-    read_parameters,
     schema_of,
+    unknown_key,
     whole,
 )
-from ..inputs.validation import Mistakes, as_duration, word
+from ..inputs.validation import as_duration, word
 
 # The recovery period: this many seconds or this share of the scenario, whichever is longer; at most half.
 SETTLE_S, SETTLE_SHARE = 10.0, 0.2
@@ -153,18 +155,16 @@ def translated(entry: Any, duration_s: float) -> Any:
     ((kind, given),) = entry.items()
     if kind not in SHORT_FORMS:
         if isinstance(kind, str) and isinstance(given, Mapping):
-            raise ValueError(f"{word(kind)}: {not_allowed(kind, SHORT_FORMS)}; or a condition with its type")
+            raise not_among(word(kind), kind, SHORT_FORMS, advice="or a condition with its type")
         return entry
     parameters, translate = SHORT_FORMS[kind]
     if not isinstance(given, Mapping):
-        raise ValueError(f"{kind}: given {quoted(given)}; allowed: a mapping with {', '.join(parameters)}")
-    unknown = [
-        f"{word(key)}: unknown key; {not_allowed(key, parameters)}" for key in given if key not in parameters
-    ]
-    params, wrong = read_parameters(parameters, {key: given[key] for key in given if key in parameters})
+        raise Mistake(kind, given=quoted(given), allowed=f"a mapping with {', '.join(parameters)}")
+    unknown = [unknown_key(word(key), key, parameters) for key in given if key not in parameters]
+    params, wrong = parse_parameters(parameters, {key: given[key] for key in given if key in parameters})
     problems = [*unknown, *(wrong or _problems(kind, given, params, duration_s))]
     if problems:
-        raise Mistakes([f"{kind}.{problem}" for problem in problems])
+        raise Mistakes(problem.under(kind) for problem in problems)
     shared = {key: params[key] for key in ("id", "affected_percentage") if key in params}
     return {**shared, **_times(params, duration_s), **translate(params)}
 
@@ -181,18 +181,19 @@ def _times(params: Params, duration_s: float) -> dict[str, str]:
     return times if "for" in params or "count" not in params else {**times, "end": as_duration(end_s)}
 
 
-def _problems(kind: str, given: Mapping[str, Any], params: Params, duration_s: float) -> list[str]:
+def _problems(kind: str, given: Mapping[str, Any], params: Params, duration_s: float) -> list[Mistake]:
     """Return the conflicts between parameters that are valid on their own."""
     if kind == "network_latency" and params["min"] > params["max"]:
-        return [f"min: given {quoted(given['min'])}; allowed: at most max, {quoted(given['max'])}"]
+        return [Mistake("min", given=quoted(given["min"]), allowed=f"at most max, {quoted(given['max'])}")]
     end_s = settling_begins_s(duration_s)
-    before = f"allowed: before {as_duration(end_s)}, when the recovery period starts"
+    allowed = f"before {as_duration(end_s)}, when the recovery period starts"
     if "for" in params:
         return []
     if _begin_s(params) >= end_s:
         key = "at" if "at" in params else "interval"
-        return [f"{key}: given {quoted(given[key])}; {before}"]
+        return [Mistake(key, given=quoted(given[key]), allowed=allowed)]
     last_s = _begin_s(params) + (params.get("count", 1) - 1) * params.get("interval", 0.0)
     if last_s >= end_s:
-        return [f"count: given {params['count']}, the last one at {as_duration(last_s)}; {before}"]
+        count = f"{params['count']}, the last one at {as_duration(last_s)}"
+        return [Mistake("count", given=count, allowed=allowed)]
     return []

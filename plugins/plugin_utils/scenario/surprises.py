@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.quantities import as_number
 from .conditions import Condition
 from .short_forms import SHORT_FORMS
@@ -21,26 +22,26 @@ WHEN_EMPTY = {
 }
 
 
-def surprises(written: Any, conditions: list[Condition]) -> Iterator[str]:
+def surprises(written: Any, conditions: list[Condition]) -> Iterator[Mistake]:
     """Yield a warning for each such form; `written` is the file's value that `conditions` was read from."""
     entries = enumerate(written) if isinstance(written, list) else [(None, written)]
     for (place, entry), condition in zip(entries, conditions, strict=False):
         key = "conditions" if place is None else f"conditions[{place}]"
         for short in SHORT_FORMS.keys() & entry.keys():
             key, entry = f"{key}.{short}", entry[short]
-            yield from (f"{key}.{line}" for line in _bare_times(entry))
-        yield from (f"{key}.{line}" for line in _empty_keys(entry, condition))
+            yield from (warning.under(key) for warning in _bare_times(entry))
+        yield from (warning.under(key) for warning in _empty_keys(entry, condition))
 
 
-def _bare_times(entry: Mapping[str, Any]) -> Iterator[str]:
+def _bare_times(entry: Mapping[str, Any]) -> Iterator[Mistake]:
     """Yield the times that may be meant as seconds; multiples of 1000 are meant as milliseconds."""
     for key in ("at", "for", "interval"):
         number = as_number(entry.get(key))
         if isinstance(number, (int, float)) and number % 1000:
-            yield f"{key}: {number} means {number} ms; write {number}s for seconds, or {number}ms"
+            yield Mistake(key, f"{number} means {number} ms; write {number}s for seconds, or {number}ms")
 
 
-def _empty_keys(entry: Mapping[str, Any], condition: Condition) -> Iterator[str]:
+def _empty_keys(entry: Mapping[str, Any], condition: Condition) -> Iterator[Mistake]:
     params = condition.params
     replaced = {
         "nodes": condition.targets or condition.kind.names_nodes(params),
@@ -50,4 +51,4 @@ def _empty_keys(entry: Mapping[str, Any], condition: Condition) -> Iterator[str]
     }
     for key, meaning in WHEN_EMPTY.items():
         if key in entry and entry[key] is None and not replaced.get(key):
-            yield f"{key}: is empty, which means {meaning}; give a value, or remove the key"
+            yield Mistake(key, f"is empty, which means {meaning}; give a value, or remove the key")

@@ -13,13 +13,14 @@ from pydantic import BeforeValidator, Field, WithJsonSchema, model_validator
 
 from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.load.filler import MAX_VALUE_SIZE
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.quantities import PERCENT_PATTERN, percent
-from ...module_utils.values import not_allowed, parse_bytes, quoted, schema_of
+from ...module_utils.values import parse_bytes, quoted, schema_of, unknown_key
 from ...module_utils.workload import all_workloads
 from ..inputs.fields import SHARE_SCHEMA, Duration, Instant, WorkloadName, one_of, share
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.secrets import without_secrets
-from ..inputs.validation import Mistakes, as_duration, word
+from ..inputs.validation import as_duration, word
 
 
 def _plain(value: object) -> object:
@@ -27,9 +28,9 @@ def _plain(value: object) -> object:
     try:
         json.dumps(value, allow_nan=False, sort_keys=True)
     except (TypeError, ValueError, RecursionError):
-        raise ValueError(
-            f"given {quoted(without_secrets(value))}; "
-            "allowed: text, finite number, true, false, null, list or mapping of them"
+        raise Mistake(
+            given=quoted(without_secrets(value)),
+            allowed="text, finite number, true, false, null, list or mapping of them",
         ) from None
     return value
 
@@ -71,7 +72,7 @@ Weight = Annotated[float, Field(gt=0)]
 def _value_size(given: object) -> int:
     size = parse_bytes(given)
     if not 1 <= size <= MAX_VALUE_SIZE:
-        raise ValueError(f"given {quoted(given)}; allowed: from 1 byte to {MAX_VALUE_SIZE // 1024}K")
+        raise Mistake(given=quoted(given), allowed=f"from 1 byte to {MAX_VALUE_SIZE // 1024}K")
     return size
 
 
@@ -259,13 +260,14 @@ class Workload(HandWritten):
             points.append([points[-1][0] + stage.for_, stage.level])
         return points if points[-1][0] >= duration_s else [*points, [duration_s, points[-1][1]]]
 
-    def stage_problems(self, duration_s: float) -> Iterator[str]:
+    def stage_problems(self, duration_s: float) -> Iterator[Mistake]:
         """Check that the stages fit into the duration of the scenario."""
         given_s = sum(stage.for_ for stage in self.stages)
         if given_s > duration_s + 1e-6:
-            yield (
-                f"workload.stages: given {as_duration(given_s)} in total; allowed: at most "
-                f"{as_duration(duration_s)}, the duration"
+            yield Mistake(
+                "workload.stages",
+                given=f"{as_duration(given_s)} in total",
+                allowed=f"at most {as_duration(duration_s)}, the duration",
             )
 
     @model_validator(mode="after")
@@ -273,33 +275,33 @@ class Workload(HandWritten):
         if self.runs_commands:
             return self
         if self.find_limit and (self.stages or self.users is not None):
-            raise ValueError("find_limit: given together with users or stages; allowed: with rate, or alone")
+            raise Mistake("find_limit", given="together with users or stages", allowed="with rate, or alone")
         if self.rate is None and self.users is None and not self.stages and not self.find_limit:
-            raise ValueError("given neither rate nor users; allowed: rate, users, or both")
+            raise Mistake(given="neither rate nor users", allowed="rate, users, or both")
         if self.max_in_flight is not None and (self.users is not None or self.closed):
-            raise ValueError("max_in_flight: given with users, its new name; allowed: users alone")
+            raise Mistake("max_in_flight", given="with users, its new name", allowed="users alone")
         for i, stage in enumerate(self.stages):
             if stage.users is not None and not self.closed:
-                raise ValueError(f"stages[{i}]: given users; allowed: rate, as the load has one")
+                raise Mistake(f"stages[{i}]", given="users", allowed="rate, as the load has one")
         if self.think_time and not self.closed:
-            raise ValueError("think_time: given with a rate; allowed: with users alone")
+            raise Mistake("think_time", given="with a rate", allowed="with users alone")
         return self
 
     @model_validator(mode="after")
     def _fits_engine(self) -> Workload:
         if self.engine == "locust":
             for key in sorted(self.model_fields_set - {"engine", *WITH_LOCUST}):
-                raise ValueError(f"{key}: given with the engine locust; allowed: {', '.join(WITH_LOCUST)}")
+                raise Mistake(key, given="with the engine locust", allowed=", ".join(WITH_LOCUST))
             if not self.closed:
-                raise ValueError("stages: given a rate; allowed: users, as Locust runs a closed loop")
+                raise Mistake("stages", given="a rate", allowed="users, as Locust runs a closed loop")
             self.clients = [ClientGroup(to="any")]
         elif self.runs_commands:
             for key in sorted(self.model_fields_set - {"engine", *WITH_COMMAND}):
-                raise ValueError(f"{key}: given with the engine command; allowed: {', '.join(WITH_COMMAND)}")
+                raise Mistake(key, given="with the engine command", allowed=", ".join(WITH_COMMAND))
             if self.users is not None and not 1 <= self.users <= MOST_COMMANDS:
-                raise ValueError(f"users: given {self.users}; allowed: from 1 to {MOST_COMMANDS}")
+                raise Mistake("users", given=str(self.users), allowed=f"from 1 to {MOST_COMMANDS}")
         elif "locustfile" in self.model_fields_set:
-            raise ValueError("locustfile: given without its engine; allowed: with `engine: locust`")
+            raise Mistake("locustfile", given="without its engine", allowed="with `engine: locust`")
         return self
 
     @model_validator(mode="after")
@@ -311,12 +313,14 @@ class Workload(HandWritten):
             problems += _wrong_mix(f"clients[{i}].mix", group.mix, all_workloads()[self.type].mix)
         names = [each.type for each in self.types]
         problems += [
-            f"types: given {name!r} {names.count(name)} times; allowed: each workload once"
+            Mistake("types", given=f"{name!r} {names.count(name)} times", allowed="each workload once")
             for name in dict.fromkeys(names)
             if names.count(name) > 1
         ]
         if self.types and (self.mix or any(group.mix for group in self.clients)):
-            problems.append("mix: given together with types; allowed: a mix for each of the types")
+            problems.append(
+                Mistake("mix", given="together with types", allowed="a mix for each of the types")
+            )
         if problems:
             raise Mistakes(problems)
         return self
@@ -324,13 +328,13 @@ class Workload(HandWritten):
     @model_validator(mode="after")
     def _promised(self) -> Workload:
         if self.types and self.promise is not None:
-            raise ValueError("promise: given together with types; allowed: a promise for each of the types")
+            raise Mistake("promise", given="together with types", allowed="a promise for each of the types")
         problems = []
         for i, each in enumerate(self.workloads):
             try:
                 all_workloads()[each.type].promising(each.promise)
             except LookupError as error:
-                problems.append(f"types[{i}].promise: {error}" if self.types else f"promise: {error}")
+                problems += mistakes_in(error, f"types[{i}].promise" if self.types else "promise")
         if problems:
             raise Mistakes(problems)
         return self
@@ -340,12 +344,12 @@ class Workload(HandWritten):
         targets = [group.to for group in self.clients]
         for to in targets:
             if targets.count(to) > 1:
-                raise ValueError(
-                    f"clients: given {to!r} {targets.count(to)} times; allowed: each target once"
+                raise Mistake(
+                    "clients", given=f"{to!r} {targets.count(to)} times", allowed="each target once"
                 )
         if "each" in targets and (nodes := set(targets) - {"each", "any", "leader"}):
-            raise ValueError(
-                f"clients: given 'each' together with {min(nodes)!r}; allowed: 'each', or single nodes"
+            raise Mistake(
+                "clients", given=f"'each' together with {min(nodes)!r}", allowed="'each', or single nodes"
             )
         return self
 
@@ -357,7 +361,7 @@ def _staircase(highest: float, duration_s: float) -> list[list[float]]:
     return [[at_s, rate] for rate, span in zip(rates, pairwise(ends_s), strict=True) for at_s in span]
 
 
-def _wrong_mix(key: str, mix: Mapping[str, float], allowed: Mapping[str, float]) -> Iterator[str]:
-    yield from (f"{key}.{word(f)}: unknown key; {not_allowed(f, allowed)}" for f in mix if f not in allowed)
+def _wrong_mix(key: str, mix: Mapping[str, float], allowed: Mapping[str, float]) -> Iterator[Mistake]:
+    yield from (unknown_key(f"{key}.{word(f)}", f, allowed) for f in mix if f not in allowed)
     if mix and not any(mix.values()):
-        yield f"{key}: given shares that are all 0; allowed: at least one above 0"
+        yield Mistake(key, given="shares that are all 0", allowed="at least one above 0")

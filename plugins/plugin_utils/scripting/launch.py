@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from ..inputs.exit_status import ExitStatus
-from ..project.commands.options import with_inventory
+from ..project.commands.options import UnknownInventory, with_inventory
 from ..project.location import enter_project
 from ..project.node_access import environment, is_twin, require_root
 
@@ -37,5 +37,6 @@ if __name__ == "__main__":
     try:
         launch(standalone_mode=False)
     except click.ClickException as error:
-        click.echo(error.message.replace("-i: ", "inventory: ", 1), err=True)
+        message = error.mistake.under("inventory") if isinstance(error, UnknownInventory) else error.message
+        click.echo(message, err=True)
         raise SystemExit(ExitStatus.BAD_INPUT) from None

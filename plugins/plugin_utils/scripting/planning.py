@@ -4,21 +4,22 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class
 from ...module_utils.faults._service_names import holders
+from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.services import spelled_out
-from ...module_utils.values import not_allowed, parse_duration, quoted
+from ...module_utils.values import not_among, parse_duration, quoted, unknown_key
 from ..ansible_adapter.fault_action import allowed_keys, own_program, read_common
 from ..inputs.validation import InputError
 from ..plan.faults import at_most
 from .short_forms import spell_out
 
 # The whole ledger of the longest fault must fit into one answer.
+ASSIGNMENT = "="  # between a keyword argument and its value
 LONGEST_S = 3600.0
 RESERVED = ("for", "id", "state", "testbed_id")
 
@@ -37,9 +38,9 @@ def parse_time(key: str, given: object) -> float:
     """Return a duration in seconds; raises InputError."""
     try:
         if (seconds := parse_duration(given)) > LONGEST_S:
-            raise ValueError(f"given {quoted(given)}; allowed: at most 1h")
+            raise Mistake(given=quoted(given), allowed="at most 1h")
     except ValueError as error:
-        raise InputError([f"{key}: {error}"]) from None
+        raise InputError(mistakes_in(error, key)) from None
     return seconds
 
 
@@ -57,33 +58,29 @@ def plan_fault(
         kind, given = spell_out(kind, parameters)
         given = {**_checked(kind, given, cluster), "for": lease}
         chosen = _choose(names, cluster)
-        parts = {node: own_program(kind, given, node, chosen, cluster) for node in chosen}
+        parts = {node: own_program(kind, given, node, chosen, cluster, ASSIGNMENT) for node in chosen}
         condition = parts[chosen[0]][0]
         if names and (key := condition.kind.names_nodes(condition.params)):
-            raise ValueError(f"nodes: given together with {key}; allowed: one of them")
+            raise Mistake("nodes", given=f"together with {key}", allowed="one of them")
         programs = {node: program for node, (_condition, program) in parts.items() if program is not None}
         if not condition.kind.takes_down(condition.params):
             return Planned(kind, lease_s, programs, frozenset())
         if not names:
-            raise ValueError("nodes: is required but missing; the fault takes them down")
+            raise Mistake("nodes", "is required but missing; the fault takes them down")
         max_down = read_common(kind, given).max_down
-        at_most(cluster.max_down if max_down is None else max_down, {*down, *programs}, "nodes")
+        at_most(cluster.max_down if max_down is None else max_down, {*down, *programs}, "nodes", ASSIGNMENT)
         return Planned(kind, lease_s, programs, frozenset(programs))
-    except (InputError, ValueError) as error:
-        raise InputError([_in_python(str(error))]) from None
-
-
-def _in_python(message: str) -> str:
-    """Return the error of an Ansible task in the terms of `Lab.fault`."""
-    message = re.sub(r"foundation\.testbed\.\w+: ", "", message)
-    return message.replace("hosts: ", "nodes: ").replace("`max_down: ", "`max_down=")
+    except InputError as error:  # it has the terms of an Ansible task
+        raise InputError(mistake.unplaced().moved("hosts", "nodes") for mistake in error.mistakes) from None
+    except ValueError as error:
+        raise InputError(mistakes_in(error)) from None
 
 
 def _checked(kind: str, given: dict[str, Any], cluster: ClusterView) -> dict[str, Any]:
     """Return the parameters, with the nodes of each service among the peers."""
     allowed = {"lease", *allowed_keys(fault_class(kind))}.difference(RESERVED)
     for key in sorted(set(given) - allowed):
-        raise ValueError(f"{key}: unknown key; {not_allowed(key, allowed)}")
+        raise unknown_key(key, key, allowed)
     if "peers" not in given:
         return given
     peers = given["peers"] if isinstance(given["peers"], list) else [given["peers"]]
@@ -102,5 +99,5 @@ def _choose(names: Sequence[str], cluster: ClusterView) -> list[str]:
     }
     for name in names:
         if name not in list(allowed):
-            raise ValueError(f"nodes: {not_allowed(name, allowed)}")
+            raise not_among("nodes", name, allowed)
     return [node for node in cluster.nodes if any(node in allowed[name] for name in names or allowed)]

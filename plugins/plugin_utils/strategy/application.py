@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake, mistakes_in
 from ..plan.own_tests import load_hosts, tests_of
 from .profile import Profile
 from .subject import Subject
@@ -35,12 +36,12 @@ class Services:
         try:
             spared = layout.nodes_named("search.no_faults_on", named)
         except ValueError as error:
-            raise subject.source.refused([str(error)]) from None
+            raise subject.source.refused(mistakes_in(error)) from None
         spared += load_hosts(system, cluster) if scenario.workload.runs_commands else ()
         spared += cluster.terms.spared if cluster.terms else ()
         if not set(layout.running) - set(spared):
-            given = "given only nodes that run the load or are in no_faults_on"
-            raise subject.source.refused([f"search: {given}; allowed: at least one other"])
+            given = "only nodes that run the load or are in no_faults_on"
+            raise subject.source.refused(Mistake("search", given=given, allowed="at least one other"))
         names = layout.service_names() if profile.tells_services_apart else {}
         return cls(names, frozenset(spared) & set(cluster.nodes))
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils.fault import ClusterView, fault_class, fault_kinds
 from ...module_utils.fault_variant import AT_A_CALL, LISTS_CALLS, OFTEN, Cell, Variant
+from ...module_utils.mistake import Mistake
 from ...module_utils.words import plain
 from ..scenario.conditions import FaultClass
 from ..scenario.search import Search
@@ -105,7 +106,7 @@ def _asked(search: Search, every: Sequence[Choice]) -> list[Choice]:
             choices.append(Choice(given["type"], _exact(given, place + 1, variants), key))
             continue
         if not (named := [each for each in every if given in (each.type, each.variant.name)]):
-            raise ValueError(f"{key}: given {given}, of which system.yml has none; allowed: other faults")
+            raise Mistake(key, given=f"{given}, of which system.yml has none", allowed="other faults")
         for each in named:
             chance = (given == each.type and each.variant.chance) or OFTEN
             choices.append(Choice(each.type, replace(each.variant, chance=chance), key))

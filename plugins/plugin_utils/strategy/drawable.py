@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.fault_variant import LISTS_CALLS, Cell
+from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.words import duration
 from ..plan.faults import unfit_nodes
 from ..scenario.search import LONGEST_EPISODE_S
@@ -60,10 +61,10 @@ def leave_out(reasons: Mapping[str, str], space: Space) -> None:
             remaining_keys.discard(choice.key)  # no other variant for calls is of use without it
         space.left_out[label] = reasons[name]
         if choice.key and choice.key not in remaining_keys:
-            problem = f"given {label}, which cannot be drawn ({reasons[name]}); allowed: other faults"
-            raise space.subject.source.refused([f"{choice.key}: {problem}"])
+            given = f"{label}, which cannot be drawn ({reasons[name]})"
+            raise space.subject.source.refused(Mistake(choice.key, given=given, allowed="other faults"))
     if not space.variants:
-        raise space.subject.source.refused([f"search: no plan fits. {left_out_words(space)}"])
+        raise space.subject.source.refused(Mistake("search", f"no plan fits. {left_out_words(space)}"))
 
 
 def left_out_words(space: Space) -> str:
@@ -86,7 +87,7 @@ def _add_choices(space: Space) -> None:
     try:
         space.choices = choices_for(search, space.cluster, space.system, space.providers, space.profile)
     except ValueError as error:
-        raise space.subject.source.refused([str(error)]) from None
+        raise space.subject.source.refused(mistakes_in(error)) from None
     if StageName.GRID in space.profile.stages and not (search.faults or search.episode):
         cells = cell_choices()
         space.choices |= cells
@@ -103,7 +104,7 @@ def _check_longest_fault(space: Space) -> None:
     if search.longest_fault and search.longest_fault > episode_s:
         given = duration(search.longest_fault)
         allowed = f"at most the episode, {duration(episode_s)}"
-        raise space.subject.source.refused([f"search.longest_fault: given {given}; allowed: {allowed}"])
+        raise space.subject.source.refused(Mistake("search.longest_fault", given=given, allowed=allowed))
 
 
 def _among_fit_nodes(name: str, space: Space) -> Choice:

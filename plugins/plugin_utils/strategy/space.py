@@ -11,8 +11,9 @@ from typing import Any, NamedTuple
 
 from ...module_utils.fault import ClusterView
 from ...module_utils.fault_variant import AT_A_CALL, Cell
-from ..inputs.validation import InputError, joined, parse_model, reasons_of
-from ..plan.faults import TooManyDown, first_fault_error
+from ...module_utils.mistake import Mistake
+from ..inputs.validation import InputError, parse_model
+from ..plan.faults import TooManyDown, first_fault_mistake
 from ..scenario.conditions import Condition
 from ..scenario.scenario import Scenario
 from ..scenario.search import LONGEST_EPISODE_S
@@ -219,12 +220,12 @@ class Space:
         conditions = [self.condition(fault, as_outage) for fault in plan.faults]
         scenario = self.subject.scenario(plan.duration_ms, self.subject.keys["workload"], conditions, 1)
         try:
-            error = first_fault_error(parse_model(Scenario, scenario, ""), self.cluster)
+            mistake = first_fault_mistake(parse_model(Scenario, scenario, ""), self.cluster)
         except InputError as invalid:
-            return Refusal(_without_condition_key(invalid.problems[0]))
-        if error is None:
+            return Refusal(_without_condition_key(invalid.mistakes[0]))
+        if mistake is None:
             return None
-        return Refusal(joined("", reasons_of(error)[0]), has_too_many_down=isinstance(error, TooManyDown))
+        return Refusal(str(mistake), has_too_many_down=isinstance(mistake, TooManyDown))
 
     def parameters(self, fault: DrawnFault) -> dict[str, Any]:
         """Return the keys of a fault's condition, except for its id, type, `nodes` and times."""
@@ -249,6 +250,7 @@ class Space:
         return condition
 
 
-def _without_condition_key(problem: str) -> str:
-    """Remove the `conditions[0].` from a problem, as the user has written no such condition."""
-    return problem.partition("]")[2].lstrip(".: ") or problem
+def _without_condition_key(mistake: Mistake) -> str:
+    """Return the sentence of a mistake without `conditions[0]`, as the user has written no such condition."""
+    entries = [key for key in mistake.enclosing_keys() if key.endswith("]")]
+    return str(mistake.moved(entries[-1], "") if entries else mistake)

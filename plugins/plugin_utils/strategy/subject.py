@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ...module_utils.words import listed
 from ...module_utils.workload import all_workloads
@@ -127,7 +128,7 @@ def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
     overrides = {"duration": "8760h", **({} if seed is None else {"seed": seed})}
     whole = parse_model(Scenario, shared | overrides, source)
     if "workload" not in data:
-        raise source.refused(["workload: is required but missing"])
+        raise source.refused(Mistake("workload", "is required but missing"))
     criteria = {} if whole.workload.runs_commands else {"data_consistency": 1.0}
     criteria |= _safety_criteria(data.get("success_criteria", {}))
     shared |= {"workload": _steady_load(data["workload"], whole, source), "success_criteria": criteria}
@@ -217,20 +218,19 @@ def _written(given: str, cluster: ClusterView) -> tuple[str, Mapping[str, Any], 
         if tests_of(system, cluster).has_load:
             return system, {"name": system, "system": system}, Source(system), []
         if not cluster.workloads.get(system):
-            raise InputError(
-                [f"{error}; or a system of the cluster: {', '.join(cluster.workloads)}"]
-            ) from None
+            advice = f"or a system of the cluster: {', '.join(cluster.workloads)}"
+            raise InputError(error.mistakes[0].with_advice(advice)) from None
         names = [name for name in cluster.workloads[system] if not _unfit(system, name, cluster)]
         if not names:
-            problem = f"given {system}, but {_unfit_words(system, cluster)}; allowed: a scenario"
-            raise InputError([f"scenario: {problem}"]) from None
+            unfit = f"{system}, but {_unfit_words(system, cluster)}"
+            raise InputError(Mistake("scenario", given=unfit, allowed="a scenario")) from None
         promise = cluster.promises.get(system, {}).get(names[0])
         workload = {"type": names[0], **({"promise": promise} if promise else {})}
         return system, {"name": system, "system": system, "workload": workload}, Source(system), names
     data, source = read_source(path, path.name)
     if is_saved_plan(path) or is_experiment(data) or not isinstance(data, Mapping):
         raise InputError(
-            [f"scenario: given {quoted(given)}; allowed: a scenario, not a plan or an experiment"]
+            Mistake("scenario", given=quoted(given), allowed="a scenario, not a plan or an experiment")
         )
     return path.stem, data, source, []
 
@@ -263,10 +263,12 @@ def _steady_load(given: Mapping[str, Any], scenario: Scenario, source: Source) -
     if workload.runs_commands:
         return kept
     if workload.engine != "testbed":
-        raise source.refused(["workload.engine: given 'locust'; allowed: testbed, whose answers are checked"])
+        raise source.refused(
+            Mistake("workload.engine", given="'locust'", allowed="testbed, whose answers are checked")
+        )
     if workload.find_limit:
-        raise source.refused(["workload.find_limit: given for a search; allowed: a rate, or users"])
+        raise source.refused(Mistake("workload.find_limit", given="for a search", allowed="a rate, or users"))
     key, peak = "users" if workload.closed else "rate", max(level for _at_s, level in workload.levels(0))
     if not peak:
-        raise source.refused([f"workload.{key}: given 0; allowed: above 0, as a search needs load"])
+        raise source.refused(Mistake(f"workload.{key}", given="0", allowed="above 0, as a search needs load"))
     return kept | ({key: peak} if workload.stages else {})

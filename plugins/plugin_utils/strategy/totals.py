@@ -10,6 +10,7 @@ from itertools import combinations
 
 from pydantic import BaseModel, model_validator
 
+from ...module_utils.mistake import Mistake
 from ..records.judgement import Doubt
 from .fault_plan import DrawnFault
 from .limits import MOST, Amount, Count
@@ -133,17 +134,17 @@ class Totals(BaseModel):
     def _sound(self) -> Totals:
         for name, counts in self:
             if isinstance(counts, Counter) and not all(0 <= count <= MOST for count in counts.values()):
-                raise ValueError(f"{name}: given a count out of range; allowed: from 0 to {MOST}")
+                raise Mistake(name, given="a count out of range", allowed=f"from 0 to {MOST}")
         if not self.passed + self.accepted + self.void.total() <= self.searched <= self.episodes:
-            raise ValueError(f"searched: given {self.searched}; allowed: from passed and void to episodes")
+            raise Mistake("searched", given=str(self.searched), allowed="from passed and void to episodes")
         if self.continued >= max(self.passed, 1):
-            raise ValueError(f"continued: given {self.continued}; allowed: fewer than passed")
+            raise Mistake("continued", given=str(self.continued), allowed="fewer than passed")
         if self.busy > self.episodes:
-            raise ValueError(f"busy: given {self.busy}; allowed: at most episodes")
+            raise Mistake("busy", given=str(self.busy), allowed="at most episodes")
         if set(self.void) - set(self.void_reasons):
-            raise ValueError("void_reasons: given too few; allowed: one for each cause in void")
+            raise Mistake("void_reasons", given="too few", allowed="one for each cause in void")
         if 0 in self.planted.values() or self.caught - self.planted:
-            raise ValueError("planted: given 0, or fewer than were caught; allowed: more")
+            raise Mistake("planted", given="0, or fewer than were caught", allowed="more")
         return self
 
     def __add__(self, other: Totals) -> Totals:

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import FORMAT
 from ..inputs.printable import printable
 from ..inputs.validation import InputError
@@ -67,13 +68,13 @@ def choose(
     Raises InputError with the errors of all files together.
     """
     if not 1 <= repeat <= 1000:
-        raise InputError([f"repeat: given {repeat}; allowed: 1 to 1000"])
+        raise InputError(Mistake("repeat", given=str(repeat), allowed="1 to 1000"))
     how = how or Importing()
     everything = scenarios.strip() == ALL
     home = folder or own_scenarios()
     paths = _all(home) if everything else _named(scenarios, cluster, folder)
     chosen = Choice([], {})
-    problems: list[str] = []
+    problems: list[Mistake] = []
     for path in paths:
         try:
             elsewhere = _for_another(load_scenario(path), cluster) if everything else ""
@@ -89,11 +90,12 @@ def choose(
                 for seed in chosen.seeds[path]:  # another seed may take too many nodes down
                     compiled(path, cluster, replace(how, overrides={**how.overrides, "seed": seed}))
         except InputError as error:
-            problems += error.problems
+            problems += error.mistakes
         chosen.paths.append(path)
     if not chosen.paths:
         systems = ", ".join(sorted(cluster.workloads))
-        problems += [f"scenario: no scenario in {home.name} is for {len(cluster.nodes)} nodes and {systems}"]
+        reason = f"no scenario in {home.name} is for {len(cluster.nodes)} nodes and {systems}"
+        problems.append(Mistake("scenario", reason))
     if problems:
         raise InputError(problems)
     return chosen
@@ -111,18 +113,20 @@ def _for_another(scenario: Scenario, cluster: ClusterView) -> str:
 def _all(folder: Path) -> list[Path]:
     paths = [path for path in sorted(folder.glob("*.yml")) if path.stem != ALL]
     if not paths:
-        raise InputError([f"scenarios_dir: given {str(folder)!r}; allowed: a folder with files *.yml"])
+        raise InputError(
+            Mistake("scenarios_dir", given=repr(str(folder)), allowed="a folder with files *.yml")
+        )
     return paths
 
 
 def _named(scenarios: str, cluster: ClusterView, folder: Path | None) -> list[Path]:
     paths: list[Path] = []
-    problems: list[str] = []
+    problems: list[Mistake] = []
     for name in scenarios.split(","):
         try:
             paths.append(find_runnable(name.strip(), cluster, folder))
         except InputError as error:
-            problems += error.problems
+            problems += error.mistakes
     if problems:
         raise InputError(problems)
     return paths

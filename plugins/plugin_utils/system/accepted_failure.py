@@ -9,7 +9,7 @@ from typing import Annotated
 from pydantic import AfterValidator, BeforeValidator
 
 from ...module_utils.fault import fault_class, fault_kinds
-from ...module_utils.values import not_allowed, text
+from ...module_utils.values import not_among, text
 from ..inputs.hand_written import HandWritten
 
 Text = Annotated[str, BeforeValidator(text(r"\s*\S[\s\S]{0,299}", "a text of 1 to 300 characters"))]
@@ -19,7 +19,7 @@ def _fault_name(given: str) -> str:
     variants = (variant for kind in fault_kinds() for variant in fault_class(kind).variants)
     names = [*fault_kinds(), *(variant.name for variant in variants if not variant.in_sweep)]
     if given not in names:
-        raise ValueError(not_allowed(given, names))
+        raise not_among("", given, names)
     return given
 
 

@@ -8,12 +8,13 @@ from typing import Annotated, Any, ClassVar
 
 from pydantic import Field, PlainValidator, ValidationError, field_validator, model_validator
 
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.values import quoted
 from ..inputs.fields import AS_IT_IS, Duration
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
 from ..inputs.playbook_fields import FilePath, with_split_arguments
-from ..inputs.validation import Mistakes, as_duration, problems_of
+from ..inputs.validation import as_duration, problems_of
 from ..users_ansible.limiting import ONE_PATTERN, split_limits
 from .commands import Command, WordsLine, long_form
 
@@ -56,15 +57,15 @@ class Action(Command):
     def _sound(self) -> Action:
         for key in ("command", "operation", "undo"):
             if isinstance(text := getattr(self, key), str) and not text.strip():
-                raise ValueError(f"{key}: given {quoted(text)}; allowed: text that is not empty")
+                raise Mistake(key, given=quoted(text), allowed="text that is not empty")
         if not SHORTEST_S <= self.takes <= LONGEST_S:
-            raise ValueError(f"takes: given {as_duration(self.takes)}; allowed: from 500ms to 10m")
+            raise Mistake("takes", given=as_duration(self.takes), allowed="from 500ms to 10m")
         if self.in_container and not (self.line or self.undo):
-            raise ValueError("in_container: given for an operation; allowed: with command or undo")
+            raise Mistake("in_container", given="for an operation", allowed="with command or undo")
         if self.changes_members and not self.undo:
-            raise ValueError("undo: is required but missing for an action that changes members")
+            raise Mistake("undo", "is required but missing for an action that changes members")
         if self.changes_members and "stops_node" in self.model_fields_set and not self.stops_node:
-            raise ValueError("stops_node: given false; allowed: true, as the action changes members")
+            raise Mistake("stops_node", given="false", allowed="true, as the action changes members")
         self.stops_node |= self.changes_members
         return self
 
@@ -93,19 +94,19 @@ class PlaybookAction(HandWritten):
         for argument in remaining:
             option = argument.partition("=")[0] if argument.startswith("--") else argument[:2]
             if argument not in FLAGS and option not in VALUE_OPTIONS:
-                raise ValueError(f"given {quoted(argument)}; allowed: {', '.join(VALUE_OPTIONS + FLAGS)}")
+                raise Mistake(given=quoted(argument), allowed=", ".join(VALUE_OPTIONS + FLAGS))
             if argument in VALUE_OPTIONS and next(remaining, None) is None:
-                raise ValueError(f"given {argument} at the end; allowed: with a value")
+                raise Mistake(given=f"{argument} at the end", allowed="with a value")
         for limit in split_limits(arguments)[0]:
             if not ONE_PATTERN.fullmatch(limit):
-                raise ValueError(f"given the limit {quoted(limit)}; allowed: one host, group or wildcard")
+                raise Mistake(given=f"the limit {quoted(limit)}", allowed="one host, group or wildcard")
         return arguments
 
     @field_validator("timeout")
     @classmethod
     def _bounded(cls, timeout_s: float) -> float:
         if not 1 <= timeout_s <= LONGEST_PLAYBOOK_S:
-            raise ValueError(f"given {as_duration(timeout_s)}; allowed: from 1s to 6h")
+            raise Mistake(given=as_duration(timeout_s), allowed="from 1s to 6h")
         return timeout_s
 
 

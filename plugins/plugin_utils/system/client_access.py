@@ -17,6 +17,7 @@ from pydantic import (
 )
 
 from ...module_utils.load.client_variables import is_variable
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.fields import AS_IT_IS
 from ..inputs.forms import TEXT, allows, also_takes
@@ -34,7 +35,7 @@ VARIABLE_SCHEMA = {
 @allows("text or variable", {"anyOf": [TEXT, VARIABLE_SCHEMA]})
 def _or_variable(given: Any, parse: ValidatorFunctionWrapHandler) -> Any:
     if isinstance(given, dict) and not is_variable(given):
-        raise ValueError("given another mapping; allowed: text, or {variable: NAME}")
+        raise Mistake(given="another mapping", allowed="text, or {variable: NAME}")
     return given if is_variable(given) else parse(given)
 
 
@@ -84,9 +85,9 @@ class Tls(HandWritten):
     @model_validator(mode="after")
     def _sound(self) -> Tls:
         if self.key and not self.certificate:
-            raise ValueError("certificate: is required but missing; the key belongs to one")
+            raise Mistake("certificate", "is required but missing; the key belongs to one")
         if self.ca and not self.verify:
-            raise ValueError("ca: given with `verify: false`; allowed: one of them")
+            raise Mistake("ca", given="with `verify: false`", allowed="one of them")
         return self
 
 
@@ -119,7 +120,5 @@ class Login(HandWritten):
     @model_validator(mode="after")
     def _carries_the_token(self) -> Login:
         if not re.fullmatch(r"[\w-]+:[ -~]*\$token[ -~]*", self.header):
-            raise ValueError(
-                f"header: given {quoted(self.header)}; allowed: a line such as 'X-Token: $token'"
-            )
+            raise Mistake("header", given=quoted(self.header), allowed="a line such as 'X-Token: $token'")
         return self

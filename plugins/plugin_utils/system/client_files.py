@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import contextlib
 import os
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 
 MOST_MB = 100
@@ -45,13 +46,23 @@ def _is_encrypted(path: Path) -> bool:
     return False
 
 
-def file_problems(folder: Path, names: Mapping[str, str]) -> Iterator[str]:
-    """Yield what is wrong with the files that these keys name."""
+def file_problems(
+    folder: Path, names: Mapping[str, str], in_commands: Collection[tuple[str, str]]
+) -> Iterator[Mistake]:
+    """Yield what is wrong with the files that keys name; `in_commands` pairs a command's key with a file."""
     missing = {key: name for key, name in names.items() if not is_in(folder, name)}
     for key, name in missing.items():
-        yield f"{key}: given {quoted(name)}; allowed: a path in {os.path.relpath(folder)}/"
-    for key in (key for key in names.keys() - missing.keys() if _is_encrypted(folder / names[key])):
-        yield f"{key}: given an encrypted file; allowed: a plain one, or {{variable: NAME}} from the vault"
-    size_mb = 0 if missing else sum(path.stat().st_size for path in files_in(folder, names.values())) / 1e6
+        yield Mistake(key, given=quoted(name), allowed=f"a path in {os.path.relpath(folder)}/")
+    encrypted = Mistake(given="an encrypted file", allowed="a plain one, or {variable: NAME} from the vault")
+    for key, name in names.items():
+        if key not in missing and _is_encrypted(folder / name):
+            yield encrypted.under(key)
+    for key, name in in_commands:
+        if _is_encrypted(folder / name):
+            yield Mistake(key, f"{name}: {encrypted}")
+    every_name = [*names.values(), *(name for _key, name in in_commands)]
+    size_mb = 0 if missing else sum(path.stat().st_size for path in files_in(folder, every_name)) / 1e6
     if size_mb > MOST_MB:
-        yield f"client_files: given {size_mb:.0f} MB; allowed: {MOST_MB} MB. Put the rest into the image"
+        yield Mistake(
+            "client_files", given=f"{size_mb:.0f} MB", allowed=f"{MOST_MB} MB. Put the rest into the image"
+        )

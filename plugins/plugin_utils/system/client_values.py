@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ...module_utils.load.client_variables import VALUES, is_secret_variable
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError, word
 
 NAMES = "testbed_client_variables"
@@ -43,7 +44,9 @@ def required_values(names: Iterable[str], variables: Mapping[str, Any], host: st
         allowed = "text from -e @FILE; in a lab, also from the inventory or its unlocked vault"
         raise InputError(
             [
-                f"system.yml: variable {word(name)}: given none that {host} can use; allowed: {allowed}"
+                Mistake(
+                    "system.yml", f"variable {word(name)}: given none that {host} can use", allowed=allowed
+                )
                 for name in missing
             ]
         )

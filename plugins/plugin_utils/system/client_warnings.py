@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ...module_utils.load.client_settings import FRAMING_HEADERS
 from ...module_utils.load.client_variables import with_secrets, with_values
+from ...module_utils.mistake import Mistake
 from ...module_utils.workload import Workload
 from ..inputs.validation import no_effect, word
 from .clients import Client, Http, Operation, Request, Transaction
@@ -17,20 +18,20 @@ from .clients import Client, Http, Operation, Request, Transaction
 
 def client_warnings(
     client: Client, workloads: Sequence[type[Workload]], of_nodes: Collection[str] = ()
-) -> Iterator[str]:
-    """Yield a line for each such part, starting with its key; `of_nodes` are operations that nodes send."""
+) -> Iterator[Mistake]:
+    """Yield a warning for each such part; `of_nodes` are operations that nodes send."""
     with_value = (set(of_nodes) - {"write"}).union(*(workload.returns_value for workload in workloads))
     for f, operation in client.described.items():
         key = f"operations.{word(f)}"
         if f not in of_nodes and not any(_may_send(workload, f) for workload in workloads):
             yield no_effect(key, "no workload uses this operation")
             continue
-        yield from (f"{key}.{line}" for line in _of_operation(operation))
+        yield from (warning.under(key) for warning in _of_operation(operation))
         for name in ("default",) if isinstance(operation, Request) else ("default", "pattern"):
             if getattr(operation, name) is not None and f not in with_value:
                 yield no_effect(f"{key}.{name}", "the operation returns no value")
     if isinstance(password := client.settings.get("password"), str) and password.startswith("{'"):
-        yield "password: this mapping is used as text; for a variable, write {variable: NAME}"
+        yield Mistake("password", "this mapping is used as text; for a variable, write {variable: NAME}")
     if isinstance(client, Http):
         for name in (name for name in client.headers if name.lower() in FRAMING_HEADERS):
             yield no_effect(f"headers.{name}", "the client sends the length of each body itself")
@@ -46,10 +47,12 @@ def _may_send(workload: type[Workload], f: str) -> bool:
     return f in workload.mix or any(f'"{f}"' in text or f"'{f}'" in text for text in code)
 
 
-def _of_operation(operation: Operation) -> Iterator[str]:
+def _of_operation(operation: Operation) -> Iterator[Mistake]:
     if isinstance(operation, Request):
         if with_values({"body": operation.body}, str) != {"body": with_secrets(operation.body, str)}:
-            yield "body: {variable: ...} is not replaced in an operation; it is sent as it is written"
+            yield Mistake(
+                "body", "{variable: ...} is not replaced in an operation; it is sent as it is written"
+            )
         for status in operation.missing:
             if status in operation.refusals:
                 yield no_effect("missing", f"{status} is also in refusals")

@@ -13,11 +13,12 @@ from typing import Annotated, Any, ClassVar, Literal
 from pydantic import BeforeValidator, Field, JsonValue, PlainValidator, ValidationError, model_validator
 
 from ...module_utils.load.client_variables import is_variable, with_values
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake, Mistakes
+from ...module_utils.values import not_among
 from ..inputs.fields import AS_IT_IS, RegularExpression, one_of
 from ..inputs.forms import allows, also_takes
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes, problems_of, word
+from ..inputs.validation import problems_of, word
 from .client_access import JsonPath, Login, Method, OptionalTls, Password, Setting, Status, Target
 
 PLACEHOLDERS = ("$key", "$flat_key", "$value", "$filler", "$1", "$2", "$3", "$$")
@@ -29,10 +30,10 @@ Statements = Annotated[list[str], BeforeValidator(lambda given: [given] if isins
 def _headers(given: Any) -> Any:
     """Return headers unchanged; raises ValueError without repeating a value, as it may be a secret."""
     if not isinstance(given, dict):
-        raise ValueError("given no mapping; allowed: a mapping of names to text")
+        raise Mistake(given="no mapping", allowed="a mapping of names to text")
     for name, text in given.items():
         if not (isinstance(text, str) or is_variable(text)) or re.search(r"[\r\n]", f"{name}{text}"):
-            raise ValueError(f"{word(name)}: given another type or a line break; allowed: one line of text")
+            raise Mistake(word(name), given="another type or a line break", allowed="one line of text")
     return given
 
 
@@ -66,7 +67,7 @@ class Operation(HandWritten):
     def _placeholders(self) -> Operation:
         for name in self._used_placeholders():
             if name not in PLACEHOLDERS:
-                raise ValueError(not_allowed(name, PLACEHOLDERS))
+                raise not_among("", name, PLACEHOLDERS)
         return self
 
 
@@ -219,8 +220,8 @@ class Driver(Client):
     @model_validator(mode="after")
     def _has_a_health_check(self) -> Driver:
         if not {"read", "health"} & set(self.operations):
-            raise ValueError(
-                "operations: given neither read nor health; allowed: at least one, to check nodes"
+            raise Mistake(
+                "operations", given="neither read nor health", allowed="at least one, to check nodes"
             )
         return self
 
@@ -324,7 +325,7 @@ def parse_client(given: Any) -> Client:
     """Return the ready-made client that a mapping describes; raises ValueError."""
     name = given.get("type") if isinstance(given, dict) else None
     if name not in list(TYPES):
-        raise ValueError(f"type: {not_allowed(name, TYPES)}")
+        raise not_among("type", name, TYPES)
     try:
         return TYPES[name].model_validate(given)
     except ValidationError as error:

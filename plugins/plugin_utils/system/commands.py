@@ -9,6 +9,7 @@ from typing import Annotated, Any, ClassVar
 
 from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.fields import Strict, one_of
 from ..inputs.forms import TEXT, allows, also_takes
@@ -32,7 +33,7 @@ def _is_script(given: Any) -> bool:
 
 def _script(given: str) -> str:
     if not _is_script(given):
-        raise ValueError(f"given {quoted(given)}; allowed: a shell command")
+        raise Mistake(given=quoted(given), allowed="a shell command")
     return given
 
 
@@ -56,7 +57,7 @@ def _line(given: Any) -> Any:
         arguments = [str(item) if type(item) in (int, float) else item for item in given]
         if all(isinstance(argument, str) and "\0" not in argument for argument in arguments):
             return arguments
-    raise ValueError(f"given {quoted(given)}; allowed: {FORMS}")
+    raise Mistake(given=quoted(given), allowed=FORMS)
 
 
 def _script_or_arguments(line: Any) -> Any:
@@ -68,7 +69,7 @@ def _words(line: Any) -> Any:
         try:
             shlex.split(line)
         except ValueError as error:
-            raise ValueError(f"given {quoted(line)}; allowed: a command ({error})") from None
+            raise Mistake(given=quoted(line), allowed=f"a command ({error})") from None
     return line
 
 
@@ -135,5 +136,5 @@ def long_form(given: Any) -> Any:
     if isinstance(given, (str, list)):
         return {"command": given}
     if not isinstance(given, (dict, Command)):
-        raise ValueError(f"given {quoted(given)}; allowed: {FORMS}")
+        raise Mistake(given=quoted(given), allowed=FORMS)
     return given

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.oci.installed import HOME, IMAGES, ROOT, UNIT
 from ..images.containers import RENEW, SETTLE, Containers
 from ..images.reading import Compose, ComposeFile, of_container, project_of
@@ -27,7 +28,9 @@ def with_unit(data: Any, source: Source) -> Any:
     ):
         return data
     if others := [*given[1:], *(key for key in ("units", "data_paths") if key in data)]:
-        raise source.refused(f"{key}: given together with {given[0]}; allowed: one of them" for key in others)
+        raise source.refused(
+            Mistake(key, given=f"together with {given[0]}", allowed="one of them") for key in others
+        )
     return {**data, "units": [UNIT]}
 
 
@@ -41,7 +44,9 @@ def complete(system: System, role: Path, source: Source) -> Containers | None:
     """Add what a system's containers need to its description, and return them; raises InputError."""
     if system.compose:
         if system.compose.setup_complete and system.antithesis is None:
-            raise source.refused(["compose.setup_complete: given without antithesis; allowed: with it"])
+            raise source.refused(
+                Mistake("compose.setup_complete", given="without antithesis", allowed="with it")
+            )
         containers = read_compose(system.compose, role, source, {})
     elif system.container:
         containers = of_container(system.container.model_copy(deep=True), role, source)

@@ -8,6 +8,7 @@ import contextlib
 from typing import Any
 from urllib.parse import parse_qs, unquote
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 
 
@@ -15,11 +16,11 @@ def scrape_target(text: str) -> dict[str, Any]:
     """Return `path` and `params`, both decoded, as Prometheus encodes them itself; raises ValueError."""
     path, _, query = text.partition("?")
     if "%2f" in path.lower():
-        raise ValueError(f"given {quoted(text)}; allowed: a path without %2F, which Prometheus cannot send")
+        raise Mistake(given=quoted(text), allowed="a path without %2F, which Prometheus cannot send")
     with contextlib.suppress(UnicodeDecodeError):
         if unquote(text, errors="strict").isprintable():
             return {"path": unquote(path), "params": parse_qs(query, keep_blank_values=True)}
-    raise ValueError(f"given {quoted(text)}; allowed: a path and a query of printable characters in UTF-8")
+    raise Mistake(given=quoted(text), allowed="a path and a query of printable characters in UTF-8")
 
 
 def checked_path(text: str) -> str:

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.fault import ClusterView
+from ...module_utils.mistake import Mistake
 from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT
 from ..inputs.fields import short_name
@@ -123,7 +124,7 @@ def monitor_program(
     }
 
 
-def missing_metrics(plan: Mapping[str, Any], cluster: ClusterView) -> list[str]:
+def missing_metrics(plan: Mapping[str, Any], cluster: ClusterView) -> list[Mistake]:
     """Return a problem for each criterion or steady state that needs metrics which the cluster lacks."""
     if cluster.has_metrics:
         return []
@@ -132,7 +133,9 @@ def missing_metrics(plan: Mapping[str, Any], cluster: ClusterView) -> list[str]:
     criteria = [entry for entry in plan["criteria"] if entry.get("query") or entry["name"] in by_name]
     keys = [f"success_criteria.{entry['name']}" for entry in criteria]
     keys += [f"steady_state[{i}]" for i, entry in enumerate(plan["steady_state"]) if entry.get("promql")]
-    return [f"{key}: needs metrics, but {reason}; allowed: what the load or a check shows" for key in keys]
+    return [
+        Mistake(key, f"needs metrics, but {reason}", allowed="what the load or a check shows") for key in keys
+    ]
 
 
 def monitoring_vars(systems: Mapping[str, System]) -> Entry:

@@ -9,7 +9,7 @@ from typing import Annotated
 from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
 
 from ...module_utils.fault import fault_class, fault_kinds
-from ...module_utils.values import not_allowed
+from ...module_utils.values import not_among
 from ..inputs.fields import SHARE_SCHEMA, Duration, share
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
@@ -24,7 +24,7 @@ def _fault_name(given: str) -> str:
         variants = [*fault_class(kind).variants, *fault_class(kind).cells]
         names += [kind, *(variant.name for variant in variants if not variant.in_sweep)]
     if given not in names:
-        raise ValueError(not_allowed(given, names))
+        raise not_among("", given, names)
     return given
 
 

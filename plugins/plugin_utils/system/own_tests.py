@@ -13,12 +13,13 @@ from pydantic import AfterValidator, BeforeValidator, Field, PrivateAttr, model_
 
 from ...module_utils.checks.executing import MOST_COMMANDS
 from ...module_utils.checks.sighting import EVENTUALLY, RULES, SOMETIMES
+from ...module_utils.mistake import Mistake, Mistakes
 from ...module_utils.values import flag, quoted, text
 from ..inputs.fields import Duration, RegularExpression, one_of
 from ..inputs.forms import also_takes, durations
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
-from ..inputs.validation import Mistakes, Source, as_duration
+from ..inputs.validation import Source, as_duration
 from .accepted_failure import AcceptedFailure
 from .commands import Command, ScriptLine, long_form, short_for_command
 from .outage import OutageTerms
@@ -51,13 +52,13 @@ ONLY_WITH = {
 
 def _url(given: str) -> str:
     if not (match := URL.fullmatch(given.strip())) or not 0 < int(match["port"] or 80) < 2**16:
-        raise ValueError(f"given {quoted(given)}; allowed: a URL such as http://SERVICE:8080/path")
+        raise Mistake(given=quoted(given), allowed="a URL such as http://SERVICE:8080/path")
     return match[0]
 
 
 def _bounded(seconds: float) -> float:
     if not 0.1 <= seconds <= LONGEST_S:
-        raise ValueError(f"given {as_duration(seconds)}; allowed: from 100ms to 5m")
+        raise Mistake(given=as_duration(seconds), allowed="from 100ms to 5m")
     return seconds
 
 
@@ -131,21 +132,23 @@ class Check(Command):
         kind = one_of(self, ("command", "shell", *self.alternatives))
         for key, kinds in ONLY_WITH.items():
             if key in self.model_fields_set and kind not in kinds:
-                raise ValueError(f"{key.rstrip('_')}: given with {kind}; allowed: with {' or '.join(kinds)}")
+                raise Mistake(key.rstrip("_"), given=f"with {kind}", allowed=f"with {' or '.join(kinds)}")
         if self.sql and not self.in_:
-            raise ValueError("in: is required but missing; it names the database's service or node")
+            raise Mistake("in", "is required but missing; it names the database's service or node")
         least, most = (300, 599) if self.http else (1, 123)
         if "violated_status" in self.model_fields_set and not least <= self.violated_status <= most:
-            raise ValueError(
-                f"violated_status: given {self.violated_status}; allowed: from {least} to {most}"
+            raise Mistake(
+                "violated_status", given=str(self.violated_status), allowed=f"from {least} to {most}"
             )
         return self
 
-    def misfits(self, rule: str) -> Iterator[str]:
+    def misfits(self, rule: str) -> Iterator[Mistake]:
         """Yield a problem for each key that has no meaning under a rule."""
         for key in sorted(self.model_fields_set & ONLY_UNDER.keys()):
             if rule not in ONLY_UNDER[key]:
-                yield f"{key}: given under {rule}; allowed: under {' or '.join(sorted(ONLY_UNDER[key]))}"
+                yield Mistake(
+                    key, given=f"under {rule}", allowed=f"under {' or '.join(sorted(ONLY_UNDER[key]))}"
+                )
 
 
 class OwnLoad(Command):
@@ -187,7 +190,7 @@ class OwnLoad(Command):
         misplaced = OF_COMMANDS if self.url else OF_URLS
         for key in misplaced:
             if key in self.model_fields_set:
-                raise ValueError(f"{key}: given with {own}; allowed: with {other}")
+                raise Mistake(key, given=f"with {own}", allowed=f"with {other}")
         return self
 
     @property
@@ -248,7 +251,7 @@ class Verify(HandWritten):
     def _has_tests_for_pytest(self) -> Verify:
         for key in ("arguments", "python"):
             if getattr(self, key) and all(map(is_playbook, self.paths)):
-                raise ValueError(f"{key}: given with only playbooks; allowed: with tests for pytest")
+                raise Mistake(key, given="with only playbooks", allowed="with tests for pytest")
         return self
 
 
@@ -314,11 +317,11 @@ class OwnTests(HandWritten):
     def require_load(self) -> None:
         """Raise InputError if the system has neither a load nor a client, as that of a twin may."""
         if self._is_untested:
-            problem = (
-                "load: is required but missing; add a URL or a command that uses the system, such as "
-                "`load: http://ADDRESS/`, or a `client` with `workloads`"
+            advice = (
+                "add a URL or a command that uses the system, such as `load: http://ADDRESS/`, "
+                "or a `client` with `workloads`"
             )
-            raise self.source.refused([problem])
+            raise self.source.refused(Mistake("load", "is required but missing", advice=advice))
 
     @property
     def source(self) -> Source:
@@ -352,14 +355,22 @@ class OwnTests(HandWritten):
     def _sound_tests(self) -> OwnTests:
         problems, rules = [], dict[str, str]()
         for rule, name, check in self.checks:
-            problems += [f"{rule}.{name}.{each}" for each in check.misfits(rule)]
+            problems += [misfit.under(f"{rule}.{name}") for misfit in check.misfits(rule)]
             if rules.setdefault(name, rule) != rule:
-                problems.append(f"{rule}.{name}: given also under {rules[name]}; allowed: each name once")
+                problems.append(
+                    Mistake(f"{rule}.{name}", given=f"also under {rules[name]}", allowed="each name once")
+                )
         if self.load and self.antithesis:
-            problems.append("antithesis: given services together with load; allowed: true, or no load")
+            problems.append(
+                Mistake("antithesis", given="services together with load", allowed="true, or no load")
+            )
         if self.acknowledged and (given := _load_without_ids(self.load)):
             problems.append(
-                f"acknowledged: given {given}; allowed: with a load whose command sends $TESTBED_ID and exits"
+                Mistake(
+                    "acknowledged",
+                    given=given,
+                    allowed="with a load whose command sends $TESTBED_ID and exits",
+                )
             )
         if problems:
             raise Mistakes(problems)

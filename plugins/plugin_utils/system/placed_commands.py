@@ -14,6 +14,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ...module_utils.faults.action import REDEPLOY
+from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.containers import STEPS
 from .actions import PlaybookAction
 from .commands import Command, text_of
@@ -30,13 +31,13 @@ class PlacedCommands:
         self._members = list(members)
         self._layout = layout_of(system, members, groups or {})
 
-    def problems(self) -> Iterator[str]:
-        """Yield a line for each command whose `in` names no service, group or node of the system."""
+    def problems(self) -> Iterator[Mistake]:
+        """Yield a mistake for each command whose `in` names no service, group or node of the system."""
         for key, command in self._system.operator_commands.items():
             try:
                 self._layout.nodes_named(f"{key}.in", command.in_)
             except ValueError as error:
-                yield str(error)
+                yield from mistakes_in(error)
 
     def reset(self, node: str = "") -> Iterator[tuple[InventoryStep, bool]]:
         """Yield each step, and whether it runs on one node after the other.

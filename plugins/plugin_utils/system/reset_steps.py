@@ -11,6 +11,7 @@ from typing import Annotated, Any, ClassVar
 
 from pydantic import BeforeValidator, model_validator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.oci.entering import enter_words
 from ...module_utils.values import quoted
 from .commands import Command, Line, WordsLine, Written, arguments_of, long_form, short_for_command
@@ -40,7 +41,7 @@ class ResetStep(Command):
             try:
                 _split_around_templates(self.line)
             except ValueError as error:
-                raise ValueError(f"given {quoted(self.line)}; allowed: a command ({error})") from None
+                raise Mistake(given=quoted(self.line), allowed=f"a command ({error})") from None
         return self
 
     @property
@@ -76,7 +77,7 @@ def _split_around_templates(text: str) -> list[str]:
 @short_for_command
 def _step(given: Any) -> Any:
     if not isinstance(given, (str, list, dict, ResetStep)):
-        raise ValueError(f"given {quoted(given)}; allowed: a command, {KILL}, or in_order: COMMAND")
+        raise Mistake(given=quoted(given), allowed=f"a command, {KILL}, or in_order: COMMAND")
     return long_form(given)
 
 

@@ -14,6 +14,7 @@ import re
 import shlex
 from collections.abc import Iterator, Sequence
 from pathlib import PurePosixPath
+from typing import NamedTuple
 
 from .commands import Written
 
@@ -35,36 +36,44 @@ NOT_EXPANDED = "is not expanded"
 ONLY_AN_ARGUMENT = "is only an argument"
 
 
+class _Inert(NamedTuple):
+    """A piece of a command that only a shell would act on, and what happens to it instead."""
+
+    text: str
+    outcome: str
+
+
 def shell_warning(line: Written | None, expands_variables: bool = False) -> str:
     """Return the warning about a command whose text gets no shell; empty if all of it acts.
 
     With `expands_variables`, `$NAME` and `~` in text are replaced even without a shell.
     """
     if isinstance(line, str):
-        problem = next(_problems_of_text(line, expands_variables), "")
+        problem = next(_problems_of_text(line, expands_variables), None)
         script = line.strip()
     elif isinstance(line, list):
-        problem = next(_problems_of_list(line), "")
+        problem = next(_problems_of_list(line), None)
         script = " ".join(word if _acts_in_a_shell(word) else shlex.quote(word) for word in line)
     else:
         return ""
     if not problem:
         return ""
-    if BRACES.fullmatch(problem.split("`")[1]):  # /bin/sh does not expand braces either
-        return f"{problem}, as this runs without a shell; write each word out"
-    return f"{problem}, as this runs without a shell; write {{shell: {_in_yaml(script)}}}"
+    warning = f"`{problem.text}` {problem.outcome}, as this runs without a shell"
+    if BRACES.fullmatch(problem.text):  # /bin/sh does not expand braces either
+        return f"{warning}; write each word out"
+    return f"{warning}; write {{shell: {_in_yaml(script)}}}"
 
 
-def _problems_of_text(text: str, expands_variables: bool) -> Iterator[str]:
+def _problems_of_text(text: str, expands_variables: bool) -> Iterator[_Inert]:
     text = JINJA.sub("_", text).strip()
     words = WORD.findall(text)
     if words and (assignment := ASSIGNMENT.match(words[0])):
-        yield f"`{assignment[0]}` sets no variable"
+        yield _Inert(assignment[0], "sets no variable")
     for place, word in enumerate(words):
         if not _is_for_the_program(word, words[:place]):
             yield from _problems_of_word(word, expands_variables)
     if "\n" in QUOTED.sub("_", text):
-        yield "`\\n` starts no new command"
+        yield _Inert("\\n", "starts no new command")
 
 
 def _is_for_the_program(word: str, before: Sequence[str]) -> bool:
@@ -77,23 +86,23 @@ def _is_for_the_program(word: str, before: Sequence[str]) -> bool:
     return bool(is_script) or previous in PATTERN_OPTIONS
 
 
-def _problems_of_word(word: str, expands_variables: bool) -> Iterator[str]:
+def _problems_of_word(word: str, expands_variables: bool) -> Iterator[_Inert]:
     bare = QUOTED.sub("_", word)
     if "://" in bare:
         bare = re.sub(r"[?*\[]|&(?=\w)", "_", bare)
     if operator := OPERATOR.search(bare):
-        yield f"`{operator[0]}` {ONLY_AN_ARGUMENT}"
+        yield _Inert(operator[0], ONLY_AN_ARGUMENT)
     if bare.startswith("#"):
-        yield "`#` starts no comment"
+        yield _Inert("#", "starts no comment")
     for substitution in SUBSTITUTION.findall(QUOTED.sub(_double_quoted, word)):
         if not (expands_variables and PLAIN_VARIABLE.fullmatch(substitution)):
-            yield f"`{substitution}` {NOT_EXPANDED}"
+            yield _Inert(substitution, NOT_EXPANDED)
     if braces := BRACES.search(bare):
-        yield f"`{braces[0]}` {NOT_EXPANDED}"
+        yield _Inert(braces[0], NOT_EXPANDED)
     if pattern := PATTERN.search(bare):
-        yield f"`{pattern[1] or pattern[0]}` {NOT_EXPANDED}"
+        yield _Inert(pattern[1] or pattern[0], NOT_EXPANDED)
     if re.match(r"~(/|$)", bare) and not expands_variables:
-        yield f"`~` {NOT_EXPANDED}"
+        yield _Inert("~", NOT_EXPANDED)
 
 
 def _double_quoted(quotation: re.Match[str]) -> str:
@@ -101,11 +110,13 @@ def _double_quoted(quotation: re.Match[str]) -> str:
     return re.sub(r"\\.", " ", quotation[0]) if quotation[0].startswith('"') else " "
 
 
-def _problems_of_list(arguments: Sequence[str]) -> Iterator[str]:
+def _problems_of_list(arguments: Sequence[str]) -> Iterator[_Inert]:
     for place, argument in enumerate(arguments):
         if _acts_in_a_shell(argument) and not _is_for_the_program(argument, arguments[:place]):
             yield (
-                f"`{argument}` {ONLY_AN_ARGUMENT}" if OPERATOR.fullmatch(argument) else f"`*` {NOT_EXPANDED}"
+                _Inert(argument, ONLY_AN_ARGUMENT)
+                if OPERATOR.fullmatch(argument)
+                else _Inert("*", NOT_EXPANDED)
             )
 
 

@@ -14,14 +14,14 @@ from pydantic import AfterValidator, Field, ModelWrapValidatorHandler, PrivateAt
 from ...module_utils.fault import fault_kinds
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
-from ...module_utils.values import not_allowed, quoted
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
+from ...module_utils.values import not_among, quoted
 from ...module_utils.workload import Workload, all_workloads
 from ..images.containers import Containers
 from ..images.reading import Compose
 from ..images.service import Container
 from ..inputs.fields import RegularExpression, WorkloadName
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes
 from ..records.exit_rules import AllowedCrash, ExitRules
 from .actions import Action, AnyAction
 from .client_files import files_in, is_in
@@ -38,7 +38,7 @@ Name = Annotated[str, Field(pattern=r"^[a-z][a-z0-9_]{0,40}$")]
 
 def _fault_type(given: str) -> str:
     if given not in fault_kinds():
-        raise ValueError(not_allowed(given, fault_kinds()))
+        raise not_among("", given, fault_kinds())
     return given
 
 
@@ -247,14 +247,14 @@ class System(OwnTests):
     @model_validator(mode="after")
     def _can_be_tested(self) -> System:
         if self.compose and not self.compose.clients_use and (self.workloads or self.client):
-            raise ValueError(
-                "compose.clients_use: is required but missing; the client talks to these services"
+            raise Mistake(
+                "compose.clients_use", "is required but missing; the client talks to these services"
             )
         if self.antithesis is not None and not (self.container or self.compose):
-            raise ValueError("antithesis: given for a role; allowed: with compose or container")
+            raise Mistake("antithesis", given="for a role", allowed="with compose or container")
         if self.antithesis is not None and self.chain_episodes:
-            raise ValueError(
-                "chain_episodes: given with antithesis, which needs a fresh start; allowed: false"
+            raise Mistake(
+                "chain_episodes", given="with antithesis, which needs a fresh start", allowed="false"
             )
         return self
 
@@ -262,34 +262,31 @@ class System(OwnTests):
     def _bound_to_options(self) -> System:
         for name, option in self.options.items():
             if option.at_least and option.at_least.option not in self.options:
-                raise ValueError(
-                    f"options.{name}.at_least.option: {not_allowed(option.at_least.option, self.options)}"
-                )
+                raise not_among(f"options.{name}.at_least.option", option.at_least.option, self.options)
         return self
 
     @model_validator(mode="after")
     def _known_promises(self) -> System:
         for name, promise in self.promises.items():
             if name not in self.workloads:
-                raise ValueError(f"promises: {not_allowed(name, self.workloads)}, the system's workloads")
+                raise not_among("promises", name, self.workloads, ", the system's workloads")
             try:
                 all_workloads()[name].promising(promise)
             except LookupError as error:
-                raise ValueError(f"promises.{name}: {error}") from None
+                raise Mistakes(mistakes_in(error, f"promises.{name}")) from None
         return self
 
     @model_validator(mode="after")
     def _known_sized_workloads(self) -> System:
         for name in self.sized_workloads:
             if self.client and self.client.described:
-                raise ValueError(
-                    f"sized_workloads: given with a client of the type {self.client.type}; allowed: with a "
-                    "program or a client.py. Write $filler in the operations instead"
+                raise Mistake(
+                    "sized_workloads",
+                    given=f"with a client of the type {self.client.type}",
+                    allowed="with a program or a client.py. Write $filler in the operations instead",
                 )
             if name not in self.workloads:
-                raise ValueError(
-                    f"sized_workloads: {not_allowed(name, self.workloads)}, the system's workloads"
-                )
+                raise not_among("sized_workloads", name, self.workloads, ", the system's workloads")
         return self
 
     @model_validator(mode="after")
@@ -301,7 +298,7 @@ class System(OwnTests):
     @model_validator(mode="after")
     def _something_to_kill(self) -> System:
         if any(step.command == KILL for step in self.reset) and not self.units:
-            raise ValueError(f"reset: given {KILL}, but no units; allowed: {KILL} with at least one unit")
+            raise Mistake("reset", given=f"{KILL}, but no units", allowed=f"{KILL} with at least one unit")
         return self
 
     @model_validator(mode="after")
@@ -309,16 +306,16 @@ class System(OwnTests):
         operations = self.client.described if self.client else {}
         for name, action in self.command_actions.items():
             if action.operation and operations and action.operation not in operations:
-                raise ValueError(f"actions.{name}.operation: {not_allowed(action.operation, operations)}")
+                raise not_among(f"actions.{name}.operation", action.operation, operations)
             if action.in_container and not (self.container or self.compose):
-                raise ValueError(f"actions.{name}.in_container: given for a role; allowed: for an image")
+                raise Mistake(f"actions.{name}.in_container", given="for a role", allowed="for an image")
         return self
 
     @model_validator(mode="after")
     def _has_a_leader(self) -> System:
         if self.send_to == "leader" and "leader" not in self.states:
-            raise ValueError(
-                "send_to: given leader, which is not in states; allowed: with `states: [leader]`"
+            raise Mistake(
+                "send_to", given="leader, which is not in states", allowed="with `states: [leader]`"
             )
         return self
 
@@ -333,10 +330,10 @@ class System(OwnTests):
         if tiers is not None:
             system._tiers = tiers
         if system.clients_use and system.tiers is None:
-            raise ValueError("clients_use: given without tiers; allowed: with tiers, or in `compose`")
+            raise Mistake("clients_use", given="without tiers", allowed="with tiers, or in `compose`")
         for name in system.clients_use:
             if name not in (system.tiers or ()):
-                raise ValueError(f"clients_use: {not_allowed(name, system.tiers or ())}, the keys of units")
+                raise not_among("clients_use", name, system.tiers or (), ", the keys of units")
         return system
 
     @property
@@ -352,15 +349,22 @@ class System(OwnTests):
     @property
     def shipped(self) -> list[Path]:
         """The files that every host gets with the client."""
-        return files_in(self._files, self._named_files().values())
+        in_commands = [name for _key, name in self._files_in_commands()]
+        return files_in(self._files, [*self._named_files().values(), *in_commands])
 
     def _named_files(self) -> dict[str, str]:
         own = self._files_of(self.client) if self.client else {}
         listed = {f"client_files[{place}]": name for place, name in enumerate(self.client_files)}
-        for key, command in self.observer_commands.items():
-            words = re.findall(r"[\w./-]+", " ".join(command))
-            listed |= {f"{key}: {word}": word for word in words if is_in(self._files, word)}
         return listed | {f"client.{key}": name for key, name in own.items()}
+
+    def _files_in_commands(self) -> list[tuple[str, str]]:
+        """Return the key of each command of the observers with each file that the command names."""
+        return [
+            (key, word)
+            for key, command in self.observer_commands.items()
+            for word in dict.fromkeys(re.findall(r"[\w./-]+", " ".join(command)))
+            if is_in(self._files, word)
+        ]
 
     def _files_of(self, client: Client) -> dict[str, str]:
         words = enumerate(client.command if isinstance(client, Program) else ())
@@ -370,15 +374,15 @@ class System(OwnTests):
             if is_in(self._files, word) or (place == 0 and word.startswith("./"))
         }
 
-    def _undeclared(self, client: Client) -> Iterator[str]:
+    def _undeclared(self, client: Client) -> Iterator[Mistake]:
         """Yield the files and variables of a changed client that the hosts do not get."""
         for key, name in self._files_of(client).items():
             if not any(path.is_relative_to(self._files / name) for path in self.shipped):
-                yield f"{key}: given {quoted(name)}; allowed: one of the client_files of system.yml"
+                yield Mistake(key, given=quoted(name), allowed="one of the client_files of system.yml")
         for name in sorted(client.variables - self.variables):
             if not is_secret_variable(name):
                 allowed = f"one of the client_variables of system.yml, or {SECRET_PREFIX}NAME"
-                yield f"variable: given {quoted(name)}; allowed: {allowed}"
+                yield Mistake("variable", given=quoted(name), allowed=allowed)
 
     @property
     def load_packages(self) -> list[str]:
@@ -395,7 +399,7 @@ class System(OwnTests):
         """Return the ready-made client as a scenario's options change it; raises ValueError."""
         own = cast("Client", self.client)
         client = parse_client(with_options(own.settings, options, own.settable))
-        problems = [each.removeprefix("client.") for each in self._client_problems(client.described)]
+        problems = [problem.moved("client", "") for problem in self._client_problems(client.described)]
         if problems := [*problems, *self._undeclared(client)]:
             raise Mistakes(problems)
         return client
@@ -408,19 +412,19 @@ class System(OwnTests):
         filling = {f for f, operation in client.described.items() if operation.stores_filler}
         return [name for name in self.workloads if filling and _writes(all_workloads()[name]) <= filling]
 
-    def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[str]:
+    def _client_problems(self, operations: Mapping[str, Operation]) -> Iterator[Mistake]:
         if "client" not in self.ports:
-            yield "ports.client: is required but missing; the client connects to it"
+            yield Mistake("ports.client", "is required but missing; the client connects to it")
         for state in sorted(set(self.states) - set(operations)) if operations else ():
-            yield f"states: {not_allowed(state, operations)}, the client's operations"
+            yield not_among("states", state, operations, ", the client's operations")
         workloads = [all_workloads()[name] for name in self.workloads]
         with_value = {"version", *self.states}.union(*(each.returns_value for each in workloads))
         for f, operation in operations.items():
             if f in with_value and (key := operation.missing_for_a_value):
-                yield f"client.operations.{f}.{key}: is required but missing; it returns a value"
+                yield Mistake(f"client.operations.{f}.{key}", "is required but missing; it returns a value")
             for each in (each for each in workloads if f in each.mix):
                 for error in sorted(operation.errors - each.refusals):
-                    yield f"client.operations.{f}: {not_allowed(error, each.refusals)}"
+                    yield not_among(f"client.operations.{f}", error, each.refusals)
 
 
 def _writes(workload: type[Workload]) -> set[str]:

@@ -9,10 +9,11 @@ from typing import Annotated, Any, Literal
 
 from pydantic import Field, ValidationInfo, field_validator, model_validator
 
+from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.quantities import SECONDS
-from ...module_utils.values import not_allowed, parse_duration, quoted, whole
+from ...module_utils.values import not_among, parse_duration, quoted, whole
 from ..inputs.hand_written import HandWritten
-from ..inputs.validation import Mistakes
+from ..inputs.validation import key_text
 
 # The words that YAML reads as a boolean.
 TRUTH = {True: ("true", "yes", "on"), False: ("false", "no", "off")}
@@ -73,9 +74,9 @@ class Option(HandWritten):
             (("words",), (*bounds, "at_least")) if self.type in ("word", "words") else (bounds, ("words",))
         )
         given = self.model_fields_set
-        wrong = [f"{key}: is required but missing" for key in needed if key not in given]
+        wrong = [Mistake(key, "is required but missing") for key in needed if key not in given]
         wrong += [
-            f"{key}: given with type {self.type}; allowed: {', '.join(needed)}"
+            Mistake(key, given=f"with type {self.type}", allowed=", ".join(needed))
             for key in foreign
             if key in given
         ]
@@ -93,20 +94,20 @@ class Option(HandWritten):
             return int(whole(self.minimum, self.maximum)(given))
         value = round(parse_duration(given) * 1000)
         if not self.minimum <= value <= self.maximum:
-            raise ValueError(f"given {quoted(given)}; allowed: from {self.minimum} ms to {self.maximum} ms")
+            raise Mistake(given=quoted(given), allowed=f"from {self.minimum} ms to {self.maximum} ms")
         return value
 
     def _parse_word(self, given: object) -> str:
         forms = TRUTH[given] if isinstance(given, bool) else (str(given).strip().lower(),)
         for word in (word for word in self.words if word.lower() in forms):
             return word
-        raise ValueError(not_allowed(given, self.words))
+        raise not_among("", given, self.words)
 
     def _parse_words(self, given: object) -> list[str]:
         words = [each.strip() for each in given.split(",") if each.strip()] if isinstance(given, str) else []
         if not words or set(words) - set(self.words):
-            raise ValueError(
-                f"given {quoted(given)}; allowed: {', '.join(self.words)}, or several, separated by commas"
+            raise Mistake(
+                given=quoted(given), allowed=f"{', '.join(self.words)}, or several, separated by commas"
             )
         return sorted(set(words))
 
@@ -122,26 +123,24 @@ def role_variables(given: Mapping[str, Any], declared: Mapping[str, Option]) -> 
     return variables
 
 
-def wrong_options(given: Mapping[str, Any], declared: Mapping[str, Option]) -> Iterator[tuple[str, str]]:
-    """Yield the name and the problem of each wrong option."""
+def wrong_options(given: Mapping[str, Any], declared: Mapping[str, Option]) -> Iterator[Mistake]:
+    """Yield a mistake for each wrong option, with the option's name as its key."""
     for name, value in given.items():
         if name not in declared:
-            yield name, not_allowed(name, declared)
+            yield not_among(key_text((name,)), name, declared)
             continue
         try:
             declared[name].parse(value)
         except ValueError as error:
-            yield name, str(error)
+            yield from mistakes_in(error, key_text((name,)))
     variables = role_variables(given, declared)
     values = {name: variables.get(option.variable, option.default) for name, option in declared.items()}
     for name, option in declared.items():
         bound = option.at_least
         if bound and values[name] < bound.times * values[bound.option]:
             unit = " ms" if option.type == "duration" else ""
-            yield (
-                name,
-                (
-                    f"given {values[name]}{unit} together with {bound.option} of "
-                    f"{values[bound.option]}{unit}; allowed: at least {bound.times:g} times that"
-                ),
+            yield Mistake(
+                key_text((name,)),
+                given=f"{values[name]}{unit} together with {bound.option} of {values[bound.option]}{unit}",
+                allowed=f"at least {bound.times:g} times that",
             )

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.workload import workload_class
 from ..inputs.validation import key_text, no_effect
 from .actions import Action
@@ -26,8 +27,8 @@ EXPANDED = ("config_paths", "log_paths", "reset")
 PROBES = ("health", "read", "write", "version")
 
 
-def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[str]:
-    """Yield a line for each such part, starting with its key; `data` is the file as it was written."""
+def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterator[Mistake]:
+    """Yield a warning for each such part; `data` is the file as it was written."""
     container = {key: each for key, each in (data.get("container") or {}).items() if key not in TEMPLATED}
     yield from template_warnings(
         {key: data[key] for key in data if key not in EXPANDED} | {"container": container}
@@ -41,39 +42,41 @@ def system_warnings(system: System, data: dict[str, Any], role: Path) -> Iterato
     for name, option in system.options.items():
         if system.compose and system.containers:
             if option.variable.upper() not in system.containers.words:
-                yield f"options.{name}: sets {option.variable.upper()}, which the Compose file does not name"
+                yield Mistake(
+                    f"options.{name}", f"sets {option.variable.upper()}, which the Compose file does not name"
+                )
         elif never_reads(role, option.variable):
             yield no_effect(f"options.{name}", f"no file of the role reads {option.variable}")
     if system.client:
         workloads = [workload_class(name, role.name) for name in system.workloads]
         of_actions = (each.operation for each in system.command_actions.values() if each.operation)
-        lines = client_warnings(system.client, workloads, [*PROBES, *system.states, *of_actions])
-        yield from (f"client.{line}" for line in lines)
+        warnings = client_warnings(system.client, workloads, [*PROBES, *system.states, *of_actions])
+        yield from (warning.under("client") for warning in warnings)
         yield from _of_client_options(system, system.client)
 
 
-def shell_warnings(system: System) -> Iterator[str]:
-    """Yield a line for each command with shell syntax that will not act, starting with its key."""
+def shell_warnings(system: System) -> Iterator[Mistake]:
+    """Yield a warning for each command with shell syntax that will not act."""
     for key, command in (system.operator_commands | system.test_commands).items():
         if command.text_has_shell and isinstance(command.line, str):
             continue
         expands_variables = isinstance(command, ResetStep) and command.is_plain_text
         if warning := shell_warning(command.line, expands_variables):
-            yield f"{key}: {warning}"
+            yield Mistake(key, warning)
         if isinstance(command, Action) and (warning := shell_warning(command.undo)):
-            yield f"{key}.undo: {warning}"
+            yield Mistake(f"{key}.undo", warning)
 
 
-def template_warnings(value: Any, path: tuple[Any, ...] = ()) -> Iterator[str]:
-    """Yield a line for each text with a Jinja expression, starting with its key."""
+def template_warnings(value: Any, path: tuple[Any, ...] = ()) -> Iterator[Mistake]:
+    """Yield a warning for each text with a Jinja expression."""
     if isinstance(value, (dict, list)):
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
             yield from template_warnings(item, (*path, key))
     elif isinstance(value, str) and TEMPLATE.search(value):
-        yield f"{key_text(path)}: {{{{ ... }}}} is not expanded here; it is used as it is written"
+        yield Mistake(key_text(path), "{{ ... }} is not expanded here; it is used as it is written")
 
 
-def _of_client_options(system: System, client: Client) -> Iterator[str]:
+def _of_client_options(system: System, client: Client) -> Iterator[Mistake]:
     for name, option in system.client_options.items():
         if name not in client.settable:
             reason = f"the {client.type} client has only the keys {', '.join(client.settable)}"
@@ -82,4 +85,6 @@ def _of_client_options(system: System, client: Client) -> Iterator[str]:
             try:
                 system.client_with({name: value})
             except ValueError as error:
-                yield f"client_options.{name}.values[{place}]: no scenario can use this value: {error}"
+                yield Mistake(
+                    f"client_options.{name}.values[{place}]", f"no scenario can use this value: {error}"
+                )

@@ -13,7 +13,8 @@ from pathlib import Path
 from ansible import constants as C
 from ansible import context
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ...module_utils.workload import ADDED_ROLES, COLLECTION, ROLES, add_role, all_workloads
 from ..inputs.deprecated import without_deprecated
 from ..inputs.fields import short_name
@@ -70,7 +71,7 @@ def read_system(name: str) -> System:
     """Return a system's description and load its workloads; raises InputError."""
     folder = all_systems().get(name)
     if folder is None:
-        raise InputError([f"system: {not_allowed(name, all_systems())}"])
+        raise InputError(not_among("system", name, all_systems()))
     name = short_name(name)
     add_role(name, folder)
     try:
@@ -88,7 +89,7 @@ def read_system(name: str) -> System:
     system._containers = image_system.complete(system, folder, source)
     system._files, system._source = folder / "files", source
     system._is_untested = is_untested
-    if problems := list(file_problems(system._files, system._named_files())):
+    if problems := list(file_problems(system._files, system._named_files(), system._files_in_commands())):
         raise source.refused(problems)
     warnings += source.warnings
     warnings += map(source.located, system_warnings(system, data, folder))
@@ -104,7 +105,7 @@ def read_system(name: str) -> System:
     needs_client = needs_client or not (system.has_load or is_untested)
     if needs_client and bool(system.client) == (folder / "files/client.py").exists():
         given = "both this key and" if system.client else "neither this key nor"
-        raise source.refused([f"client: given {given} files/client.py; allowed: one of them"])
+        raise source.refused(Mistake("client", given=f"{given} files/client.py", allowed="one of them"))
     return system
 
 

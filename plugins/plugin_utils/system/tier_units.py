@@ -8,8 +8,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.faults._process_words import unit
+from ...module_utils.mistake import Mistakes, mistakes_in
 from ...module_utils.values import many, parse_group_name
-from ..inputs.validation import Mistakes, word
+from ..inputs.validation import word
 
 
 def parse_tiers(given: Mapping[Any, Any]) -> dict[str, list[str]]:
@@ -20,7 +21,7 @@ def parse_tiers(given: Mapping[Any, Any]) -> dict[str, list[str]]:
         try:
             tiers[parse_group_name(name)] = [] if units == [] else many(unit)(units)
         except ValueError as error:
-            problems.append(f"units.{word(name)}: {error}")
+            problems += mistakes_in(error, f"units.{word(name)}")
     if problems:
         raise Mistakes(problems)
     return tiers

@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.services import EVERY_NODE, Layout, Service
-from ...module_utils.values import not_allowed
+from ...module_utils.values import not_among
 from .system_model import System
 
 Groups = Mapping[str, Sequence[str]]
@@ -27,12 +28,12 @@ def layout_of(system: System, members: Sequence[str], groups: Groups) -> Layout:
     return Layout(list(members), system.units, tiers, containers, groups)
 
 
-def tier_problems(system: System, members: Sequence[str], groups: Groups) -> Iterator[str]:
-    """Yield a line for each key of `units` that names none of the system's nodes."""
+def tier_problems(system: System, members: Sequence[str], groups: Groups) -> Iterator[Mistake]:
+    """Yield a mistake for each key of `units` that names none of the system's nodes."""
     places = tier_places(members, groups)
     for name in system.tiers or ():
         if name not in places:
-            yield f"units.{name}: {not_allowed(name, places)}, the system's groups and nodes in cluster.yml"
+            yield not_among(f"units.{name}", name, places, ", the system's groups and nodes in cluster.yml")
 
 
 def tier_places(members: Sequence[str], groups: Groups) -> dict[str, list[str]]:

@@ -11,6 +11,7 @@ from urllib.parse import quote, urlsplit
 
 from pydantic import AfterValidator, BeforeValidator
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted, text
 from ..inputs.forms import also_takes
 
@@ -27,17 +28,17 @@ def _url(given: str) -> str:
     except ValueError:
         is_valid = False
     if "@" in re.split(r"[/?]", given.partition("//")[2])[0]:
-        raise ValueError("given a URL with a user; allowed: one without, and Authorization under headers")
+        raise Mistake(given="a URL with a user", allowed="one without, and Authorization under headers")
     if not (is_valid and URL_ALONE.fullmatch(given)):
-        raise ValueError(f"given {quoted(given)}; allowed: {allowed}")
+        raise Mistake(given=quoted(given), allowed=allowed)
     return given.strip()
 
 
 def _header_name(given: str) -> str:
     if not re.fullmatch(r"[\w!#$%&'*+.^`|~-]+", given, re.ASCII):
-        raise ValueError(f"given {quoted(given)}; allowed: the name of an HTTP header")
+        raise Mistake(given=quoted(given), allowed="the name of an HTTP header")
     if given.lower() in SET_BY_THE_TESTBED:
-        raise ValueError(f"given {given}, which the testbed sets; allowed: other headers")
+        raise Mistake(given=f"{given}, which the testbed sets", allowed="other headers")
     return given
 
 
@@ -45,7 +46,7 @@ def _header_name(given: str) -> str:
 def _header_value(given: Any) -> str:
     value = str(given).strip() if type(given) in (str, int, float) else ""
     if not (value and value.isprintable()):
-        raise ValueError("given no line of text; allowed: text or a number, on one line")
+        raise Mistake(given="no line of text", allowed="text or a number, on one line")
     return value
 
 

@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from ...module_utils.values import not_allowed
+from ...module_utils.mistake import Mistake
+from ...module_utils.values import not_among
 from ...module_utils.words import listed
 from ..cluster.twin_hosts import TwinLab
-from ..inputs.validation import InputError
+from ..inputs.validation import InputError, Source
 from ..users_ansible.installation import UsersAnsible
 from ..users_ansible.vault import Ask, VaultPassword, split_vault_arguments, unlock
 from .inventory import SiteInventory, read_inventory
@@ -39,30 +40,32 @@ def read_inputs(lab: TwinLab, ansible: UsersAnsible, ask: Ask) -> Inputs:
     passwords = unlock(sources, ansible, ask)
     inventory = read_inventory(ansible, twin.inventories, passwords, twin.playbooks[0])
     if problems := list(_contradictions(lab, inventory)):
-        raise InputError([f"{lab.file}: {problem}" for problem in problems])
+        raise Source(lab.file).refused(problems)
     return Inputs(inventory, passwords, lab.checksum)
 
 
-def missing_playbooks(lab: TwinLab) -> list[str]:
+def missing_playbooks(lab: TwinLab) -> list[Mistake]:
     """Return a problem for each playbook of a twin whose file does not exist."""
     return [
-        f"{lab.file}: twin.playbooks: given {name}; allowed: a file, from {lab.folder}"
+        Mistake("twin.playbooks", given=name, allowed=f"a file, from {lab.folder}", file=lab.file)
         for name in lab.site.twin.playbooks
         if name.endswith((".yml", ".yaml")) and not (lab.folder / name).is_file()
     ]
 
 
-def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:
+def _contradictions(lab: TwinLab, inventory: SiteInventory) -> Iterator[Mistake]:
     """Yield each node that the inventory lacks or has in other groups."""
     for place, node in enumerate(lab.cluster.nodes):
         if node.name not in inventory.hosts:
-            yield f"nodes[{place}].name: {not_allowed(node.name, inventory.hosts)}, the inventory's hosts"
+            yield not_among(f"nodes[{place}].name", node.name, inventory.hosts, ", the inventory's hosts")
             continue
         groups = inventory.groups_of(node.name)
         if set(groups) != set(node.groups):
             given = ", ".join(node.groups)
             allowed = ", ".join(groups)
-            yield f"nodes[{place}].groups: given [{given}]; allowed: [{allowed}], as in the inventory"
+            yield Mistake(
+                f"nodes[{place}].groups", given=f"[{given}]", allowed=f"[{allowed}], as in the inventory"
+            )
 
 
 def differences(lab: TwinLab, inventory: SiteInventory) -> Iterator[str]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.lab.command import LabError, run
+from ...module_utils.lab.command import CommandFailed, LabError, run
 from ...module_utils.lab.paths import LabPaths
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
@@ -197,7 +197,9 @@ class Deployment:
             try:
                 run([*logins.root_login(self.paths, self.lab_addresses[name]), REFRESH_APT_LISTS], stdin="")
             except LabError as error:
-                reason = str(error).partition("exit status")[2] or "no answer"
+                reason = (
+                    f"{error.status}: {error.output}" if isinstance(error, CommandFailed) else "no answer"
+                )
                 show(f"{name} keeps its old package lists, as apt-get update has failed: {printable(reason)}")
 
         with ThreadPoolExecutor(8) as pool:

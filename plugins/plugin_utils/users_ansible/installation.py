@@ -18,6 +18,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.environment import users_environment
 from ..inputs.validation import InputError
@@ -37,6 +38,14 @@ WRITES_NOTHING = {
 }
 _REMOVE_AT_END_OF_INPUT = 'read -r _; command -p rm -rf -- "$1"'
 _SETTING = re.compile(r"^([A-Z_]+)\(.*?\) = (.*)$", re.MULTILINE)
+
+
+class AnsibleFailed(InputError):
+    """A program of the user's Ansible has failed; `last_lines` are the end of its own error output."""
+
+    def __init__(self, program: str, folder: Path, last_lines: Sequence[str]):
+        super().__init__([f"{program} failed in {folder}:", *last_lines])
+        self.last_lines = last_lines
 
 
 @dataclass(frozen=True)
@@ -78,9 +87,7 @@ class UsersAnsible:
         done = self.run(command, environment)
         if done.returncode:
             reason = done.stderr.strip() or f"exit status {done.returncode}"
-            raise InputError(
-                [f"{Path(command[0]).name} failed in {self.folder}:", *reason.splitlines()[-20:]]
-            )
+            raise AnsibleFailed(Path(command[0]).name, self.folder, reason.splitlines()[-20:])
         return done.stdout
 
     def run(
@@ -149,7 +156,9 @@ def parse_settings(dump: str) -> dict[str, Any]:
 def find_ansible(folder: Path, given: str | None = None, key: str = "twin") -> UsersAnsible:
     """Return the `given` ansible-playbook, or else the user's, or else the testbed's; raises InputError."""
     if not folder.is_dir():
-        raise InputError([f"{key}.folder: given {folder}; allowed: the folder in which you run Ansible"])
+        raise InputError(
+            Mistake(f"{key}.folder", given=str(folder), allowed="the folder in which you run Ansible")
+        )
     owner = _owner_under_sudo(folder)
     environment = users_environment()
     if owner:
@@ -164,7 +173,7 @@ def find_ansible(folder: Path, given: str | None = None, key: str = "twin") -> U
         program = home / given[2:] if given.startswith("~/") else folder / given
         if not (program.is_file() and os.access(program, os.X_OK)):
             raise InputError(
-                [f"{key}.ansible_playbook: given {quoted(given)}; allowed: the path of {PROGRAM}"]
+                Mistake(f"{key}.ansible_playbook", given=quoted(given), allowed=f"the path of {PROGRAM}")
             )
         return installation(program)
     ours = Path(sys.executable).with_name(PROGRAM)

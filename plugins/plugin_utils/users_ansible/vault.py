@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError
 from .installation import UsersAnsible
 
@@ -77,7 +78,7 @@ def ask_at_terminal(question: str) -> str:
         if sys.stdin.isatty() and (answer := getpass.getpass(f"{question} ")):
             return answer
     raise InputError(
-        ["vault: given no password; allowed: one at a terminal, or -- --vault-password-file FILE"]
+        Mistake("vault", given="no password", allowed="one at a terminal, or -- --vault-password-file FILE")
     )
 
 
@@ -94,7 +95,9 @@ def _password(source: VaultSource, ansible: UsersAnsible, ask: Ask) -> str:
         Path(ansible.environment["HOME"], source.place[2:]) if is_in_home else ansible.folder / source.place
     )
     if not path.is_file():
-        raise InputError([f"vault: given {path}; allowed: a file with the password, or a script for it"])
+        raise InputError(
+            Mistake("vault", given=str(path), allowed="a file with the password, or a script for it")
+        )
     if not os.access(path, os.X_OK):
         return path.read_text(encoding="utf-8", errors="surrogateescape").strip()
     # Ansible tells a script which vault it needs only if the script's name ends like this.

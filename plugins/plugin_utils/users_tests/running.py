@@ -14,6 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.lab.command import LabError
+from ...module_utils.mistake import Mistake
 from ...module_utils.values import quoted
 from ..inputs.validation import InputError, Source
 from ..records.plan import Plan
@@ -50,13 +51,13 @@ class UsersTests:
             return [str(error)]
         verify = plan.checks.verify
         problems = [
-            f"verify: given {quoted(path)}; allowed: a file or folder, from {folder}"
+            Mistake("verify", given=quoted(path), allowed=f"a file or folder, from {folder}")
             for path in verify.paths
             if not os.path.exists(folder / path.partition("::")[0])  # noqa: PTH110  # never raises
         ]
         if verify.python and not os.access(folder / verify.python, os.X_OK):
             problems.append(
-                f"verify.python: given {quoted(verify.python)}; allowed: a program, from {folder}"
+                Mistake("verify.python", given=quoted(verify.python), allowed=f"a program, from {folder}")
             )
         system = self._systems.get(plan.scenario.system)
         return list(map((system.source if system else Source("system.yml")).located, problems))

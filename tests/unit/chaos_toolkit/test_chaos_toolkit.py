@@ -83,7 +83,7 @@ UNMAPPED = [
 
 @pytest.mark.parametrize(("entry", "expected"), UNMAPPED)
 def test_what_has_no_counterpart_is_named_with_its_place(entry, expected):
-    (line,) = of(entry).unmapped
+    (line,) = map(str, of(entry).unmapped)
     assert line.startswith("method[1].") and expected in line
 
 
@@ -98,7 +98,7 @@ def test_places_outside_the_method_are_named_as_well():
         **{"steady-state-hypothesis": {"title": "s", "probes": [probe]}, "rollbacks": ["x"], "dry": "pause",
            "controls": [{}]}
     )  # fmt: skip
-    assert done.unmapped == [
+    assert list(map(str, done.unmapped)) == [
         "steady-state-hypothesis.probes[0].tolerance: 404 is not the status 200, or none",
         "rollbacks[0]: not an activity",
         "controls[0]: it has no counterpart",
@@ -139,7 +139,7 @@ def test_an_experiment_that_breaks_nothing_is_refused_whatever_is_allowed(tmp_pa
 def test_a_command_without_ssh_needs_to_be_told_its_nodes():
     """It acts on the machine that runs it, which is not a node of the cluster."""
     done = translate({"title": "t", "method": [KILL, command("systemctl", "stop etcd")]}, "etcd", around())
-    assert "experiment_nodes" in done.unmapped[0]
+    assert "experiment_nodes" in str(done.unmapped[0])
 
 
 def test_scenarios_are_no_experiments():
@@ -169,4 +169,4 @@ def test_whatever_stands_in_an_experiment_gives_a_scenario_or_lines(method, roll
         done = translate(experiment, "etcd", around("n1"))
     except InputError:
         return
-    assert done.scenario["conditions"] and all(isinstance(line, str) for line in done.unmapped)
+    assert done.scenario["conditions"] and all(str(mistake).isprintable() for mistake in done.unmapped)

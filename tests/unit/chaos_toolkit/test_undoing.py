@@ -30,5 +30,5 @@ def test_iptables_deletes_one_equal_rule(lines: list[str], lasting: list[str]) -
 
 def test_resuming_by_another_name_gets_a_warning() -> None:
     (warning,) = of(*every_ten_seconds("pkill", "-STOP etcd", "-CONT -f /usr/bin/etcd")).warnings
-    assert warning.startswith("method[2]: it ends no fault")
+    assert str(warning).startswith("method[2]: it ends no fault")
     assert not of(*every_ten_seconds("pkill", "-STOP etcd", "-CONT etcd", "-CONT etcd")).warnings

@@ -39,7 +39,7 @@ def test_a_fingerprint_is_the_one_that_ssh_keygen_prints(tmp_path):
 
 def test_a_key_that_nobody_has_checked_is_asked_about_and_not_written():
     checked = check([END], set(), {END.token: [GOOD]}, set())
-    assert (checked.lines, checked.problems) == ([], [])
+    assert (checked.lines, checked.problems) == ([], {})
     assert GOOD.fingerprint in question(checked.unknown, [END])
     assert "n1: the key of [192.0.2.11]:2222" in unchecked(checked.unknown, [END])[0]
 
@@ -56,14 +56,14 @@ def test_the_inventorys_fingerprint_goes_before_what_anybody_says():
     end = SshEnd("n1", "192.0.2.11", 22, GOOD.fingerprint)
     checked = check([end], set(), {end.token: [EVIL]}, {EVIL.fingerprint})
     assert checked.lines == []
-    assert "another machine, or a man-in-the-middle attack" in checked.problems[0]
+    assert "another machine, or a man-in-the-middle attack" in checked.problems["n1"]
     other = key(b"good", "ssh-rsa")
     assert check([end], set(), {end.token: [EVIL, other]}, set()).lines == [other.line(end)]
 
 
 def test_a_host_that_says_no_key_is_named():
-    assert "n1: no ssh server answered" in check([END], set(), {}, set()).problems[0]
-    assert check([END], {"n1"}, {}, set()).problems == []
+    assert "no ssh server answered" in check([END], set(), {}, set()).problems["n1"]
+    assert check([END], {"n1"}, {}, set()).problems == {}
 
 
 @given(st.text(max_size=200))

@@ -30,7 +30,8 @@ def compiled(**keys):
         | {"duration": "20s", "conditions": [condition], "success_criteria": {"data_consistency": 1}},
         "",
     )
-    return compile_faults(scenario, replace(cluster_of(3), **SWEPT))
+    faults, mistakes = compile_faults(scenario, replace(cluster_of(3), **SWEPT))
+    return faults, list(map(str, mistakes))
 
 
 def test_the_nodes_of_a_rolling_restart_take_turns_and_so_keep_max_down():

@@ -25,7 +25,7 @@ CLUSTER = ClusterView("t", {"n1": "10.0.0.1"}, {}, {}, {})
 
 def wrong(**message):
     params, problems = read_parameters(clock.FAULT.parameters, message)
-    return problems or list(clock.FAULT.problems(params))
+    return problems or list(map(str, clock.FAULT.problems(params)))
 
 
 def plan(**message):

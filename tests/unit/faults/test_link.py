@@ -53,7 +53,7 @@ CLUSTER = ClusterView(
 
 def asked(**given_params):
     params, problems = read_parameters(Link.parameters, given_params)
-    return params, [*problems, *Link.problems(params)]
+    return params, [*problems, *map(str, Link.problems(params))]
 
 
 def planned(chosen=("n1",), seed=1, **given_params):

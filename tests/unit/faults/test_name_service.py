@@ -38,7 +38,7 @@ def cluster(count=3):
 
 def wrong(**message):
     params, problems = read_parameters(name_service.FAULT.parameters, message)
-    return problems or list(name_service.FAULT.problems(params))
+    return problems or list(map(str, name_service.FAULT.problems(params)))
 
 
 def plan(*nodes, count=3, seed=0, **message):

@@ -26,7 +26,7 @@ def cluster(count):
 def plan(count, seed=1, chosen=None, conditional=False, **given_params):
     view = cluster(count)
     params, problems = read_parameters(Partition.parameters, given_params)
-    problems += list(Partition.problems(params))
+    problems += map(str, Partition.problems(params))
     if problems:
         raise ValueError(problems[0])
     return Partition.plan(params, Targets(chosen or list(view.nodes), view, random.Random(seed), conditional))

@@ -35,7 +35,7 @@ CLUSTER = ClusterView(
 
 def wrong(**given_):
     params, problems = read_parameters(pressure.FAULT.parameters, given_)
-    return problems or list(pressure.FAULT.problems(params))
+    return problems or list(map(str, pressure.FAULT.problems(params)))
 
 
 def plan(*nodes, **given_):

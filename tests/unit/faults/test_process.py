@@ -37,7 +37,7 @@ CLUSTER = ClusterView(
 def wrong(**given):
     """Return all problems with the given parameters."""
     params, problems = read_parameters(process.FAULT.parameters, given)
-    return problems or list(process.FAULT.problems(params))
+    return problems or list(map(str, process.FAULT.problems(params)))
 
 
 def plan(*nodes, **given):

@@ -85,7 +85,7 @@ def test_netem_gets_a_rate_that_keeps_the_order_instead_of_a_jitter():
 )
 def test_in_order_is_refused_where_it_would_not_take_effect(keys, problem):
     params, _ = read_parameters(Link.parameters, {**keys, "in_order": True})
-    (found,) = Link.problems(params)
+    (found,) = map(str, Link.problems(params))
     assert found.lower().startswith(problem.lower())
 
 

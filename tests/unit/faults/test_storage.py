@@ -32,7 +32,7 @@ CLUSTER = ClusterView("t", {"n1": "10.0.0.1", "n2": "10.0.0.2"}, {}, {}, {})
 
 def wrong(**message):
     params, problems = read_parameters(storage.FAULT.parameters, message)
-    return problems or list(storage.FAULT.problems(params))
+    return problems or list(map(str, storage.FAULT.problems(params)))
 
 
 def plan(seed=0, **message):

@@ -38,7 +38,7 @@ IOPS = st.integers(min_value=2, max_value=2000)
 
 def programs(message, **provider):
     params, problems = read_parameters(FAULT.parameters, message)
-    problems = [*problems, *(() if problems else FAULT.problems(params))]
+    problems = [*problems, *(() if problems else map(str, FAULT.problems(params)))]
     assert not problems, problems
     cluster = ClusterView("t", dict.fromkeys(provider, "10.0.0.1"), {}, {}, {}, provider=provider)
     return FAULT.plan(params, Targets(list(provider), cluster, random.Random(0)))

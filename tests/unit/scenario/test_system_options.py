@@ -48,15 +48,15 @@ def test_options_become_variables_of_the_role():
     ],
 )
 def test_a_wrong_option_is_one_line(options, name, answer):
-    ((result, message),) = wrong_options(options, ETCD)
-    assert result == name and answer in message
+    (mistake,) = wrong_options(options, ETCD)
+    assert mistake.key == name and answer in str(mistake)
 
 
 @given(st.dictionaries(st.sampled_from([*ETCD, "other"]), ANYTHING))
 def test_whatever_is_given_is_wrong_or_within_bounds(options):
-    wrong = dict(wrong_options(options, ETCD))
+    wrong = {mistake.key for mistake in wrong_options(options, ETCD)}
     answer = role_variables(options, ETCD)
-    for name in set(options) - set(wrong):
+    for name in set(options) - wrong:
         assert ETCD[name].minimum <= answer[ETCD[name].variable] <= ETCD[name].maximum
 
 
@@ -87,8 +87,8 @@ def test_words_become_a_list(message, expected):
 
 @pytest.mark.parametrize("answer", ["late", "stale twice", "", ",", 1, True])
 def test_an_unknown_word_is_one_line(answer):
-    ((name, message),) = wrong_options({"faulty": answer}, FAULTY)
-    assert name == "faulty" and "allowed: stale, twice" in message
+    (mistake,) = wrong_options({"faulty": answer}, FAULTY)
+    assert mistake.key == "faulty" and "allowed: stale, twice" in str(mistake)
     assert role_variables({"faulty": answer}, FAULTY) == {}
 
 

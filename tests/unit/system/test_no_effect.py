@@ -242,7 +242,7 @@ def test_a_pipeline(stages, warned):
         )
         for i, keys in enumerate(stages)
     ]
-    assert [line.split(": ")[0] for line in pipeline_file.unused_parts(whole)] == warned
+    assert [warning.key for warning in pipeline_file.unused_parts(whole)] == warned
 
 
 def shipped(*patterns):

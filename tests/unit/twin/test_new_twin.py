@@ -15,10 +15,16 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new import (
+    new_twin as new_twin_module,
+)
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.new.new_twin import new_twin
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey import request
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.files import Files
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.survey.request import TwinRequest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.users_ansible.installation import (
+    AnsibleFailed,
+)
 from ansible_collections.foundation.testbed.tests.support.editors import assert_fits_linked_schemas
 from click.testing import CliRunner
 
@@ -130,6 +136,18 @@ def test_a_vault_without_its_password_names_the_option(site):
     (site / "ansible.cfg").unlink()
     with pytest.raises(InputError, match="-- --vault-password-file FILE"):
         new(inventories=["staging"])
+
+
+def test_a_folder_named_vault_brings_no_advice_on_passwords(site, monkeypatch):
+    failure = AnsibleFailed("ansible-inventory", site / "vault-cluster", ["ERROR! No inventory was parsed"])
+
+    def read_inventory(*_arguments):
+        raise failure
+
+    monkeypatch.setattr(new_twin_module, "read_inventory", read_inventory)
+    with pytest.raises(InputError) as caught:
+        new()
+    assert caught.value.problems == failure.problems
 
 
 @pytest.mark.parametrize("path", ["roles/site", "inventories/site"])

@@ -10,11 +10,20 @@ from pathlib import Path
 import click
 from click.core import ParameterSource
 
-from ....module_utils.values import not_allowed
+from ....module_utils.mistake import Mistake
+from ....module_utils.values import not_among
 from ..location import CLUSTERS, enter_project, find_project, working_folder
 
 ROOT = Path(__file__).parents[4]
 DEMO = ROOT / "inventories/local"
+
+
+class UnknownInventory(click.ClickException):
+    """The option -i names no inventory; `mistake` says so without the option's name."""
+
+    def __init__(self, mistake: Mistake):
+        super().__init__(str(mistake.under("-i")))
+        self.mistake = mistake
 
 
 def find_inventory(context: click.Context, _option: click.Parameter, given: str | None) -> Path:
@@ -27,7 +36,7 @@ def find_inventory(context: click.Context, _option: click.Parameter, given: str 
     if given and (ROOT / "gallery" / given / "cluster.yml").is_file():
         return ROOT / "gallery" / given / "cluster.yml"
     if given or (len(own) > 1 and "local" not in own and not context.params.get("merged")):
-        raise click.ClickException(f"-i: {not_allowed(given or '', own)}; or the path of an inventory")
+        raise UnknownInventory(not_among("", given or "", own, advice="or the path of an inventory"))
     return own.get("local") or next(iter(own.values()), DEMO)
 
 

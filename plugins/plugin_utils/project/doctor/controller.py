@@ -41,7 +41,7 @@ def examine_files(systems: Iterable[System], twin: TwinLab | None) -> Examinatio
     for containers in filter(None, (system.containers for system in systems)):
         problems += map(containers.source.located, [*containers.unbuilt(), *containers.absent()])
     if twin:
-        problems += missing_playbooks(twin)
+        problems += map(str, missing_playbooks(twin))
         try:
             find_ansible(twin.folder, twin.site.twin.ansible_playbook)
         except InputError as error:

@@ -69,8 +69,8 @@ class ExaminedHost:
         if has_key(end.token, known_hosts):
             return None
         checked = check([end], with_key=set(), scanned=scan([end]), accepted=set())
-        if checked.problems:
-            return Shortfall(checked.problems[0].removeprefix(f"{self.name}: "))
+        if problem := checked.problems.get(self.name):
+            return Shortfall(problem)
         if key := checked.unknown.get(self.name):
             return Shortfall(
                 f"its key is not verified; first compare {key.fingerprint} with its console "

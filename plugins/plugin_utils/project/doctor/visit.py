@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from ....module_utils.linux.tools import missing_packages
+from ....module_utils.mistake import Mistake
 from ....module_utils.shortfall import INSTALL
 from ...cluster.folder import NAMES
 from ...images.compose_program import missing_compose
@@ -84,7 +85,7 @@ def _cluster_file(inventory: Path) -> Path:
     for path in (inventory, *(inventory / name for name in NAMES)):
         if path.name in NAMES and os.path.lexists(path):
             return path
-    raise InputError([f"-i: given {inventory}; allowed: a cluster.yml, or its folder"])
+    raise InputError(Mistake("-i", given=str(inventory), allowed="a cluster.yml, or its folder"))
 
 
 def _run_playbook(inventory: Path, variables: Sequence[str]) -> list[Examination]:

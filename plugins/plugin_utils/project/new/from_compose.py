@@ -14,6 +14,7 @@ from pathlib import Path
 
 import yaml
 
+from ....module_utils.mistake import Mistake
 from ...images.building import NOTHING_TO_BUILD, build_images
 from ...images.compose import Project
 from ...images.compose_service import Service
@@ -83,11 +84,11 @@ def from_compose(
 ) -> tuple[dict[str, str], str]:
     """Return the text of each file, and the subnet that fixed addresses need; raises InputError."""
     if request.load is not None and not request.load.strip():
-        raise InputError(["--load: given ''; allowed: a shell command"])
+        raise InputError(Mistake("--load", given="''", allowed="a shell command"))
     paths = [project / each for each in request.files]
     file = ComposeFile(paths, request.profiles, {})
     if not (serving := front_services(file.project)):
-        raise file.source.refused(["services: given only jobs; allowed: at least one server"])
+        raise file.source.refused(Mistake("services", given="only jobs", allowed="at least one server"))
     settings = Compose(
         files=[os.path.relpath(path, project / "roles" / name) for path in paths],
         clients_use=serving,

@@ -7,6 +7,7 @@ from __future__ import annotations
 import zlib
 from pathlib import Path
 
+from ....module_utils.mistake import mistakes_in
 from ...cluster.description import parse_system_name
 from ...inputs.validation import InputError
 
@@ -16,7 +17,7 @@ def check_name(name: str) -> None:
     try:
         parse_system_name(name, collection="")
     except ValueError as error:
-        raise InputError([f"name: {error}"]) from None
+        raise InputError(mistakes_in(error, "name")) from None
 
 
 def lab_identity(name: str, project: Path) -> tuple[str, int]:

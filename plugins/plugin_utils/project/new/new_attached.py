@@ -10,7 +10,8 @@ from pathlib import Path
 
 import yaml
 
-from ....module_utils.values import not_allowed
+from ....module_utils.mistake import Mistake
+from ....module_utils.values import not_among
 from ....module_utils.words import counted
 from ...attached import survey
 from ...attached.logins import UsersInventory
@@ -72,7 +73,7 @@ def new_attached(
     program = program_path(request.ansible_playbook, folder, here)
     ansible = find_ansible(folder, program)
     if any(os.path.lexists(roles / name) for roles in roles_path(ansible)):
-        raise InputError([f"name: given {name!r}, as a role of yours; allowed: a new name"])
+        raise InputError(Mistake("name", given=f"{name!r}, as a role of yours", allowed="a new name"))
     inventories = inventory_paths(request.inventories, ansible, here)
     cluster, warnings = place_cluster(name, here, ansible, inventories, request.arguments)
     repository = Repository(
@@ -90,9 +91,9 @@ def new_attached(
             warnings.append(f"{host} is left out, as its connection is {login.transport} and not ssh.")
     if len(hosts) < 2:
         given = f"{counted(len(hosts), 'host')} with ssh"
-        raise InputError([f"--inventory: given {given}; allowed: two or more, as one sends the load"])
+        raise InputError(Mistake("--inventory", given=given, allowed="two or more, as one sends the load"))
     if load_from is not None and load_from not in hosts:
-        raise InputError([f"--load-from: {not_allowed(load_from, hosts)}"])
+        raise InputError(not_among("--load-from", load_from, hosts))
 
     sender = load_from or survey.choose_sender(hosts)
     texts = {
@@ -110,15 +111,17 @@ def new_attached(
     return {}
 
 
-def _option_problems(request: TwinRequest) -> Iterator[str]:
+def _option_problems(request: TwinRequest) -> Iterator[Mistake]:
     if not request.inventories:  # the default of ansible.cfg may be production
-        yield "--inventory: is required but missing with --attach"
+        yield Mistake("--inventory", "is required but missing with --attach")
     if request.playbooks:
-        yield "--playbook: given with --attach; allowed: none, as nothing is deployed on attached hosts"
+        yield Mistake(
+            "--playbook", given="with --attach", allowed="none, as nothing is deployed on attached hosts"
+        )
     if request.hosts_per_group:
-        yield "--hosts-per-group: given with --attach; allowed: `-- --limit HOSTS`"
+        yield Mistake("--hosts-per-group", given="with --attach", allowed="`-- --limit HOSTS`")
     for problem in login_argument_problems(list(request.arguments)):
-        yield f"arguments after --: {problem}"
+        yield problem.under("arguments after --")
 
 
 def _cluster_text(

@@ -8,6 +8,7 @@ import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ....module_utils.mistake import Mistake
 from ...inputs.secrets import text_without_secrets
 from ...inputs.validation import InputError
 from ...users_ansible.installation import UsersAnsible
@@ -42,7 +43,11 @@ def refuse_existing(name: str, here: Path) -> None:
     ):
         if os.path.lexists(here / path):
             raise InputError(
-                [f"name: given {name!r}, but {path} exists; allowed: a new name, such as {name}_twin"]
+                Mistake(
+                    "name",
+                    given=f"{name!r}, but {path} exists",
+                    allowed=f"a new name, such as {name}_twin",
+                )
             )
 
 

@@ -8,7 +8,8 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from ....module_utils.values import not_allowed
+from ....module_utils.mistake import Mistake
+from ....module_utils.values import not_among
 from ...inputs.validation import InputError
 from ...system.systems import GALLERY_DIR
 from ..settings import ansible_cfg
@@ -37,7 +38,10 @@ def new_files(
     if compose and (compose.files or compose.profiles or compose.copy_from or compose.build or compose.load):
         if template or not compose.files:
             raise InputError(
-                ["--compose: allowed: instead of --from; --build, --load, --profile and --copy-from need it"]
+                Mistake(
+                    "--compose",
+                    "allowed: instead of --from; --build, --load, --profile and --copy-from need it",
+                )
             )
         _refuse_existing(name, project, [cluster, f"roles/{name}/system.yml"])  # before a long build
         files, subnet = from_compose(name, project, compose, _from_example(name))
@@ -58,7 +62,7 @@ def new_files(
 def _refuse_existing(name: str, project: Path, files: Iterable[str]) -> None:
     for path in files:
         if (project / path).exists():
-            raise InputError([f"name: given {name!r}, but {path} exists; allowed: a new name"])
+            raise InputError(Mistake("name", given=f"{name!r}, but {path} exists", allowed="a new name"))
 
 
 def _from_example(name: str) -> dict[str, str]:
@@ -70,7 +74,7 @@ def _from_gallery(template: str, name: str) -> dict[str, str]:
     """Return a system of the gallery under another name; its packages, programs and paths keep theirs."""
     systems = [path.parent.name for path in GALLERY_DIR.glob("*/system.yml")]
     if template not in systems:
-        raise InputError([f"--from: {not_allowed(template, systems)}"])
+        raise InputError(not_among("--from", template, systems))
     folder = GALLERY_DIR / template
     places = {"cluster.yml": f"inventories/{name}/", "scenarios": ""}
     old_name = re.compile(

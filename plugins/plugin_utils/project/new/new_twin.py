@@ -15,6 +15,7 @@ from pathlib import Path
 
 import yaml
 
+from ....module_utils.mistake import Mistake
 from ....module_utils.words import counted, printable
 from ...cluster.description import parse_cluster
 from ...inputs.arguments import LOGIN_PROMPT_OPTIONS
@@ -38,7 +39,7 @@ from ...twin.survey.request import (
     program_path,
     project_folder,
 )
-from ...users_ansible.installation import UsersAnsible, find_ansible
+from ...users_ansible.installation import AnsibleFailed, UsersAnsible, find_ansible
 from ...users_ansible.vault import (
     VaultPassword,
     ask_at_terminal,
@@ -194,11 +195,11 @@ def _read_hosts(
     """Read the inventory; raises InputError, with advice if a vault's password is missing."""
     try:
         return read_inventory(ansible, inventories, passwords, playbook)
-    except InputError as error:
-        if passwords or "vault" not in str(error):
+    except AnsibleFailed as error:
+        if passwords or not any("vault" in line for line in error.last_lines):
             raise
         advice = "For a vault, end the command with `-- --vault-password-file FILE` or `-- --ask-vault-pass`."
-        raise InputError([*error.problems, advice]) from None
+        raise InputError([*error.mistakes, advice]) from None
 
 
 def _surroundings(
@@ -239,5 +240,9 @@ def _refuse_taken_name(name: str, survey: Survey, ansible: UsersAnsible) -> None
     if is_role or any(host.name == name for host in survey.hosts):
         what = "role" if is_role else "host"
         raise InputError(
-            [f"name: given {name!r}, as a {what} of yours; allowed: a new name, such as {name}_twin"]
+            Mistake(
+                "name",
+                given=f"{name!r}, as a {what} of yours",
+                allowed=f"a new name, such as {name}_twin",
+            )
         )

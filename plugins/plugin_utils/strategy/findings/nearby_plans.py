@@ -106,6 +106,6 @@ def _refusal(scenario: Mapping[str, Any], longest_s: float, cluster: ClusterView
     try:
         compile_plan("", parsed := parse_model(Scenario, scenario, ""), cluster)
     except InputError as error:
-        return printable(error.problems[0].lstrip(": "), 300)
+        return printable(error.problems[0], 300)
     is_too_long = longest_s > (parsed.search.longest_fault or longest_s)
     return f"a fault of {longest_s:g} s exceeds search.longest_fault" if is_too_long else ""

@@ -70,4 +70,4 @@ def _seconds(cost: FaultCost) -> str:
 
 
 def _length(outage: Outage) -> str:
-    return outage.words.replace("at least", "≥")
+    return outage.length_words("≥")

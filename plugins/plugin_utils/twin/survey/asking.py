@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ....module_utils.mistake import Mistake
 from ...inputs.validation import InputError
 from ...users_ansible.installation import UsersAnsible
 from ..inventory import SiteInventory
@@ -27,7 +28,7 @@ def check_syntax(ansible: UsersAnsible, arguments: Sequence[str], vault: Mapping
     """Return Ansible's lines on a failed syntax check; raises InputError if it refuses the arguments."""
     done = ansible.run([str(ansible.program), "--syntax-check", *arguments], vault)
     if refusal := re.search(r"^ansible-playbook: error: (.*)", done.stderr, re.MULTILINE):
-        raise InputError([f"arguments after --: ansible-playbook says: {refusal[1]}"])
+        raise InputError(Mistake("arguments after --", f"ansible-playbook says: {refusal[1]}"))
     if not done.returncode:
         return []
     error = re.search(r"^(ERROR!|\[ERROR\])", done.stderr, re.MULTILINE)
@@ -101,9 +102,8 @@ def refuse_encrypted_hosts(folder: Path, sources: Sequence[str]) -> None:
         for file in files_below(path) if is_folder(path) else [path]:
             is_list_of_hosts = not {"group_vars", "host_vars"} & set(file.relative_to(path).parts)
             if is_list_of_hosts and is_encrypted(file):
-                raise InputError(
-                    [
-                        f"--inventory: given {source}, whose hosts are in a vault; allowed: one whose names "
-                        "and addresses may be written to cluster.yml. Or write that file yourself"
-                    ]
+                given = f"{source}, whose hosts are in a vault"
+                allowed = (
+                    "one whose names and addresses may be written to cluster.yml. Or write that file yourself"
                 )
+                raise InputError(Mistake("--inventory", given=given, allowed=allowed))

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from ....module_utils.mistake import Mistake
 from ....module_utils.words import counted, size
 from ...inputs.validation import InputError
 from . import obstacles
@@ -95,11 +96,13 @@ def propose(survey: Survey, hosts_per_group: int | None = None) -> Proposal:
 def _check_count(count: int, hosts_per_group: int | None) -> None:
     if not count:
         raise InputError(
-            ["--inventory: given one without hosts; allowed: one with a host other than localhost"]
+            Mistake("--inventory", given="one without hosts", allowed="one with a host other than localhost")
         )
     if count > MAX_NODES:
         advice = "a smaller --hosts-per-group or inventory" if hosts_per_group else "--hosts-per-group 2"
-        raise InputError([f"--inventory: given {count:,} hosts; allowed: at most {MAX_NODES}; try {advice}"])
+        raise InputError(
+            Mistake("--inventory", given=f"{count:,} hosts", allowed=f"at most {MAX_NODES}; try {advice}")
+        )
 
 
 def _memory_warning(count: int, memory_bytes: int) -> Iterator[str]:

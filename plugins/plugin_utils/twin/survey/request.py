@@ -15,6 +15,7 @@ from typing import Any
 
 import yaml
 
+from ....module_utils.mistake import Mistake
 from ....module_utils.values import not_allowed, quoted
 from ...cluster.twin import argument_problems
 from ...inputs.validation import InputError
@@ -41,15 +42,15 @@ def project_folder(request: TwinRequest, here: Path) -> Path:
     """Check the simple options, and return the folder in which the user runs Ansible; raises InputError."""
     folder = _expanded(request.project or ".", here)
     problems = [
-        f"arguments after --: {problem}"
+        problem.under("arguments after --")
         for problem in argument_problems(list(request.arguments), "with --inventory")
     ]
     if not is_folder(folder):
         problems.append(
-            f"--project: given {quoted(request.project)}; allowed: the folder in which you run Ansible"
+            Mistake("--project", given=quoted(request.project), allowed="the folder in which you run Ansible")
         )
     if request.load is not None and not request.load.strip():
-        problems.append(f"--load: given {quoted(request.load)}; allowed: a URL, or a shell command")
+        problems.append(Mistake("--load", given=quoted(request.load), allowed="a URL, or a shell command"))
     if problems:
         raise InputError(problems)
     return folder
@@ -67,7 +68,7 @@ def program_path(given: str | None, folder: Path, here: Path) -> str | None:
         is_program = is_file(path) and os.access(path, os.X_OK) and "playbook" in path.name
         if is_program:
             return os.path.relpath(path, folder) if path.is_relative_to(here) else str(path)
-    raise InputError([f"--ansible-playbook: given {quoted(given)}; allowed: the path of {PROGRAM}"])
+    raise InputError(Mistake("--ansible-playbook", given=quoted(given), allowed=f"the path of {PROGRAM}"))
 
 
 def inventory_paths(given: Sequence[str], ansible: UsersAnsible, here: Path) -> list[str]:
@@ -79,10 +80,12 @@ def inventory_paths(given: Sequence[str], ansible: UsersAnsible, here: Path) -> 
         is_list_of_hosts = "," in name and "/" not in name
         if not name or not (found or is_list_of_hosts):
             key = "--inventory" if given else "inventory in ansible.cfg"
-            raise InputError([f"{key}: given {quoted(name)}; allowed: a file or folder, from {folder}"])
+            raise InputError(Mistake(key, given=quoted(name), allowed=f"a file or folder, from {folder}"))
         sources.append(found or name)
     if not sources:
-        raise InputError(["--inventory: missing, and ansible.cfg names none; allowed: a file or folder"])
+        raise InputError(
+            Mistake("--inventory", "missing, and ansible.cfg names none", allowed="a file or folder")
+        )
     return list(dict.fromkeys(sources))
 
 
@@ -92,7 +95,7 @@ def playbook_paths(given: Sequence[str], files: Files, here: Path) -> list[str]:
     names = given or [name for name in USUAL_PLAYBOOKS if is_file(folder / name)][:1]
     if not names:
         choice = ", ".join(_playbooks_in(files)) or "the path of a playbook"
-        raise InputError([f"--playbook: missing, and {folder} has no site.yml; allowed: {choice}"])
+        raise InputError(Mistake("--playbook", f"missing, and {folder} has no site.yml", allowed=choice))
     paths = []
     for name in names:
         found = _locate(name, folder, here)
@@ -101,7 +104,7 @@ def playbook_paths(given: Sequence[str], files: Files, here: Path) -> list[str]:
             others = list(_playbooks_in(files))
             reason = not_allowed(name, others) if others else f"given {quoted(name)}; allowed: a file"
             hint = "; repeat the option for several" if "," in name else ""
-            raise InputError([f"--playbook: {reason}, from {folder}{hint}"])
+            raise InputError(Mistake("--playbook", f"{reason}, from {folder}{hint}"))
         paths.append(found or name)
     return paths
 
