@@ -9,7 +9,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import load_scenario
 

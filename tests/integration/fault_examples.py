@@ -11,7 +11,8 @@ from collections.abc import Iterator
 from typing import Any
 
 import calling
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class
 
 # A file to damage and a unit to put under pressure; nothing else uses them.
 VICTIM, SERVER = "/srv/victim", "tb-victim.service"

@@ -21,7 +21,8 @@ from typing import Any
 import calling
 import fault_examples as examples
 import power_lab
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class
 from ansible_collections.foundation.testbed.plugins.module_utils.power import power
 from ansible_collections.foundation.testbed.plugins.module_utils.power.provider_fault import cut_entries
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import plan_text
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.programs import program_of
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan

@@ -19,7 +19,7 @@ from ansible.inventory.data import InventoryData
 from ansible.inventory.helpers import get_group_vars
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.foundation.testbed.plugins.inventory.cluster import InventoryModule
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.load.main import run_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
     loaded_cluster,

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, Optional
 
 from ..checks import executing
-from ..fault import ClusterView
+from ..cluster_view import ClusterView
 from ..linux.files import read_all, read_json, sync, write_json
 from ..oci.entering import enter_words
 from ..paths import AGENT, STATE, agent_python

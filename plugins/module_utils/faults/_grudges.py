@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..fault import ClusterView, Targets
+from ..cluster_view import ClusterView
+from ..fault import Targets
 from ..mistake import Mistake, Mistakes, mistakes_in
 from ..services import spelled_out
 from ..values import described, names, not_among, quoted

@@ -9,7 +9,7 @@ import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..fault import ClusterView
+from ..cluster_view import ClusterView
 from ..mistake import Mistake
 from ..services import spelled_out
 from ..values import not_among

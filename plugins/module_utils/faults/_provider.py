@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..fault import ClusterView, Targets
+from ..cluster_view import ClusterView
+from ..fault import Targets
 from ..linux import own_limits
 from ..mistake import Mistake
 

@@ -21,7 +21,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..fault import ClusterView
+from ..cluster_view import ClusterView
 from ..packets.surroundings import Surroundings, surroundings
 from ..paths import TWIN, run_dir
 from ..topology import part

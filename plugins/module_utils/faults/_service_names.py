@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Optional
 
-from ..fault import ClusterView
+from ..cluster_view import ClusterView
 
 
 def holders(cluster: ClusterView) -> dict[str, list[str]]:

@@ -9,7 +9,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any, ClassVar, Optional
 
-from ..fault import NETWORK, UNIT, ClusterView, Context, Row, Targets
+from ..cluster_view import ClusterView
+from ..fault import NETWORK, UNIT, Context, Row, Targets
 from ..fault_variant import RARELY, REDEPLOYS, SOMETIMES, Cell, Variant
 from ..mistake import Mistake
 from ..values import Parameter, flag, name, not_among

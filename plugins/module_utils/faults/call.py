@@ -14,7 +14,8 @@ from ..calls import rules, sockets
 from ..calls.interceptor import CLOSING_S, Interceptor
 from ..calls.names import parse_name
 from ..calls.trap import MAX_CALLS, Hit, Trap
-from ..fault import ClusterView, Context, Row, Targets
+from ..cluster_view import ClusterView
+from ..fault import Context, Row, Targets
 from ..fault_variant import AT_A_CALL, LISTS_CALLS, Cell
 from ..linux import processes
 from ..mistake import Mistake

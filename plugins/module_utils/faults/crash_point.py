@@ -13,7 +13,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from ..fault import ERRORS_BESIDE_IO, PROGRAM_ERRORS, ClusterView, Context, Row, Targets
+from ..cluster_view import ClusterView
+from ..fault import ERRORS_BESIDE_IO, PROGRAM_ERRORS, Context, Row, Targets
 from ..fault_variant import ACTS, BEFORE_POWER_CUT, BEFORE_RESTART, Variant, levels
 from ..linux import processes
 from ..linux.files import read_all, read_json, write_json

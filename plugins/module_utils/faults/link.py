@@ -17,7 +17,8 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
-from ..fault import NETWORK, ClusterView, Context, Fault, Row, Targets
+from ..cluster_view import ClusterView
+from ..fault import NETWORK, Context, Fault, Row, Targets
 from ..fault_variant import RARELY, SOMETIMES, Variant, levels
 from ..mistake import Mistake
 from ..packets import netem as _netem

@@ -15,7 +15,8 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Optional
 
-from ..fault import NETWORK, POWER, ClusterView, Context, Fault, Row, Targets
+from ..cluster_view import ClusterView
+from ..fault import NETWORK, POWER, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, ISOLATES, OFTEN, ROUND, SOMETIMES, Cell, Variant
 from ..mistake import Mistake
 from ..packets import nfqueue as _nfqueue

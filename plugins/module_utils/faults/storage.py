@@ -17,7 +17,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, ClassVar, Optional
 
-from ..fault import ERRORS_BESIDE_IO, UNIT, ClusterView, Context, Fault, Row, Targets
+from ..cluster_view import ClusterView
+from ..fault import ERRORS_BESIDE_IO, UNIT, Context, Fault, Row, Targets
 from ..fault_variant import Variant, levels
 from ..linux import mounts, service_units
 from ..mistake import Mistake

@@ -24,8 +24,8 @@ from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 from ...module_utils.agent.resetting import Step
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.containers import copies
-from ...module_utils.fault import ClusterView
 from ...module_utils.lab.command import LabError
 from ..campaign.activity import RUNNING, deploying
 from ..campaign.episode import Lab, LabUnusable, ScenarioData

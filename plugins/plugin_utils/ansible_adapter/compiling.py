@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible.release import __version__ as ansible_version
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ..cluster.power_switches import unreadable_settings
 from ..engine.hosts import Hosts
 from ..engine.user import Output

@@ -15,7 +15,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ...module_utils.fault import ClusterView, Fault, Targets, fault_class, fault_id
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import Fault, Targets, fault_class, fault_id
 from ...module_utils.mistake import Mistake, mistakes_in, mistakes_of_fault
 from ...module_utils.values import (
     Parser,

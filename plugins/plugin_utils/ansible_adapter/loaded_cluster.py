@@ -18,7 +18,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ..attached.site import AttachedSite
 from ..cluster.attached_terms import Terms
 from ..cluster.twin_hosts import TwinLab

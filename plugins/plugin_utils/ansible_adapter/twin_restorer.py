@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.containers.deployed_disks import DeployedDisks
-from ...module_utils.fault import ClusterView
 from ...module_utils.lab.cgroup import Limits
 from ..engine.hosts import Hosts
 from ..engine.trying_load import loads_of

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.values import parse_duration, quoted
 from ...module_utils.words import duration, listed
 from ..inputs.validation import InputError

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...module_utils.checks.receipts import Acknowledged, acknowledged_among
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.workload import workload_class
 from ..judge.client_errors import read_only_operations
 from ..judge.faults import may_not_have_ended

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.values import not_allowed, quoted
 from ..inputs.validation import InputError, parse_model
 from ..plan.compiler import compile_plan

@@ -18,7 +18,7 @@ from typing import Any
 import yaml
 
 from ...module_utils.agent.ledger import STOPPED_EARLY
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.record_format import FORMAT
 from ..engine.acknowledged import EARLIER_IDS
 from ..engine.admission import admit

@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from hashlib import sha256
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ..engine.hosts import Hosts
 from ..engine.trying_load import loads_of, try_loads
 from ..judge.faults import may_not_have_ended

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.lab.paths import LabPaths
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import permutations
 from typing import Any
 
-from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import fault_class
 from ...module_utils.fault_variant import Cell
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.words import counted, listed

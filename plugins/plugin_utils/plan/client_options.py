@@ -8,7 +8,7 @@ import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.load.client_settings import REPLACED
 from ...module_utils.load.client_variables import with_secrets
 from ...module_utils.mistake import Mistake, mistakes_in

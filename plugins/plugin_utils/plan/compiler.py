@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.agent.comeback import time_for_step_s
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_among

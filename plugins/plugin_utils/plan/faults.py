@@ -11,7 +11,8 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Any
 
-from ...module_utils.fault import ClusterView, Targets, fault_class
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import Targets, fault_class
 from ...module_utils.mistake import Mistake, mistakes_of_fault
 from ...module_utils.node_names import node_label
 from ...module_utils.values import not_among

@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ...module_utils.values import not_among, quoted
 from ..chaos_toolkit.experiment import is_experiment, translate

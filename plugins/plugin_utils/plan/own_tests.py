@@ -10,7 +10,7 @@ from typing import Any
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.checks.sighting import EVENTUALLY
 from ...module_utils.checks.templates import LONGEST_S
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.shared_volumes import sharing_notes
 from ..inputs.seeds import sub_seed

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 import yaml
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ..inputs.text import read_text
 from ..inputs.validation import InputError

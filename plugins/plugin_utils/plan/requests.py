@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.load.placeholders import PLACEHOLDER
 from ..inputs.secrets import HIDDEN, is_certain_secret, is_secret, text_without_secrets
 

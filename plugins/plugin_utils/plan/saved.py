@@ -11,7 +11,8 @@ from typing import Any, NoReturn
 
 from pydantic import ValidationError
 
-from ...module_utils.fault import ClusterView, fault_kinds
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import fault_kinds
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.record_format import FORMAT, UnknownFormat, require_known_format
 from ...module_utils.values import not_among, quoted

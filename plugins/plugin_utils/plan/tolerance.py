@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import PurePosixPath
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from .faults import Entry, has_outage
 from .own_tests import is_application
 

@@ -8,7 +8,7 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ...module_utils.workload import workload_class

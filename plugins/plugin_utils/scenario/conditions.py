@@ -23,7 +23,8 @@ from pydantic import (
     model_validator,
 )
 
-from ...module_utils.fault import ClusterView, Fault, fault_class, fault_id, fault_kinds
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import Fault, fault_class, fault_id, fault_kinds
 from ...module_utils.mistake import Mistake, Mistakes, mistakes_in, mistakes_of_fault
 from ...module_utils.values import (
     not_among,

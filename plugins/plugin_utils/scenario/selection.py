@@ -11,7 +11,7 @@ from typing import Annotated, Any
 
 from pydantic import PlainValidator, WithJsonSchema
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
 from ...module_utils.quantities import as_number
 from ...module_utils.values import (

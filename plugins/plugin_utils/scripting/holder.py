@@ -10,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any, TypeVar
 
-from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import fault_class
 from ...module_utils.lab.command import LabError, wait_until
 from ..ansible_adapter.power_client import power_client
 from ..engine.hosts import Host

@@ -8,7 +8,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.fault import ClusterView, fault_class
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import fault_class
 from ...module_utils.faults._service_names import holders
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.services import spelled_out

@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ...module_utils.fault import ClusterView, fault_class, fault_kinds
+from ...module_utils.cluster_view import ClusterView
+from ...module_utils.fault import fault_class, fault_kinds
 from ...module_utils.fault_variant import AT_A_CALL, LISTS_CALLS, OFTEN, Cell, Variant
 from ...module_utils.mistake import Mistake
 from ...module_utils.words import plain

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.fault_variant import LISTS_CALLS, Cell
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.words import duration

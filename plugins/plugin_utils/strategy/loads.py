@@ -9,7 +9,7 @@ import random
 from collections.abc import Iterator
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.words import counted, listed, size
 from ...module_utils.workload import all_workloads
 from .fault_plan import USUAL, FaultPlan, Load

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ..plan.own_tests import exempt_units, tests_of
 from .choices import Choice
 from .fault_plan import DrawnFault, FaultPlan

@@ -13,7 +13,7 @@ from typing import Any
 
 from pydantic import BaseModel
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.fault_variant import REDEPLOYS, Cell, Variant
 from ...module_utils.faults.action import REDEPLOY
 from ...module_utils.values import parse_duration

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from functools import cache, lru_cache
 from typing import Any, NamedTuple
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.fault_variant import AT_A_CALL, Cell
 from ...module_utils.mistake import Mistake
 from ..inputs.validation import InputError, parse_model

@@ -8,7 +8,7 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake
 from ...module_utils.monitor.prober import EVERY_S
 from ...module_utils.paths import EXPORTER_PORT, PROMETHEUS_PORT

@@ -8,7 +8,7 @@ import time
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from ...module_utils.fault import ClusterView
+from ...module_utils.cluster_view import ClusterView
 from ..engine.hosts import Host, Hosts
 from .running import ask_all
 

@@ -9,7 +9,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.foundation.testbed.plugins.action import fault as fault_plugin
 from ansible_collections.foundation.testbed.plugins.module_utils.agent.ad_hoc import require_names
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, fault_class
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.fault_action import (
     own_program,
     read_common,

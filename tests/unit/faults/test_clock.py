@@ -9,7 +9,8 @@ import re
 import time
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import clock
 from ansible_collections.foundation.testbed.plugins.module_utils.values import (
     parse_offset,

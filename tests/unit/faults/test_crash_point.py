@@ -14,7 +14,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.crash_point import CrashPoint
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.planned import PlannedContainer
 from ansible_collections.foundation.testbed.plugins.module_utils.tracing import points, ptrace

@@ -10,7 +10,8 @@ import random
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Context, Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import disk_fill
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.disk_fill import FAULT, Usage
 from ansible_collections.foundation.testbed.plugins.module_utils.values import read_parameters

@@ -16,7 +16,8 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Context, Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import _interface_state, interface
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._interfaces import (
     Device,

@@ -15,7 +15,8 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Context, Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import (
     _departures,
     _link_backend,

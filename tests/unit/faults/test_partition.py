@@ -7,7 +7,8 @@ from __future__ import annotations
 import random
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import _cut_rules, _peers, partition
 from ansible_collections.foundation.testbed.plugins.module_utils.values import read_parameters
 from hypothesis import given

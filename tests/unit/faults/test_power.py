@@ -11,11 +11,12 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.systemd_limits import (
     limit_properties,
     systemd_view,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import power as power_faults
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._switches import SWITCHES
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.power import FAULT

@@ -15,7 +15,8 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import _load, _press, pressure
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import own_limits
 from ansible_collections.foundation.testbed.plugins.module_utils.values import read_parameters

@@ -13,7 +13,8 @@ import threading
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Context, Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import (
     _process_markers,
     _start_ban,

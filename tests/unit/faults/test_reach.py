@@ -9,7 +9,8 @@ import json
 import random
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import _cut_frames
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._cut_frames import CutFrames
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._reach import Reach, reach_of

@@ -11,7 +11,8 @@ import subprocess
 from dataclasses import replace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Context, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Context, Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults import (
     _process_markers,
     _read_only,

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.importing import (
     Compiled,
     Importing,

@@ -11,12 +11,13 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.disk_limit import (
     DiskLimit,
     can_limit,
     disk_limit,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Targets
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Targets
 from ansible_collections.foundation.testbed.plugins.module_utils.faults.disk import FAULT
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.linux import own_limits

@@ -7,7 +7,8 @@ from __future__ import annotations
 from typing import ClassVar
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView, Fault
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import Fault
 from ansible_collections.foundation.testbed.plugins.module_utils.values import (
     Parameter,
     choice,

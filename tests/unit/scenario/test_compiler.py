@@ -12,7 +12,7 @@ import sys
 from dataclasses import replace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._grudges import complete_grudge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.seeds import sub_seed
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import (

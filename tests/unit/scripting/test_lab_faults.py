@@ -8,7 +8,7 @@ import contextlib
 from dataclasses import replace
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.oci.planned import PlannedContainer
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Settings

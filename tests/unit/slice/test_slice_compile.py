@@ -8,7 +8,7 @@ import copy
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.module_utils.faults._grudges import complete_grudge
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine import admission
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.exit_status import ExitStatus

@@ -8,11 +8,8 @@ from dataclasses import replace
 
 import pytest
 import yaml
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import (
-    ClusterView,
-    fault_class,
-    fault_kinds,
-)
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.fault import fault_class, fault_kinds
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import (
     beginning,
 )

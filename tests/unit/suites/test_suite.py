@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.action.suite import Child
-from ansible_collections.foundation.testbed.plugins.module_utils.fault import ClusterView
+from ansible_collections.foundation.testbed.plugins.module_utils.cluster_view import ClusterView
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_folder import all_runs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import find_scenario

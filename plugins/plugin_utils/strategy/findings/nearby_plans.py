@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, pairwise
 from typing import Any, NamedTuple
 
-from ....module_utils.fault import ClusterView
+from ....module_utils.cluster_view import ClusterView
 from ....module_utils.values import parse_duration
 from ...inputs.printable import printable
 from ...inputs.validation import InputError, parse_model
