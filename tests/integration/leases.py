@@ -29,7 +29,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter
     own_program,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.faults import fault_results
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedFault
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_faults import PlannedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.system.systems import read_system
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from fault_lab import Staged, differences, install_agent, put, stage, state_of

@@ -13,7 +13,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.criteria 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import apply_rule
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import judge as judge_run
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedCriterion
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_criteria import PlannedCriterion
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     JudgedCheck,
     JudgedFault,

@@ -31,7 +31,7 @@ from ..inputs.printable import printable
 from ..judge.rules.named_checks import is_stuck
 from ..plan.programs import checks_part
 from ..plan.timeline import Placed, draw_timeline, having
-from ..records.plan import PlannedCheck
+from ..records.plan_checks import PlannedCheck
 from ..records.run_state import Refused
 from ..records.sightings import AFTER, ASKED, BEFORE, CHECKS, Seen
 from .acknowledged import UnknownIds, gather_acknowledged

@@ -14,7 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import pairwise
 
 from ..judge.abort import Sample, combined, error_rate
-from ..records.plan import LONGEST_OUTAGE, Plan
+from ..records.plan import Plan
+from ..records.plan_criteria import LONGEST_OUTAGE
 from .following import with_progress
 from .hosts import Hosts
 from .run import Run

@@ -15,7 +15,8 @@ from rich.console import Console
 from rich.text import Text
 
 from ..judge.abort import Sample, error_rate, throughput
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from .progress import fault_words, load_words, when_words
 
 BARS = " ▁▂▃▄▅▆▇█"

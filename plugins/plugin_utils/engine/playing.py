@@ -17,7 +17,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..records import playbook_runs
 from ..records.early_ends import EarlyEnds
-from ..records.plan import PlannedFault, PlannedPlaybook
+from ..records.plan_faults import PlannedFault, PlannedPlaybook
 from ..records.playbook_runs import PlaybookRun, RunTask
 from ..records.run_records import write_json
 from ..records.run_state import Refused

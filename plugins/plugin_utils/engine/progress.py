@@ -8,7 +8,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..plan.fault_words import detail, state_words
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 
 
 def progress_line(plan: Plan, now_s: float, sample: Mapping[str, Any] | None) -> str:

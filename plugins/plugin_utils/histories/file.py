@@ -14,7 +14,8 @@ from ...module_utils.words import listed
 from ...module_utils.workload import Workload
 from ..inputs.validation import InputError
 from ..records.history import HistoryError, Operation, read_history, without_collection
-from ..records.plan import Plan, PlannedLoad
+from ..records.plan import Plan
+from ..records.plan_load import PlannedLoad
 from ..records.run_records import FaultPeriod
 from .assumptions import bank_with_terms, completed, mark_final_reads
 from .calls import is_transaction, paired

@@ -11,7 +11,8 @@ from typing import Any
 from ...module_utils.agent.ledger import STOPPED_EARLY
 from ..inputs.printable import printable
 from ..records.ledger_entry import number
-from ..records.plan import Plan, PlannedAbort
+from ..records.plan import Plan
+from ..records.plan_criteria import PlannedAbort
 
 Sample = Mapping[str, Any]
 """What `combined` returns: totals of all generators at one time."""

@@ -18,7 +18,8 @@ from ..records.anomaly_kinds import UNNAMED
 from ..records.history import Operation
 from ..records.judgement import Judgement, of_part
 from ..records.ledger_entry import number
-from ..records.plan import Plan, PlannedLoad
+from ..records.plan import Plan
+from ..records.plan_load import PlannedLoad
 from ..records.results import JudgedCheck
 from ..records.run_records import RunRecords
 from .load_proof import altered, history_gaps

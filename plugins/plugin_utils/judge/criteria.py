@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 
 from ...module_utils.words import rounded
 from ...module_utils.workload import all_workloads
-from ..records.plan import PlannedCriterion
+from ..records.plan_criteria import PlannedCriterion
 from ..records.results import JudgedCriterion, Verdict
 from . import limit, measures
 from .measured import series_of_criterion

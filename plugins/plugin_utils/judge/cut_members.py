@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ..records.plan import PlannedFault
+from ..records.plan_faults import PlannedFault
 
 
 def applied_by(ledger: Iterable[Mapping[str, Any]]) -> dict[str, set[str]]:

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ..records.ledger_entry import number
-from ..records.plan import PlannedFault
+from ..records.plan_faults import PlannedFault
 from .node_acts import EDGE_S, NodeActs
 
 SWAP_S = 0.02

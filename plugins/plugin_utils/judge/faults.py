@@ -16,7 +16,8 @@ from dataclasses import replace
 from ...module_utils.fault import UNIT
 from ...module_utils.run_clock import iso
 from ..records.ledger_entry import Entry, number, since
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
 from .boots import across_boots, cut_as_planned
 from .fault_proof import lacks_of

@@ -14,7 +14,8 @@ from pydantic import BaseModel
 from ...module_utils.checks.floating import HOLDS
 from ..records.ledger_entry import Entry
 from ..records.outage import Holding
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from ..records.results import JudgedFault
 from .outage_periods import Period
 

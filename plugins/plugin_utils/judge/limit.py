@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import pairwise
 
-from ..records.plan import PlannedCriterion
+from ..records.plan_criteria import PlannedCriterion
 from ..records.results import LoadStep
 from .load_proof import late_seconds, latency_of
 from .measures import (

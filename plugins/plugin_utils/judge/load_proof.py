@@ -13,7 +13,8 @@ import numpy as np
 from ..records.columns import OUTCOMES, Columns, Floats, quantile_ms
 from ..records.history import Operation
 from ..records.ledger_entry import number
-from ..records.plan import Plan, PlannedLoad
+from ..records.plan import Plan
+from ..records.plan_load import PlannedLoad
 from ..records.results import Latency, LoadResults, OperationResults
 from ..records.run_records import RunRecords
 from .client_errors import errors_by_message, first_traceback

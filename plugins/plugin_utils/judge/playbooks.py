@@ -14,7 +14,8 @@ from ...module_utils.run_clock import iso
 from ...module_utils.services import short_name
 from ...module_utils.words import counted, duration, listed
 from ..records.columns import Columns
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from ..records.playbook_runs import PlaybookRun, RunTask, TaskCost
 from ..records.results import FaultEvidence, JudgedFault, NodeEvidence
 from ..records.run_records import RunRecords

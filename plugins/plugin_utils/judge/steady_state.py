@@ -9,7 +9,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.agent.states import holds
-from ..records.plan import PlannedSteadyState, value_words
+from ..records.plan_criteria import PlannedSteadyState
+from ..records.plan_values import value_words
 from ..records.results import JudgedSteadyState
 
 Answers = Mapping[str, Mapping[str, Any]]

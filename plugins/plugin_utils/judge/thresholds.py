@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..records.judgement import Doubt, Judgement, Symptom, of_part
-from ..records.plan import PlannedCriterion
+from ..records.plan_criteria import PlannedCriterion
 from ..records.results import JudgedCheck
 from ..records.run_records import RunRecords
 from .criteria import NOTHING_ANSWERED, all_criteria, evaluate

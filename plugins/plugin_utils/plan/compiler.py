@@ -14,7 +14,8 @@ from ...module_utils.mistake import Mistake
 from ...module_utils.record_format import FORMAT
 from ...module_utils.values import not_among
 from ..judge.criteria import GENERAL, all_criteria
-from ..records.plan import RECOVERY_WINDOW_S, PlannedOutage
+from ..records.plan import RECOVERY_WINDOW_S
+from ..records.plan_criteria import PlannedOutage
 from ..scenario.promises import HEALTHY, planned_criterion
 from ..scenario.scenario import Scenario
 from ..scenario.workload import ClientGroup

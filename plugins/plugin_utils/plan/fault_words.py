@@ -9,7 +9,8 @@ from typing import NamedTuple
 
 from ...module_utils.values import Parameter
 from ...module_utils.words import listed, plain
-from ..records.plan import Plan, PlannedFault, PlannedState
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault, PlannedState
 from ..records.results import JudgedFault
 
 PLAIN = Parameter(plain, "a parameter that its type no longer has")

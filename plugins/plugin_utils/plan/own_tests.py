@@ -15,7 +15,7 @@ from ...module_utils.mistake import Mistake, mistakes_in
 from ..images.shared_volumes import sharing_notes
 from ..inputs.seeds import sub_seed
 from ..inputs.validation import as_duration
-from ..records.plan import PlannedOutage
+from ..records.plan_criteria import PlannedOutage
 from ..scenario.scenario import Scenario
 from ..system.outage import planned_outage
 from ..system.own_tests import ACKNOWLEDGED, MAX_URL_RATE, MAX_URL_TIMEOUT_S, URL, Check, OwnLoad, OwnTests

@@ -13,7 +13,10 @@ from pydantic import BaseModel
 
 from ...module_utils.agent.comeback import LONGEST_WAIT_S
 from ...module_utils.load.recovery import overtime_s
-from ..records.plan import Plan, PlannedCheck, PlannedFault, PlannedLoad, Program
+from ..records.plan import Plan
+from ..records.plan_checks import PlannedCheck
+from ..records.plan_faults import PlannedFault, Program
+from ..records.plan_load import PlannedLoad
 from .cut_scope import CutScope
 
 

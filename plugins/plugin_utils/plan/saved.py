@@ -21,7 +21,10 @@ from ..inputs.text import read_text
 from ..inputs.validation import InputError, Source, key_text, parse_model, problems_of
 from ..judge.criteria import all_criteria
 from ..records.format_1 import converted_plan
-from ..records.plan import Plan, PlannedChecks, PlannedLoad, PlannedState
+from ..records.plan import Plan
+from ..records.plan_checks import PlannedChecks
+from ..records.plan_faults import PlannedState
+from ..records.plan_load import PlannedLoad
 from ..scenario.promises import AbortCondition, SteadyState, threshold
 from ..system.monitoring import missing_metrics
 from ..system.system_options import role_variables, wrong_options

@@ -12,7 +12,7 @@ from ...module_utils.mistake import Mistake
 from ...module_utils.words import listed
 from ..inputs.validation import as_duration, word
 from ..records.anomaly_kinds import KINDS
-from ..records.plan import LONGEST_OUTAGE
+from ..records.plan_criteria import LONGEST_OUTAGE
 from ..scenario.scenario import Scenario
 from ..scenario.workload import MOST_USERS
 from .holders import with_all_holders

@@ -17,7 +17,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from .history import Operation
-from .plan import Plan, PlannedLoad
+from .plan import Plan
+from .plan_load import PlannedLoad
 
 Floats = NDArray[np.float64]
 Bools = NDArray[np.bool_]

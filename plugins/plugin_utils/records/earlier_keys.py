@@ -8,7 +8,8 @@ from typing import Any
 
 from pydantic import BaseModel, TypeAdapter
 
-from .plan import Name, PlannedLoad
+from .plan_load import PlannedLoad
+from .plan_values import Name
 
 NAME = "earlier.json"
 

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from ...module_utils.log_end import END_PREFIX, GAP_PREFIX, GapCause, line_with
 from .log_blocks import lines_of, read_blocks
-from .plan import PlannedLogs
+from .plan_checks import PlannedLogs
 
 _MESSAGE = re.compile(r"\d\S+ \S+ (?!systemd\[1\])\S+: (.*)")
 _PLAIN_TEXT = re.compile(r"""[\w !"#%&',/:;<=>@`~-]*""", re.ASCII)

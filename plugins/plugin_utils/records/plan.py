@@ -8,43 +8,32 @@ import json
 from collections.abc import Iterator
 from itertools import groupby
 from pathlib import Path
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 
-from pydantic import BeforeValidator, Field, PrivateAttr, ValidationError, model_validator
+from pydantic import Field, PrivateAttr, ValidationError, model_validator
 
-from ...module_utils.fault import Fault, fault_class, fault_kinds
-from ...module_utils.load.filler import MAX_VALUE_SIZE
 from ...module_utils.load.schedule import total
 from ...module_utils.mistake import Mistake
-from ...module_utils.values import text
-from ..inputs.fields import Figure, Query, Scalar, Strict
-from ..inputs.printable import printable
+from ..inputs.fields import Scalar, Strict
 from ..inputs.validation import InputError, problems_of
 from .early_ends import EarlyEnds, levels_until
 from .exit_rules import ExitRules
 from .format_1 import converted_plan
-
-Seconds = Annotated[float, Field(ge=0, le=365 * 24 * 3600)]
-Name = Annotated[str, Field(pattern=r"^[^/\x00-\x1f]{1,255}$")]
-"""The name of a host or a scenario, which becomes part of paths."""
-# The id from the scenario, or the fault type and a number; repetitions and turns append to it.
-planned_id = text(
-    r"[a-z][a-z0-9_-]{0,63}",
-    "a lower-case letter, then at most 63 lower-case letters, digits, hyphens, underscores",
+from .plan_checks import PlannedChecks, PlannedLogs
+from .plan_criteria import (
+    MinimumLoad,
+    PlannedAbort,
+    PlannedCriterion,
+    PlannedMonitor,
+    PlannedOutage,
+    PlannedSteadyState,
 )
+from .plan_faults import PlannedFault, PlannedPlaybook
+from .plan_load import PlannedLoad
+from .plan_values import Name, Seconds
+
 RECOVERY_WINDOW_S = 5.0
 """Seconds for which requests must keep succeeding after a fault, unless the scenario sets another time."""
-LONGEST_OUTAGE = "longest_outage"
-FaultClass = type[Fault]
-Program = dict[str, Any]
-"""A host's part of a fault; its keys are those of the fault type."""
-
-
-def value_words(value: Any) -> str:
-    """Return a state's value as readable text."""
-    if isinstance(value, bool):
-        return str(value).lower()
-    return f"{value:g}" if isinstance(value, float) else f"{value}"
 
 
 class PlannedScenario(Strict):
@@ -79,290 +68,6 @@ class PlannedTopology(Strict):
     kind: str | None = None
     hub: Name | None = None
     links: list[PlannedLink] = Field(default=[])
-
-
-class Bounded(Strict):
-    """A value that must be equal to something, or above or below a limit."""
-
-    is_: Annotated[Any, Field(alias="is")] = None
-    above: Figure = None
-    below: Figure = None
-    at_most: Figure = None
-    at_least: Figure = None
-
-    @property
-    def bounds(self) -> dict[str, Any]:
-        """The bounds that are set, by their names in the plan."""
-        return self.model_dump(by_alias=True, exclude_none=True, include=set(Bounded.model_fields))
-
-    @property
-    def bound_words(self) -> str:
-        """The bound in words, such as ``is true`` or ``at least 3``."""
-        return " and ".join(
-            f"{key.replace('_', ' ')} {value_words(bound)}" for key, bound in self.bounds.items()
-        )
-
-
-class PlannedState(Bounded):
-    """A state of the system on which a fault depends: its value, or any change of it."""
-
-    state: str
-    system: str = ""
-    changed: bool | None = None
-    within_s: float | None = None
-
-
-class PlannedPlaybook(Strict):
-    """What the controller gives `ansible-playbook`."""
-
-    files: Annotated[list[str], Field(min_length=1)]
-    arguments: list[str]
-
-    @property
-    def title(self) -> str:
-        """The names of its files."""
-        return printable(" ".join(Path(file).name for file in self.files), 200)
-
-
-class PlannedFault(Strict):
-    """One fault, with each host's part of it."""
-
-    id: Annotated[str, BeforeValidator(planned_id)]
-    type: str
-    start_s: Seconds
-    end_s: Seconds
-    for_s: Seconds
-    targets: list[Name]
-    params: dict[str, Any]
-    takes_down: bool
-    nodes: dict[str, Program]
-    power: dict[str, Program] = Field(default={})
-    when: PlannedState | None = None
-    where: PlannedState | None = None
-    until: PlannedState | None = None
-    playbook: PlannedPlaybook | None = None
-    """If set, no host has a part, and `for_s` is only a limit."""
-
-    @property
-    def kind(self) -> FaultClass:
-        """The class of its type; `Fault` itself if an old plan names a type that was removed."""
-        return fault_class(self.type) if self.type in fault_kinds() else Fault
-
-
-Mix = dict[str, Annotated[float, Field(ge=0)]]
-
-
-class PlannedClient(Strict):
-    """A group of clients."""
-
-    name: Name
-    pinned: bool
-    endpoints: dict[str, str]
-    weight: Annotated[float, Field(gt=0)]
-    options: dict[str, Any]
-    connections: Annotated[int, Field(ge=1)]
-    mix: Mix | None = None
-    follows_leader: bool = False
-
-
-Level = Annotated[float, Field(ge=0, le=20000)]
-Point = Annotated[list[Annotated[float, Field(ge=0)]], Field(min_length=2, max_length=2)]
-"""Seconds and level."""
-
-
-class PlannedLocustfile(Strict):
-    """A locustfile: its module's name, the text of its files by path, and the system's port."""
-
-    module: str
-    files: dict[Annotated[str, Field(pattern=r"^([\w-]+/)*[\w-]+\.py$")], str]
-    port: int
-
-
-class PlannedRequest(Strict):
-    """The request of a URL load; without a `status`, any of 2xx is a success."""
-
-    tls: bool
-    host: str
-    port: int
-    authority: str
-    path: str
-    method: str
-    headers: dict[str, str]
-    body: str
-    status: list[int]
-
-
-class PlannedOutage(Strict):
-    """An outage lasts while more than `failing` of the due requests fail, or take longer than `slow_s`."""
-
-    failing: Annotated[float, Field(ge=0, lt=1)] = 0.1
-    slow_s: Seconds = 1.0
-
-
-class PlannedLoad(Strict):
-    """What one generator does."""
-
-    host: Name
-    generator: Name
-    system: str
-    workload: str
-    seed: Annotated[int, Field(ge=0)]
-    index: Annotated[int, Field(ge=0)]
-    generators: Annotated[int, Field(ge=1)]
-    closed: bool
-    levels: Annotated[list[Point], Field(min_length=2)]
-    requested_peak: Level
-    think_time_s: Seconds
-    duration_s: Seconds
-    operation_timeout_s: Seconds
-    requested_timeout_s: Seconds
-    keys: Annotated[int, Field(ge=1)]
-    operations_per_key: Annotated[int, Field(ge=1)]
-    mix: Mix
-    final_read_timeout_s: Seconds
-    step_s: Seconds | None = None
-    """The part of that time which is for a `recovery_step`, and ends when all nodes answer."""
-    clients: Annotated[list[PlannedClient], Field(min_length=1)]
-    locustfile: PlannedLocustfile | None = None
-    command: list[str] | None = None
-    """What the users run instead of operations; empty for a `request`, and for an image's test commands."""
-    request: PlannedRequest | None = None
-    endless: bool = False
-    promise: str | None = None
-    replicas: dict[str, str] | None = None
-    """The nodes that are read at the end until they agree, if the promise asks for that."""
-    value_size: Annotated[int, Field(ge=1, le=MAX_VALUE_SIZE)] | None = None
-
-    @property
-    def has_workload(self) -> bool:
-        """Whether it sends the operations of a workload through the system's client."""
-        return not self.locustfile and self.command is None
-
-    @property
-    def peak(self) -> float:
-        """The highest rate, or number of users, of all generators of this workload together."""
-        return max(level for _at_s, level in self.levels)
-
-
-class PlannedCriterion(Strict):
-    """A success criterion; one with a `query` is measured by PromQL, and has its own unit."""
-
-    name: str
-    threshold: float
-    comparison: Literal[">=", "<=", ">", "<", "=="]
-    query: Query = None
-    unit: str = ""
-
-
-class PlannedSteadyState(Bounded):
-    """A state of the system, or a PromQL expression, that must hold before and after the run."""
-
-    state: str | None = None
-    promql: Query = None
-    nodes: Literal["any", "all"] | None = None
-
-    @property
-    def words(self) -> str:
-        """The condition in words, such as `healthy is true on all nodes` or `up{...} above 3`."""
-        where = f" on {self.nodes} nodes" if self.nodes else ""
-        return f"{self.state or self.promql} {self.bound_words}{where}"
-
-
-class PlannedAbort(Bounded):
-    """A measure that ends the run early if it stays above or below a bound for `for_s`."""
-
-    measure: str
-    for_s: Seconds
-
-
-class MinimumLoad(Strict):
-    """The minimum load for a run to be judged."""
-
-    operations: int
-    rate_share: float
-
-
-class PlannedSeries(Strict):
-    """One Prometheus series to store with the run."""
-
-    name: str
-    title: str
-    unit: str
-    query: str
-    criterion: str | None
-
-
-class PlannedMonitor(Strict):
-    """The endpoints that the first observer probes, and the series it fetches from Prometheus."""
-
-    system: str
-    endpoints: dict[str, str]
-    probe_every_s: Annotated[float, Field(gt=0)] | None = None
-    prometheus: str
-    series: list[PlannedSeries]
-
-
-class PlannedLogs(Strict):
-    """The logs that the judge searches for errors, and the patterns that match an error."""
-
-    nodes: list[Name]
-    units: list[Name]
-    errors: list[str]
-    units_by_node: dict[Name, list[Name]] = Field(default={})
-    """Only for a system with tiers; otherwise, each node has all `units`."""
-
-    def units_on(self, node: str) -> list[str]:
-        """Return the units that a node has."""
-        return self.units_by_node.get(node, []) if self.units_by_node else self.units
-
-
-class PlannedCheck(Strict):
-    """A named check, which each of its nodes asks; `http` has a `host`, a `port` and a `path`."""
-
-    name: str
-    rule: Literal["always", "eventually", "sometimes"]
-    nodes: list[Name]
-    command: list[str] = Field(default=[])
-    sql: str = ""
-    http: dict[str, str | int] = Field(default={})
-    log: str = ""
-    database: str = ""
-    user: str = ""
-    port: int = 0
-    violated_status: int = 0
-    lists_ids: bool = False
-    """Whether it lists the stored ids of the load's commands, and not violations."""
-    every_s: Seconds
-    timeout_s: Seconds
-    within_s: Seconds
-
-
-class PlannedVerify(Strict):
-    """The user's tests and playbooks, which the controller runs; without `paths`, there are none."""
-
-    paths: list[str] = Field(default=[])
-    arguments: list[str] = Field(default=[])
-    python: str = ""
-    allow_failing: bool = False
-    within_s: Seconds = 0.0
-    timeout_s: Seconds = 0.0
-
-
-class PlannedChecks(Strict):
-    """The named checks, and the `nodes` that note their connections and read `assertions`."""
-
-    named: list[PlannedCheck] = Field(default=[])
-    assertions: bool = False
-    nodes: list[Name] = Field(default=[])
-    further_addresses: dict[str, Name] = Field(default={})
-    """The node that has each address, besides its first one."""
-    floating_addresses: list[str] = Field(default=[])
-    verify: PlannedVerify = PlannedVerify()
-
-    @property
-    def listing_ids(self) -> list[PlannedCheck]:
-        """The checks that `system.yml` has under `acknowledged`."""
-        return [check for check in self.named if check.lists_ids]
 
 
 class Plan(Strict):

@@ -27,7 +27,8 @@ from .detection import Detection
 from .judgement import Judgement
 from .judgement import Verdict as Verdict
 from .outage import FaultCost, Holding, Outage
-from .plan import PlannedFault, PlannedSteadyState
+from .plan_criteria import PlannedSteadyState
+from .plan_faults import PlannedFault
 from .playbook_runs import JudgedPlaybook
 from .run_records import write_json
 

@@ -10,7 +10,9 @@ from typing import Any
 from ...module_utils.words import duration
 from ..inputs.secrets import without_secrets
 from ..plan.fault_words import detail, on_state
-from ..records.plan import Plan, PlannedFault, PlannedHost, PlannedLoad
+from ..records.plan import Plan, PlannedHost
+from ..records.plan_faults import PlannedFault
+from ..records.plan_load import PlannedLoad
 from ..records.results import MachineLoad
 from .timeline import abort_words, command_words, load_words, scale_words, timeout_words
 from .words import amount, plainly, settings_words

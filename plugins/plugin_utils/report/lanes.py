@@ -11,7 +11,8 @@ from typing import Any
 
 from ..plan.fault_words import with_parameters
 from ..records.ledger_entry import number
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from ..records.results import JudgedFault
 from .refusals import REFUSES
 

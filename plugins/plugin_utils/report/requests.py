@@ -19,7 +19,8 @@ from ..inputs.printable import printable
 from ..inputs.secrets import text_without_secrets
 from ..plan.programs import namespace_of
 from ..records.history import Operation
-from ..records.plan import PlannedCheck, PlannedLoad
+from ..records.plan_checks import PlannedCheck
+from ..records.plan_load import PlannedLoad
 from ..records.run_records import RunRecords
 
 LONGEST_REQUEST, LONGEST_ANSWER = 600, 240

@@ -12,7 +12,8 @@ from ...module_utils.words import counted, listed
 from ..checkers.totals import total_of
 from ..plan.fault_words import as_applied, happened, type_words
 from ..records.judgement import NO_ANSWER, NOT_RESTARTED, TWO_HOLDERS
-from ..records.plan import Plan, PlannedFault
+from ..records.plan import Plan
+from ..records.plan_faults import PlannedFault
 from ..records.results import JudgedCriterion, Results
 from .words import COMPARISON_WORDS, amount, promised
 

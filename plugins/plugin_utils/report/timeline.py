@@ -11,7 +11,10 @@ from ...module_utils.words import listed, size
 from ...module_utils.workload import all_workloads
 from ..inputs.printable import printable
 from ..plan.fault_words import detail, on_state
-from ..records.plan import Plan, PlannedAbort, PlannedFault, PlannedLoad
+from ..records.plan import Plan
+from ..records.plan_criteria import PlannedAbort
+from ..records.plan_faults import PlannedFault
+from ..records.plan_load import PlannedLoad
 from .short_names import short_names
 from .words import Settings, settings_words
 

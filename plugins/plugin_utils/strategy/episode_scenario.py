@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..records.plan import LONGEST_OUTAGE
+from ..records.plan_criteria import LONGEST_OUTAGE
 from ..scenario.search import LONGEST_EPISODE_S
 from .fault_plan import FaultPlan
 from .loads import workload_of

@@ -22,7 +22,7 @@ from ..plan.compiler import compile_plan
 from ..plan.importing import is_saved_plan
 from ..plan.own_tests import system_caveats, tests_of
 from ..plan.warnings import scenario_warnings
-from ..records.plan import LONGEST_OUTAGE
+from ..records.plan_criteria import LONGEST_OUTAGE
 from ..scenario.promises import is_built_in, threshold
 from ..scenario.scenario import Scenario, find_scenario
 from ..scenario.search import Search

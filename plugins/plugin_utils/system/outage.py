@@ -13,7 +13,7 @@ from ...module_utils.values import not_among
 from ..inputs.fields import SHARE_SCHEMA, Duration, share
 from ..inputs.forms import durations
 from ..inputs.hand_written import HandWritten
-from ..records.plan import PlannedOutage
+from ..records.plan_criteria import PlannedOutage
 
 _USUAL = PlannedOutage()
 

@@ -25,7 +25,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules.users_tests import judge_attempts
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.judgement import Doubt, gravest
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedVerify
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_checks import PlannedVerify
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.verifications import (
     VERIFICATIONS,
     Attempt,

@@ -16,7 +16,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks im
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.machine import HYPERVISOR, machine_load
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.last_lines import last_lines
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedLogs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_checks import PlannedLogs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import (
     Anomaly,
     CheckDetail,

@@ -13,7 +13,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.exit_caus
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import crashes
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exit_rules import ExitRules
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import NodeExits, OomKills
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedFault
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_faults import PlannedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import ServerExit
 from ansible_collections.foundation.testbed.tests.support.small_run import by_rule, judge
 from ansible_collections.foundation.testbed.tests.support.synthetic_run import Shape, write_run

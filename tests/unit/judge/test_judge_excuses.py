@@ -16,7 +16,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge import ev
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.checks import run_checks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.verdict import decide
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.exits import NodeExits
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedFault, PlannedLogs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_checks import PlannedLogs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_faults import PlannedFault
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import read_run
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.markdown import summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.summary import verdict_table

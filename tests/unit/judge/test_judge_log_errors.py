@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.log_end import 
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records import log_blocks
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_errors import search_logs
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedLogs
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_checks import PlannedLogs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.tests.support.clusters import with_every_system
 from ansible_collections.foundation.testbed.tests.support.small_run import judge

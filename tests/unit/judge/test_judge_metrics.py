@@ -14,7 +14,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.measured 
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.measures import Evidence
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.columns import to_columns
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedCriterion
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_criteria import PlannedCriterion
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.tests.support.small_run import (
     check,

@@ -13,7 +13,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.node_names impo
     node_label,
 )
 from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_node_name
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import planned_id
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_faults import planned_id
 from hypothesis import given
 from hypothesis import strategies as st
 

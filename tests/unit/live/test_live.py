@@ -21,7 +21,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.watching
     read_progress,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.abort import abort_reason, combined
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedAbort
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_criteria import PlannedAbort
 from ansible_collections.foundation.testbed.tests.support.small_run import plan
 from hypothesis import given
 from hypothesis import strategies as st

@@ -15,7 +15,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.requests i
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project.merged_logs import show_merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_lines import LogLine
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.log_message import LEVELS, level_of
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import PlannedCheck
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_checks import PlannedCheck
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.results import NamedCheck, ServerExit
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.events import Course

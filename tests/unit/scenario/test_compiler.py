@@ -19,7 +19,8 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler i
     compile_plan,
     plan_text,
 )
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan, PlannedLoad
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan_load import PlannedLoad
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.timeline import timeout_words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.tests.support.clusters import node_programs

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from ...records.judgement import Excuse, Symptom
 from ...records.ledger_entry import Entry, number
-from ...records.plan import PlannedFault
+from ...records.plan_faults import PlannedFault
 from ..evidence import RunEvidence
 
 AFTER_S = 2.0

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from ....module_utils.words import duration
 from ...records.judgement import TWO_HOLDERS, Doubt, Judgement, Symptom, note, undecided
-from ...records.plan import LONGEST_OUTAGE
+from ...records.plan_criteria import LONGEST_OUTAGE
 from ..evidence import RunEvidence
 from ..holdings import Overlap, overlaps, unexplained
 from ..outage_periods import Period

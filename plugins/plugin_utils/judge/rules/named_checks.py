@@ -19,7 +19,8 @@ from ...records.judgement import (
     note,
     undecided,
 )
-from ...records.plan import Plan, PlannedCheck
+from ...records.plan import Plan
+from ...records.plan_checks import PlannedCheck
 from ...records.results import NamedCheck
 from ...records.sightings import AFTER, BEFORE, DURING, Seen
 from ..evidence import RunEvidence

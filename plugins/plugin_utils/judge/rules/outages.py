@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...records.judgement import OUTAGE, Judgement, note, undecided
-from ...records.plan import LONGEST_OUTAGE
+from ...records.plan_criteria import LONGEST_OUTAGE
 from ..evidence import RunEvidence
 from ..thresholds import judge_criterion, planned
 

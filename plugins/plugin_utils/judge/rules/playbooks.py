@@ -9,7 +9,8 @@ from collections.abc import Iterator, Sequence
 from ....module_utils.services import short_name
 from ....module_utils.words import counted
 from ...records.judgement import PLAYBOOK_FAILED, RESTARTS_ALL, Judgement, note, undecided
-from ...records.plan import Plan, PlannedFault
+from ...records.plan import Plan
+from ...records.plan_faults import PlannedFault
 from ...records.playbook_runs import PlaybookRun, TaskCost
 from ..evidence import RunEvidence
 from ..faults import UNSETTLED_S

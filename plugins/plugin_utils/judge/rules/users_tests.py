@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from ....module_utils.words import duration, listed
 from ...records.judgement import CHECK, Doubt, Judgement, Symptom, note, undecided
-from ...records.plan import PlannedVerify
+from ...records.plan_checks import PlannedVerify
 from ...records.results import NamedCheck
 from ...records.verifications import RULE, Attempt, Case, baseline
 from ..evidence import RunEvidence

@@ -1,0 +1,100 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The load of a plan: what each generator and its clients send."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+from pydantic import Field
+
+from ...module_utils.load.filler import MAX_VALUE_SIZE
+from ..inputs.fields import Strict
+from .plan_values import Name, Seconds
+
+Mix = dict[str, Annotated[float, Field(ge=0)]]
+
+
+class PlannedClient(Strict):
+    """A group of clients."""
+
+    name: Name
+    pinned: bool
+    endpoints: dict[str, str]
+    weight: Annotated[float, Field(gt=0)]
+    options: dict[str, Any]
+    connections: Annotated[int, Field(ge=1)]
+    mix: Mix | None = None
+    follows_leader: bool = False
+
+
+Level = Annotated[float, Field(ge=0, le=20000)]
+Point = Annotated[list[Annotated[float, Field(ge=0)]], Field(min_length=2, max_length=2)]
+"""Seconds and level."""
+
+
+class PlannedLocustfile(Strict):
+    """A locustfile: its module's name, the text of its files by path, and the system's port."""
+
+    module: str
+    files: dict[Annotated[str, Field(pattern=r"^([\w-]+/)*[\w-]+\.py$")], str]
+    port: int
+
+
+class PlannedRequest(Strict):
+    """The request of a URL load; without a `status`, any of 2xx is a success."""
+
+    tls: bool
+    host: str
+    port: int
+    authority: str
+    path: str
+    method: str
+    headers: dict[str, str]
+    body: str
+    status: list[int]
+
+
+class PlannedLoad(Strict):
+    """What one generator does."""
+
+    host: Name
+    generator: Name
+    system: str
+    workload: str
+    seed: Annotated[int, Field(ge=0)]
+    index: Annotated[int, Field(ge=0)]
+    generators: Annotated[int, Field(ge=1)]
+    closed: bool
+    levels: Annotated[list[Point], Field(min_length=2)]
+    requested_peak: Level
+    think_time_s: Seconds
+    duration_s: Seconds
+    operation_timeout_s: Seconds
+    requested_timeout_s: Seconds
+    keys: Annotated[int, Field(ge=1)]
+    operations_per_key: Annotated[int, Field(ge=1)]
+    mix: Mix
+    final_read_timeout_s: Seconds
+    step_s: Seconds | None = None
+    """The part of that time which is for a `recovery_step`, and ends when all nodes answer."""
+    clients: Annotated[list[PlannedClient], Field(min_length=1)]
+    locustfile: PlannedLocustfile | None = None
+    command: list[str] | None = None
+    """What the users run instead of operations; empty for a `request`, and for an image's test commands."""
+    request: PlannedRequest | None = None
+    endless: bool = False
+    promise: str | None = None
+    replicas: dict[str, str] | None = None
+    """The nodes that are read at the end until they agree, if the promise asks for that."""
+    value_size: Annotated[int, Field(ge=1, le=MAX_VALUE_SIZE)] | None = None
+
+    @property
+    def has_workload(self) -> bool:
+        """Whether it sends the operations of a workload through the system's client."""
+        return not self.locustfile and self.command is None
+
+    @property
+    def peak(self) -> float:
+        """The highest rate, or number of users, of all generators of this workload together."""
+        return max(level for _at_s, level in self.levels)
