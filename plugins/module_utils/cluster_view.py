@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cluster as the planner and the fault types see it. Users import the class from `fault.py`."""
+"""The cluster as the planner and the fault types see it. Its documented path is `fault.ClusterView`."""
 
 from __future__ import annotations
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from functools import cache
 from graphlib import TopologicalSorter
 from pathlib import Path
@@ -43,6 +44,33 @@ def test_no_package_needs_one_that_needs_it(side):
         graph.setdefault(package_of(root, path), set()).update(needs - {package_of(root, path)})
     assert len(graph) > 8
     TopologicalSorter(graph).prepare()  # raises CycleError, which names the packages
+
+
+def pictured(side):
+    """Return the folders in one side's picture of the layers, from the top left to the bottom right."""
+    page = (ROOT / "docs/architecture.md").read_text(encoding="utf-8")
+    (picture,) = re.findall(rf"^{side}: .*?┘", page, re.M | re.S)
+    return " ".join(re.findall(r"^│.*│(.*)│$", picture, re.M)).split()
+
+
+@pytest.mark.parametrize("side", ["module_utils", "plugin_utils"])
+def test_the_picture_of_the_layers_has_every_folder_once(side):
+    folders = [path.parent.name for path in (PLUGINS / side).glob("*/__init__.py")]
+    assert sorted(pictured(side)) == sorted(folders)
+
+
+@pytest.mark.parametrize("side", ["module_utils", "plugin_utils"])
+def test_a_folder_imports_only_folders_that_follow_it_in_the_picture(side):
+    root = PLUGINS / side
+    order = pictured(side)
+    wrong_way = []
+    for place, folder in enumerate(order):
+        earlier = [root / name for name in order[:place]]
+        for path in (root / folder).rglob("*.py"):
+            wrong_way += [
+                (path, other) for other in imported(path) if any(map(other.is_relative_to, earlier))
+            ]
+    assert wrong_way == []
 
 
 def test_no_module_imports_one_that_imports_it():
