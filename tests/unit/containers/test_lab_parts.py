@@ -17,14 +17,13 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import lab, node, systemd_limits
-from ansible_collections.foundation.testbed.plugins.module_utils.lab import bridge, cgroup, image
+from ansible_collections.foundation.testbed.plugins.module_utils.lab import bridge, cgroup, image, lock
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError, run, wait_until
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.keys import (
     ensure_key,
     known_hosts_line,
     write_known_hosts,
 )
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.lock import locked
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
 from hypothesis import given
 from hypothesis import strategies as st
@@ -211,11 +210,11 @@ def test_the_folder_of_all_labs_is_an_absolute_path(folder):
 
 def test_a_lock_that_is_removed_has_one_holder_all_the_same(tmp_path, monkeypatch):
     """Regression: a process that waited for a destroyed lab's lock got a file that no other could see."""
-    one = lab.Lab(LabPaths(tmp_path, "t"))
+    paths = LabPaths(tmp_path, "t")
     waits, holds, done = threading.Event(), threading.Event(), threading.Event()
 
     def hold():
-        with locked(one.paths):
+        with lock.locked(paths):
             holds.set()
             done.wait(10)
 
@@ -224,12 +223,12 @@ def test_a_lock_that_is_removed_has_one_holder_all_the_same(tmp_path, monkeypatc
         fcntl.flock(*arguments)
 
     with ThreadPoolExecutor() as pool:
-        with locked(one.paths):
-            monkeypatch.setattr(lab, "fcntl", SimpleNamespace(flock=flock, LOCK_EX=fcntl.LOCK_EX))
+        with lock.locked(paths):
+            monkeypatch.setattr(lock, "fcntl", SimpleNamespace(flock=flock, LOCK_EX=fcntl.LOCK_EX))
             pool.submit(hold)
             assert waits.wait(10)
         assert holds.wait(10)
-        with one.paths.lock.open("w") as third, pytest.raises(BlockingIOError):
+        with paths.lock.open("w") as third, pytest.raises(BlockingIOError):
             fcntl.flock(third, fcntl.LOCK_EX | fcntl.LOCK_NB)
         done.set()
     assert not list(tmp_path.iterdir())

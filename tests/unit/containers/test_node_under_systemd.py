@@ -16,6 +16,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.containers.disk
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.ssh_greeting import answers_ssh
 from ansible_collections.foundation.testbed.plugins.module_utils.power.switch_container import ContainerSwitch
 from hypothesis import example, given
 from hypothesis import strategies as st
@@ -131,10 +132,10 @@ def test_a_processor_quota_is_one_that_systemd_reads_and_shows(cpus):
 def late_greeting(monkeypatch):
     """Yield a function that calls `answers_ssh` on a server that greets after 0.3 s."""
     ours, theirs = socket.socketpair()
-    monkeypatch.setattr(node.socket, "create_connection", lambda *_, **__: ours)
+    monkeypatch.setattr(socket, "create_connection", lambda *_, **__: ours)
     timer = threading.Timer(0.3, theirs.sendall, [b"SSH-2.0-OpenSSH_9.2\r\n"])
     timer.start()
-    yield lambda **options: node.answers_ssh("10.0.0.11", **options)
+    yield lambda **options: answers_ssh("10.0.0.11", **options)
     timer.cancel()
     timer.join()
     theirs.close()
