@@ -212,7 +212,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.utils.display import Display
 
 from ..module_utils.mistake import Mistake
-from ..plugin_utils.ansible_adapter.loaded_cluster import LoadedCluster, hand_over
+from ..plugin_utils.ansible_adapter.loaded_cluster import LoadedCluster, hand_over, loaded_cluster
 from ..plugin_utils.attached.site import attach_hosts, attached_vars, system_problems
 from ..plugin_utils.cluster.checksums import add_checksums
 from ..plugin_utils.cluster.cluster_warnings import cluster_warnings
@@ -305,6 +305,8 @@ class InventoryModule(BaseInventoryPlugin):
             lab |= attached_vars(cluster.attach, attached)
         add_checksums(hosts, lab, cluster, folder, twin)
         by_short_name = {short_name(name): system for name, system in systems.items()}
+        if "testbed_id" in inventory.groups["all"].vars:  # the nodes of an earlier cluster.yml stay
+            by_short_name = {**loaded_cluster().systems, **by_short_name}
         hand_over(LoadedCluster(by_short_name, twin, attached))
         for name, value in lab.items():
             inventory.set_variable("all", name, value)

@@ -36,6 +36,9 @@ class Mistake(ValueError):
     """The file, or whatever else the input came from, such as a module."""
     line: Optional[int] = None
 
+    def __post_init__(self) -> None:
+        self.args = (str(self),)  # as in any ValueError: users' faults catch the errors of our parsers
+
     def __str__(self) -> str:
         place = self.file if self.line is None else f"{self.file}:{self.line}"
         clauses = [self.reason] if self.reason else []
@@ -101,7 +104,7 @@ def mistakes_of_fault(error: ValueError | str, key: str = "") -> list[Mistake]:
     """Return the mistakes that a fault type reports, under a key.
 
     A user's own fault type reports plain text that starts with a key, as in `peer: given ...`. This is the
-    only function that takes a key out of a sentence; the testbed's own fault types report records.
+    only function that takes a key out of a sentence.
     """
     if isinstance(error, (Mistake, Mistakes)):
         return mistakes_in(error, key)

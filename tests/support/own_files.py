@@ -44,12 +44,12 @@ def write_system(**keys: Any) -> None:
     (role / "system.yml").write_text(yaml.safe_dump(system | keys, sort_keys=False))
 
 
-def read_inventory(**keys: Any) -> dict[str, Any]:
+def read_inventory(inventory: InventoryData | None = None, **keys: Any) -> dict[str, Any]:
     """Write `cluster.yml` in the current folder, and return the variables that Ansible gets from it."""
     cluster = {"testbed_id": "t", "subnet": "10.0.0.0/24", "node_count": 2, "applications": [SYSTEM], **keys}
     cluster.setdefault("plugin", "foundation.testbed.cluster")
     Path("cluster.yml").write_text(yaml.safe_dump(cluster, sort_keys=False))
-    inventory = InventoryData()
+    inventory = inventory or InventoryData()
     InventoryModule().parse(inventory, DataLoader(), "cluster.yml")
     shared = inventory.groups["all"].vars
     hostvars = {

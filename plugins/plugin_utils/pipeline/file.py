@@ -141,7 +141,7 @@ def _incomplete(stages: list[Stage]) -> Iterator[Mistake]:
 
 
 def unused_parts(stages: list[Stage]) -> Iterator[Mistake]:
-    """Yield a warning for each key of a stage that can have no effect, starting with the key."""
+    """Yield a warning for each key of a stage that can have no effect."""
     for number, stage in enumerate(stages):
         if stage.variables and not stage.cluster:
             yield no_effect(f"stages[{number}].variables", "a stage without a cluster runs no playbook")

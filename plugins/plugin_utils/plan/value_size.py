@@ -14,7 +14,7 @@ from .client_options import Options, wrong_client_options
 def value_size_problems(
     system: str, workload: str, groups: Iterable[Options], cluster: ClusterView
 ) -> Iterator[Mistake]:
-    """Yield why a client group, given by its options, would store no filler; starts with the key."""
+    """Yield why a client group, given by its options, would store no filler."""
     described, sized = cluster.described.get(system), set(cluster.workloads[system])
     for options in groups:
         is_changed = described and not wrong_client_options(options, system, cluster)

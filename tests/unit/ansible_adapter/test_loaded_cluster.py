@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible.inventory.data import InventoryData
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
     loaded_cluster,
 )
@@ -43,6 +44,13 @@ def test_a_later_cluster_keeps_nothing_of_the_one_before():
     assert loaded_cluster().view(variables).ansible_folder is None
     with pytest.raises(InputError, match="given none with a twin"):
         loaded_cluster().require_twin(variables["hostvars"]["n1"])
+
+
+def test_two_files_of_one_inventory_bring_the_systems_of_both():
+    inventory = InventoryData()
+    read_inventory(inventory, applications=["etcd"])
+    read_inventory(inventory, applications=["minikv"])
+    assert list(loaded_cluster().systems) == ["etcd", "minikv"]
 
 
 def test_the_copy_of_a_twin_has_its_own_id_and_knows_its_original(monkeypatch):

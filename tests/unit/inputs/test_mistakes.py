@@ -14,6 +14,7 @@ from ansible_collections.foundation.testbed.plugins.module_utils.mistake import 
     mistakes_in,
     mistakes_of_fault,
 )
+from ansible_collections.foundation.testbed.plugins.module_utils.values import parse_duration
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import (
     InputError,
     Source,
@@ -121,3 +122,10 @@ def test_errors_reach_another_process_whole():
 )
 def test_molecule_renames_only_the_start_of_a_key(key, renamed):
     assert molecules_key(key) == renamed
+
+
+def test_the_error_of_a_documented_parser_has_its_sentence_as_its_argument():
+    with pytest.raises(ValueError, match="given 'x'") as raised:
+        parse_duration("x")
+    assert raised.value.args == (str(raised.value),)
+    assert pickle.loads(pickle.dumps(raised.value)) == raised.value
