@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Check running services against a contract: run its cases and report for each clause whether it is kept.
 
-A contract is data that `plugin_utils/contracts/file.py` has validated. The functions for requests and time are
-passed in, so this module does not depend on the network.
+A contract is data that `plugin_utils/contracts/file.py` has validated. The functions for requests and time
+are passed in, so this module does not depend on the network.
 """
 
 from __future__ import annotations
