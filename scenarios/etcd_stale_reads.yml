@@ -12,6 +12,7 @@ duration: 35s
 workload:
   type: register
   rate: 200
+  users: 400
   keys: 10
   operations_per_key: 400
   operation_timeout: 1s

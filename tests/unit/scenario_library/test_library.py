@@ -30,9 +30,10 @@ def test_every_scenario_compiles_for_its_cluster_to_the_same_bytes(name):
     assert plan(name)["faults"] or name in (*PATTERNS, "trading_throughput")
 
 
-def test_the_demo_has_the_users_that_a_run_would_advise():
+@pytest.mark.parametrize("name", ["etcd_majority_partition", "etcd_stale_reads"])
+def test_the_demo_has_the_users_that_a_run_would_advise(name):
     """Requests to the nodes that are cut off time out, and each occupies a user until then."""
-    load = Plan.model_validate(plan("etcd_majority_partition")).load
+    load = Plan.model_validate(plan(name)).load
     users = sum(group.connections for part in load for group in part.clients)
     assert users >= users_to_keep_rate(load)
 
