@@ -1556,3 +1556,29 @@ releases:
     fragments:
       - first-verdicts.yml
     release_date: '2027-01-01'
+  0.23.0:
+    changes:
+      bugfixes:
+        - An error quotes a value of ``attach.arguments``, of a Molecule scenario
+          or of ``Lab.fault`` as it was written. ``--inventory=twin.yml`` was shown
+          as ``--inventory=attach.yml``.
+        - '``testbed new`` no longer asks for a vault password only because a path
+          contains the word vault.'
+      deprecated_features:
+        - '``plugin_utils.run.fault_action`` is now ``plugin_utils.ansible_adapter.fault_action``.
+          The old path works with a warning.'
+      minor_changes:
+        - The checks of roles end with the controller, with all their processes, and
+          their standard error is shown.
+        - The scenarios ``etcd_majority_partition`` and ``etcd_stale_reads`` have
+          enough ``users`` for their rate, so ``make demo`` no longer advises more.
+        - The testbed no longer needs ``ansible-runner``.
+        - What earlier releases no longer pass is listed in this changelog, and ``upgrading.md``
+          has only the steps of an upgrade.
+        - '``make bench-scale`` prints only what it has measured.'
+        - '``testbed new --help`` groups its options by way in.'
+      release_summary: A shorter README that leads with the twin, and folders with
+        one subject each. No new features.
+    fragments:
+      - layout.yml
+    release_date: '2027-01-01'
