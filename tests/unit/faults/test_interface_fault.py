@@ -11,6 +11,7 @@ import functools
 import multiprocessing
 import os
 import random
+import re
 import subprocess
 import tempfile
 from pathlib import Path
@@ -159,9 +160,13 @@ def state():
 
     def has_settled():
         links = sh("ip -brief address show eth1; ip -brief address show eth2").splitlines()
-        return all(" UP " in link and "ff:fe" in link for link in links) and not sh(
-            "ip -6 address show tentative"
-        )
+        if not all(" UP " in link and "ff:fe" in link for link in links):
+            return False
+        # The kernel adds the local route of an address later, even if the address was never tentative.
+        addresses = re.findall(r"inet6 ([0-9a-f:]+)", sh("ip -6 address show"))
+        routes = sh("ip -6 route show table local")
+        has_routes = all(f"local {address} " in routes for address in addresses)
+        return has_routes and not sh("ip -6 address show tentative")
 
     asyncio.run(eventually(has_settled))
     unordered = sh(
