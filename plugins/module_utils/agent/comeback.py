@@ -59,8 +59,9 @@ async def recover_from_outage(
             began_s = round(ledger.clock.now_s(), 6)
             outcome = await loop.run_in_executor(None, _run, step)
             ledger.write(
-                "recovery_step", system=system, began_s=began_s, command=step, outcome=outcome, in_run=True
-            )
+                "recovery_step", system=system, began_s=began_s, command=step, outcome=outcome, in_run=True,
+                **_prospects(states),
+            )  # fmt: skip
             return
         await asyncio.sleep(POLL_S)
 
@@ -86,12 +87,14 @@ class Comeback:
             return 0.0
         for server in self._servers:
             has_run = any(entry.get("system") == server["system"] for entry in self._steps())
-            if server["step"] and not has_run and _troubles_after(self._left_s(), [server]):
+            if not server["step"] or has_run:
+                continue
+            if trouble := _troubles_after(self._left_s(), [server]).get(server["system"]):
                 began_s = round(self._ledger.clock.now_s(), 6)
                 outcome = _run(server["step"])
                 self._ledger.write(
                     "recovery_step", system=server["system"], began_s=began_s, command=server["step"],
-                    outcome=outcome,
+                    outcome=outcome, abandoned=trouble["abandoned"], timed_out=trouble["timed_out"],
                 )  # fmt: skip
         return max((float(entry["t_s"]) for entry in self._steps()), default=0.0)
 
@@ -142,11 +145,23 @@ def _troubles_after(wait_s: float, servers: Sequence[Server]) -> dict[str, dict[
                 states = service_units.show(server["units"])
                 first = first_states.setdefault(server["system"], states)
                 exited = [now.name for before, now in zip(first, states) if has_exited(before, now)]
-                troubles[server["system"]] = {"error": health.get("error"), "exited": exited}
+                troubles[server["system"]] = {
+                    "error": health.get("error"),
+                    "exited": exited,
+                    **_prospects(states),
+                }
         if not troubles or time.monotonic() >= deadline_s:
             return troubles
         servers = [server for server in servers if server["system"] in troubles]
         time.sleep(POLL_S)
+
+
+def _prospects(states: Sequence[UnitState]) -> dict[str, list[str]]:
+    """Return the units that no more time would have helped, and those that it might have."""
+    return {
+        "abandoned": [state.name for state in states if state.is_abandoned],
+        "timed_out": [state.name for state in states if state.has_timed_out],
+    }
 
 
 def has_exited(before: UnitState, now: UnitState) -> bool:

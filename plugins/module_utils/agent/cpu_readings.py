@@ -9,11 +9,15 @@ from pathlib import Path
 from ..linux import own_limits
 from ..linux.cpu_time import machine_cpu
 from ..linux.files import Lines
+from ..linux.waiting_time import waiting_times
 from ..record_format import FORMAT
 from .ledger import Ledger
 
 
 def record_cpu(folder: Path, ledger: Ledger, **labels: bool) -> None:
-    """Add one reading of the CPU time of this host and of its machine."""
+    """Add one reading of the CPU time of this host and of its machine; in a container, also its waiting."""
     about = {"format": FORMAT, "node": ledger.node, "t_s": round(ledger.clock.now_s(), 3), **labels}
-    Lines(folder / "cpu.jsonl").append({**about, "used_s": own_limits.cpu_used_s(), **machine_cpu()})
+    reading = {**about, "used_s": own_limits.cpu_used_s(), **machine_cpu()}
+    if own_limits.in_container():  # a machine cannot tell its own load from that of others
+        reading.update(waiting_times(folder / "run_queue.json"))
+    Lines(folder / "cpu.jsonl").append(reading)

@@ -16,6 +16,8 @@ from ..run_clock import RunClock
 STOPPED_EARLY = "the agent was told to stop before the plan's end"
 # The event, and the key of CPU readings, that mark the second wait of an episode that hung.
 ASKED_AGAIN = "asked_again"
+# The key of the CPU reading at the end of the wait that follows the load.
+AFTER_LOAD = "after_load"
 # The events after which nothing of a fault is left to do.
 BEFORE_HEAL = "before_heal"
 OVER = ("gone", "idle", "error")

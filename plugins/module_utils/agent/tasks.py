@@ -32,13 +32,13 @@ from . import preflight as checks
 from .ad_hoc import fault, ledger
 from .checking import acknowledged, ask_checks
 from .claim import NodeBusy, claimed
-from .comeback import Comeback, Server, time_for_step_s
+from .comeback import TOO_LATE_S, Comeback, Server, time_for_step_s
 from .cpu_readings import record_cpu
 from .enrolment import NotEnrolled, attached_with, require, require_own_host
 from .exits import record_exits
 from .fingerprint import fingerprint
 from .install import install
-from .ledger import ASKED_AGAIN
+from .ledger import AFTER_LOAD, ASKED_AGAIN
 from .problems import TaskFailed
 from .recover import ledger_of, read_program
 from .states import holds
@@ -406,6 +406,8 @@ def collect(
             ledger = ledger_of(folder, read_program(folder))
             since_s = min((since_wall_ns - ledger.clock.start_wall_ns) / 1e9, 0.0)
             record_exits(folder, ledger, units, bool(comeback), since_s)
+            if ledger.clock.now_s() < read_program(folder)["duration_s"] + TOO_LATE_S:
+                record_cpu(folder, ledger, **{AFTER_LOAD: True})
         records.pack(run, units, log_paths, since_wall_ns)
         records.forget_old_runs()
     return {"changed": True, "finished": finished}

@@ -11,7 +11,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 PROPERTIES = (
-    "Id,LoadState,ActiveState,SubState,MainPID,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,Job"
+    "Id,LoadState,ActiveState,SubState,MainPID,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,Job,"
+    "Result,TriggeredBy"
 )
 # Attempts to query systemd when a signal ends the command.
 ASK_AGAIN = 5
@@ -31,6 +32,9 @@ class UnitState:
     invocation: str
     active_at_s: float
     job: bool
+    result: str = ""
+    has_trigger: bool = False
+    """Whether a socket, a timer or a path starts it."""
 
     @property
     def up(self) -> bool:
@@ -41,6 +45,18 @@ class UnitState:
     def wanted(self) -> bool:
         """Whether it is running, is starting, or waits for systemd to restart it."""
         return self.active in STARTING
+
+    @property
+    def has_timed_out(self) -> bool:
+        """Whether systemd has ended it for being too slow."""
+        return self.result in ("timeout", "watchdog")
+
+    @property
+    def is_abandoned(self) -> bool:
+        """Whether it is down and will stay so, however long one waits, and not because it was too slow."""
+        if self.job or self.has_timed_out or self.load == "not-found":
+            return False
+        return self.active == "failed" or (self.active == "inactive" and not self.has_trigger)
 
 
 def parse_show(text: str) -> list[UnitState]:
@@ -61,6 +77,8 @@ def _state(lines: Sequence[str]) -> UnitState:
         invocation=properties.get("InvocationID", ""),
         active_at_s=int(properties.get("ActiveEnterTimestampMonotonic") or 0) / 1e6,
         job=bool(properties.get("Job")),
+        result=properties.get("Result", ""),
+        has_trigger=bool(properties.get("TriggeredBy")),
     )
 
 

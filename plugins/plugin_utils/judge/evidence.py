@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TypeVar
 
-from ...module_utils.agent.ledger import ASKED_AGAIN
+from ...module_utils.agent.ledger import AFTER_LOAD, ASKED_AGAIN
 from ..records.columns import Columns, to_columns
 from ..records.judgement import Judgement
 from ..records.ledger_entry import Entry
@@ -27,9 +27,11 @@ from .holdings import holdings_of
 from .load_proof import shortened
 from .machine import machine_load
 from .measured import switched_off
+from .outage_periods import Period
 from .outages import Outages, find_outages
 from .parts import final_part
 from .playbooks import harmless_cpu_s, playbook_proof
+from .waiting import Waiting, waiting_of
 
 Part = TypeVar("Part")
 
@@ -152,15 +154,34 @@ class RunEvidence:
         return [entry for entries in by_host.values() for entry in entries]
 
     @cached_property
+    def waiting(self) -> Waiting | None:
+        """For how long others kept the lab waiting; None unless its nodes are containers that measured it."""
+        if self.records.run.get("provider") != "container":
+            return None
+        return waiting_of(self.plan, self.records.cpu, self.records.playbooks.values())
+
+    @property
+    def has_readings_after_load(self) -> bool:
+        """Whether the CPU time of a wait after the load was recorded."""
+        return any(map(_is_after_load, self.records.cpu))
+
+    @cached_property
     def machine(self) -> MachineLoad | None:
         """How the machine's processors were used during the load."""
-        readings = [reading for reading in self.records.cpu if not reading.get(ASKED_AGAIN)]
+        readings = [reading for reading in self.records.cpu if not _is_after_load(reading)]
         playbooks = list(self.records.playbooks.values())
         playbooks_s = harmless_cpu_s(playbooks, self.plan, self.columns) if playbooks else 0.0
-        return machine_load(self.plan, self.records.run.get("provider"), readings, playbooks_s)
+        load = machine_load(self.plan, self.records.run.get("provider"), readings, playbooks_s)
+        if load and self.waiting:
+            load.waited = round(self.waiting.share_of(Period(0.0, self.plan.duration_s)), 3)
+        return load
 
     @cached_property
     def machine_at_end(self) -> MachineLoad | None:
         """The same for the last wait; the load stands for a wait without readings of its own."""
         readings = [reading for reading in self.records.cpu if reading.get(ASKED_AGAIN)]
         return machine_load(self.plan, self.records.run.get("provider"), readings) or self.machine
+
+
+def _is_after_load(reading: Entry) -> bool:
+    return bool(reading.get(AFTER_LOAD) or reading.get(ASKED_AGAIN))

@@ -16,9 +16,13 @@ HYPERVISOR = "_hypervisor"
 BUSY_SHARE = 0.75
 """A machine is busy if more than this share of its CPU time is in use."""
 MAX_OUTSIDE_SHARE = 0.25
-"""A busy machine is starved if others than the lab took more than this share of its CPU time.
+"""Where waiting is not measured, a busy machine is starved if others took more than this share of its time.
 
 Steal time of more than this share is enough by itself, as it counts only while the machine has work to do."""
+MAX_WAITING_SHARE = 0.25
+"""A lab is starved if others kept one of its nodes waiting for more than this share of the time."""
+SEVERE_WAITING_SHARE = 0.5
+"""From this share of waiting on, twice the time may not make up for it."""
 
 
 def machine_load(
@@ -71,8 +75,23 @@ def is_busy(load: MachineLoad | None) -> bool:
 
 
 def is_starved(load: MachineLoad | None) -> bool:
-    """Return whether others took CPU time that the lab may have needed."""
-    return load is not None and is_busy(load) and load.outside + load.steal > MAX_OUTSIDE_SHARE
+    """Return whether the machine cannot carry the lab, by its waiting or else by what others took."""
+    if load is None:
+        return False
+    if load.waited is not None:
+        return load.waited > MAX_WAITING_SHARE
+    return is_busy(load) and load.outside + load.steal > MAX_OUTSIDE_SHARE
+
+
+def starvation_words(load: MachineLoad) -> str:
+    """Return one sentence with the figures by which `is_starved` decides."""
+    took = f"took {load.outside:.0%} of the machine's CPU time and its hypervisor {load.steal:.0%}"
+    if load.waited is None:
+        return f"Other processes {took}; the limit is {MAX_OUTSIDE_SHARE:.0%} together."
+    return (
+        f"The lab waited for a CPU or the disk {load.waited:.0%} of the time, where the limit is "
+        f"{MAX_WAITING_SHARE:.0%}; other processes {took}."
+    )
 
 
 def is_starved_severely(load: MachineLoad) -> bool:

@@ -377,6 +377,8 @@ class MachineLoad(Part):
     lab: float
     outside: float
     steal: float
+    waited: float | None = None
+    """The share of the load for which others kept a node waiting, at most; null if it was not measured."""
 
     @property
     def idle(self) -> float:

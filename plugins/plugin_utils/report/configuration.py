@@ -60,7 +60,10 @@ def machine_pairs(load: MachineLoad | None) -> list[Pair]:
     if load is None:
         return []
     shares = f"lab {load.lab:.0%}, other processes {load.outside:.0%}, steal {load.steal:.0%}"
-    return [("CPU time", f"{shares}, idle {load.idle:.0%}")]
+    pairs = [("CPU time", f"{shares}, idle {load.idle:.0%}")]
+    if load.waited is not None:
+        pairs.append(("Kept waiting by others", f"{load.waited:.0%} of the time, on the worst node"))
+    return pairs
 
 
 def fault_text(fault: PlannedFault) -> str:

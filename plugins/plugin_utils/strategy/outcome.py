@@ -12,7 +12,7 @@ from pydantic import BaseModel
 
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
-from ..judge.excuses.uncertainty import STARVED_MACHINE
+from ..judge.excuses.starvation import STARVED_MACHINE
 from ..judge.faults import may_not_have_ended
 from ..judge.outages import longest
 from ..records.anomaly_kinds import KINDS

@@ -61,7 +61,7 @@ def test_a_timing_criterion_that_is_missed_on_a_starved_machine_is_unknown(run):
     records, judged = run
     slow(records, STARVED)
     results = judged()
-    assert results.verdict == "unknown" and "other processes took 75% of its CPU time" in results.reasons[0]
+    assert results.verdict == "unknown" and "other processes took 75% of the machine" in results.reasons[0]
 
 
 @pytest.mark.parametrize(

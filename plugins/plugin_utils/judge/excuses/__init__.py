@@ -9,7 +9,7 @@ from functools import cache
 
 from ...records.judgement import Excuse, Judgement, Symptom, gravest
 from ..evidence import RunEvidence
-from . import check_errors, damage, faults, recovery_step, uncertainty
+from . import check_errors, damage, faults, recovery_step, starvation, uncertainty
 
 Source = Callable[[RunEvidence], Iterable[Excuse]]
 # Each source with the symptoms for which it is asked, so that a damaged record of one source cannot touch
@@ -23,7 +23,7 @@ SOURCES: dict[Source, Sequence[Symptom]] = {
     uncertainty.short_wait: uncertainty.UNHEALTHY,
     uncertainty.arriving_writes: [Symptom.MISSING_WRITES],
     uncertainty.overloaded_generator: [Symptom.SLOW],
-    uncertainty.starved_machine: uncertainty.OF_STARVATION,
+    starvation.excuses: starvation.SYMPTOMS,
     uncertainty.single_wait: [Symptom.UNANSWERED],
 }
 

@@ -8,18 +8,14 @@ from collections.abc import Iterator, Sequence
 
 from ....module_utils.agent.comeback import LONGEST_WAIT_S
 from ...records.judgement import Doubt, Excuse, Symptom
-from ...records.results import MachineLoad
 from ..checks import SUFFIX
 from ..evidence import RunEvidence
 from ..faults import may_not_have_ended
 from ..load_proof import may_have_measured_itself
-from ..machine import MAX_OUTSIDE_SHARE, is_starved, is_starved_severely
 
 LATE = [Symptom.NOT_RECOVERED, Symptom.UNANSWERED]
 UNHEALTHY = [Symptom.NOT_RECOVERED, Symptom.NEEDED_STEP]
 AFTER_FAULTS = [*LATE, Symptom.STAYS_DOWN, Symptom.NEEDED_STEP, Symptom.UNSETTLED]
-OF_STARVATION = [*LATE, Symptom.SLOW, Symptom.NEEDED_STEP, Symptom.MISSING_WRITES, Symptom.UNSETTLED]
-STARVED_MACHINE = "a starved machine"
 STILL_ARRIVING = "Writes were still arriving at final_read_timeout; give the system more time."
 
 
@@ -67,19 +63,6 @@ def overloaded_generator(evidence: RunEvidence) -> Iterator[Excuse]:
         yield _maybe(evidence, "an overloaded generator", sentence, [Symptom.SLOW], Doubt.OVERLOADED)
 
 
-def starved_machine(evidence: RunEvidence) -> Iterator[Excuse]:
-    """Yield that others took the CPU time, during the load or in the last wait.
-
-    Excuses: **A [starved machine](criteria.md#a-starved-machine)** makes the failure `unknown`.
-    """
-    for load, covers, doubt in _starvations(evidence):
-        sentence = (
-            f"The machine was starved and may be the cause: other processes took {load.outside:.0%} of its "
-            f"CPU time and its hypervisor {load.steal:.0%}; the limit is {MAX_OUTSIDE_SHARE:.0%} together."
-        )
-        yield _maybe(evidence, STARVED_MACHINE, sentence, covers, doubt)
-
-
 def single_wait(evidence: RunEvidence) -> Iterator[Excuse]:
     """Yield that a system without an answer was not asked again.
 
@@ -97,19 +80,6 @@ def _maybe(
     return Excuse(
         name=name, sentence=sentence, covers=list(covers), nodes=hosts, verdict="unknown", doubt=doubt
     )
-
-
-def _starvations(evidence: RunEvidence) -> Iterator[tuple[MachineLoad, list[Symptom], Doubt]]:
-    """Yield each starved phase, with the symptoms that it may have caused."""
-    if not evidence.plan.excuse_starvation:
-        return
-    if (load := evidence.machine) and is_starved(load):
-        yield load, [Symptom.SLOW], Doubt.UNDECIDED
-        yield load, [Symptom.NEEDED_STEP], Doubt.STARVED  # no second wait can take the step back
-    if (load := evidence.machine_at_end) and is_starved(load):
-        yield load, [*LATE, Symptom.MISSING_WRITES], Doubt.STARVED
-        if is_starved_severely(load):  # a check has already had twice its time on a busy machine
-            yield load, [Symptom.UNSETTLED], Doubt.STARVED
 
 
 def _systems(evidence: RunEvidence) -> list[str]:

@@ -25,6 +25,8 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
     has_trouble = any(judgement.verdict in ("fail", "unknown") for judgement in evidence.judged)
     if has_trouble and (load := evidence.machine) and is_busy(load):
         others = load.outside + load.steal
-        yield note(
-            f"The machine's processors were busy: the lab used {load.lab:.0%} of them, others {others:.0%}."
-        )
+        shares = f"the lab used {load.lab:.0%} of them, others {others:.0%}"
+        words = f"The machine's processors were busy: {shares}."
+        if load.waited is not None:
+            words += f" Others kept the lab waiting {load.waited:.0%} of the time."
+        yield note(words)

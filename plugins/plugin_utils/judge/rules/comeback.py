@@ -43,9 +43,12 @@ def _down(entry: Entry, evidence: RunEvidence) -> Judgement:
         lines=evidence.records.last_lines.get(node, []), verdict="fail", reason="",
     )  # fmt: skip
     what = "it was started, and exited again"
+    abandoned = [printable(unit, 100) for unit in entry.get("abandoned") or ()]
     if not exited:
         error = f" ({server.error})" if server.error else ""
         what = f"it was still unhealthy {duration(server.waited_s)} after the end{error}"
+        if abandoned:
+            what += f", and nothing was going to start {abandoned[0]}"
     return of_part(
         server, f"{server.server} on {node} comes back",
         summary=f"{server.server} on {node} did not come back: {what}.",
