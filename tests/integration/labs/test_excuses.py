@@ -4,16 +4,13 @@
 
 from __future__ import annotations
 
-import contextlib
-import os
 import shutil
-import subprocess
-import sys
 
 import pytest
 import yaml
 from own_project import call, cluster
-from support import HERE
+from starving import busy_loops, starved_lab
+from support import HERE, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
 OWN = {"testbed_id": "iexcuses", "subnet": "10.100.1.0/24"}
@@ -89,18 +86,6 @@ def test_a_queue_that_drops_all_it_holds_never_passes(project):
     run(project, None, pause, 0, workload=enqueues)
 
 
-@contextlib.contextmanager
-def starved_machine():
-    spin = [sys.executable, "-c", "while True: pass"]
-    burners = [subprocess.Popen(["nice", *spin]) for _ in range(os.cpu_count())]
-    try:
-        yield
-    finally:
-        for burner in burners:
-            burner.kill()
-            burner.wait()
-
-
 def search(project, defects, status):
     write_scenario(
         project, defects, [], excuse_starvation=True,
@@ -112,10 +97,33 @@ def search(project, defects, status):
     return " ".join(output.split())
 
 
-def test_on_a_starved_machine_a_second_wait_explains_a_stall_but_no_permanent_hang(project):
-    with starved_machine():
+def test_beside_busy_loops_a_second_wait_explains_a_stall_and_a_permanent_hang_is_found(project):
+    with busy_loops():
         assert "answered while the other labs were idle" in search(project, "stalls", 0)
-        assert "a second wait decided nothing" in search(project, "large_reads_hang", 11)
+        assert "no-answer" in search(project, "large_reads_hang", 10)
+
+
+def excuses(project):
+    """Return the name of the excuse of each judgement with a symptom in the last run, by its rule."""
+    judgements = record(project / "runs/latest", "results.json")["judgements"]
+    return {one["rule"]: (one.get("excuse") or {}).get("name") for one in judgements if one.get("symptom")}
+
+
+def test_busy_loops_at_the_lowest_priority_do_not_excuse_the_errors_of_a_pause(project):
+    workload = {"type": "set", "rate": 20, "clients": [{"to": "n1"}], "operation_timeout": "300ms"}
+    pause = process("pause", "n1", **{"for": "5s"})
+    keys = {"workload": workload, "success_criteria": {"error_rate": 0.01}, "excuse_starvation": True}
+    with busy_loops():
+        run(project, None, [pause], 10, duration="10s", **keys)
+    assert excuses(project) == {"criteria": None}
+
+
+def test_a_slow_answer_on_a_starved_lab_is_unknown(project):
+    impossible = {"average_response_time": 0.01}
+    with starved_lab(OWN["testbed_id"]):
+        run(project, None, [], 11, success_criteria=impossible, excuse_starvation=True)
+    assert excuses(project)["criteria"] == "a starved machine"
+    assert record(project / "runs/latest", "results.json")["machine"]["waited"] > 0.25
 
 
 def test_damage_excuses_its_own_node_but_not_the_intact_majority(project):

@@ -4,11 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import os
-import subprocess
-import sys
-
 import pytest
 import yaml
 from support import record
@@ -43,18 +38,3 @@ def test_a_server_that_cannot_start_again_fails_and_is_reset_for_the_next_scenar
     table = outcome.output.rpartition("report, or reason")[2]
     assert "Resetting" in outcome.output and "etcd on n1 did not come back" in table
     assert bridge["machine"]["lab"] > 0
-
-
-@pytest.mark.slow
-def test_a_timing_criterion_that_is_missed_on_a_starved_machine_is_unknown(whole, tmp_path):
-    impossible = {**SCENARIO, "success_criteria": {"average_response_time": 0.01}}
-    (tmp_path / "starved.yml").write_text(yaml.safe_dump(impossible))
-    with contextlib.ExitStack() as stack:
-        for _ in range(os.cpu_count()):
-            stack.callback(
-                stack.enter_context(subprocess.Popen([sys.executable, "-c", "while True: pass"])).kill
-            )
-        outcome = whole.playbook("run", "-e", f"scenario={tmp_path}/starved.yml")
-    results = record(whole.newest(), "results.json")
-    assert outcome.status == 11 and results["machine"]["outside"] > 0.25, outcome.output[-4000:]
-    assert "The machine was starved" in results["criteria"][0]["reason"]

@@ -22,8 +22,8 @@ SOURCES: dict[Source, Sequence[Symptom]] = {
     uncertainty.leftover_faults: uncertainty.AFTER_FAULTS,
     uncertainty.short_wait: uncertainty.UNHEALTHY,
     uncertainty.arriving_writes: [Symptom.MISSING_WRITES],
+    starvation.excuses: starvation.SYMPTOMS,  # it also overloads generators
     uncertainty.overloaded_generator: [Symptom.SLOW],
-    starvation.excuses: starvation.SYMPTOMS,
     uncertainty.single_wait: [Symptom.UNANSWERED],
 }
 
