@@ -156,7 +156,7 @@ def _troubles_after(wait_s: float, servers: Sequence[Server]) -> dict[str, dict[
         time.sleep(POLL_S)
 
 
-def _prospects(states: Sequence[UnitState]) -> dict[str, list[str]]:
+def _prospects(states: Sequence[UnitState]) -> dict[str, Any]:
     """Return the units that no more time would have helped, and those that it might have."""
     return {
         "abandoned": [state.name for state in states if state.is_abandoned],

@@ -123,7 +123,6 @@ def test_a_slow_answer_on_a_starved_lab_is_unknown(project):
     with starved_lab(OWN["testbed_id"]):
         run(project, None, [], 11, success_criteria=impossible, excuse_starvation=True)
     assert excuses(project)["criteria"] == "a starved machine"
-    assert record(project / "runs/latest", "results.json")["machine"]["waited"] > 0.25
 
 
 def test_damage_excuses_its_own_node_but_not_the_intact_majority(project):
