@@ -14,20 +14,46 @@ from pathlib import Path
 from ..linux.files import Lines
 from ..paths import AGENT_LOG, RUNS, packed_run, run_dir, unit_name
 from .exits import MARKS
+from .heal import active_units
+from .ledger import OVER
 from .recover import read_program
 from .run_journal import RunJournal
+from .unit import SLACK_S
 
 KEEP_RUNS = 5
+# Seconds for an agent to write its last records once its faults are over.
+FINISH_S = 2.0
 
 
 def finished(folder: Path, timeout_s: float) -> bool:
-    """Wait until the agent has written its last file; returns whether it has."""
+    """Wait until the agent has written its last file; returns whether it has.
+
+    An agent that still waits for the recovery from a fault gets more time: a unit may be slow to stop.
+    """
     deadline = time.monotonic() + timeout_s
+    latest = deadline + SLACK_S
+    if _is_done_by(folder, deadline):
+        return True
+    while timeout_s and time.monotonic() < latest and _awaits_recovery(folder):
+        if _is_done_by(folder, time.monotonic() + FINISH_S):
+            return True
+    return _is_done_by(folder, time.monotonic() + min(timeout_s, FINISH_S))
+
+
+def _is_done_by(folder: Path, deadline: float) -> bool:
     while not (folder / "done.json").exists():
         if time.monotonic() >= deadline:
             return False
         time.sleep(0.05)
     return True
+
+
+def _awaits_recovery(folder: Path) -> bool:
+    """Return whether the agent runs, and has reverted a fault whose end it has not yet recorded."""
+    entries = Lines(folder / "ledger.jsonl").records()
+    reverted = {entry.get("fault") for entry in entries if entry.get("event") == "revert"}
+    over = {entry.get("fault") for entry in entries if entry.get("event") in OVER}
+    return bool(reverted - over and active_units(folder.name))
 
 
 def pack(run: str, units: Iterable[str], log_paths: Iterable[str], since_wall_ns: int) -> None:

@@ -19,6 +19,11 @@ def ran_before(states: Iterable[UnitState], others: Iterable[Undo]) -> dict[str,
     return {state.name: state.wanted or state.job or state.name in brought_back for state in states}
 
 
+def being_stopped(before: Mapping[str, UnitState], now: Mapping[str, UnitState]) -> list[str]:
+    """Return the units that systemd is stopping on request, unless it had begun before the fault. Pure."""
+    return [name for name, state in now.items() if state.stopping and state.job and not before[name].stopping]
+
+
 def must_run(undo: Undo, others: Iterable[Undo]) -> list[str]:
     """Return the units that ran before a fault, except those that another fault keeps down."""
     kept = {name for other in others if other["hold"] for name in other["units"]}

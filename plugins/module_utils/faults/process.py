@@ -46,6 +46,11 @@ SHORTEST_BAN_S = 1.0
 NAMED = 10
 # Seconds after the end within which every unit that ran before must run again.
 RECOVERY_S = 15.0
+# The most seconds for which a unit that is still stopping postpones that. By default, systemd waits 90 s.
+LONGEST_STOP_S = 95.0
+# Seconds between two looks at units that should run again: usually, and while one is still stopping.
+RECOVERY_LOOK_S = 0.1
+STOPPING_LOOK_S = 0.5
 
 
 def own_unit(process: Process) -> bool:
@@ -379,8 +384,17 @@ class ProcessFault(Fault):
         else:
             done = self.hits.count > 0 and not alive
             evidence.update({"present": done or self.action == "terminate", "effective": done})
+        if stopping := self._being_stopped(now):
+            evidence["stopping"] = stopping
         evidence["present"] = evidence["present"] and self.marker.exists()
         return evidence
+
+    def _being_stopped(self, now: Mapping[str, service_units.UnitState]) -> list[str]:
+        """Return the units that are shutting down in good order because of this fault, which takes time."""
+        has_terminated = self.action == "terminate" and self.hold and self.hits.count > 0
+        if has_terminated or self.action == "restart":
+            return _process_units.being_stopped(self.before, now)
+        return []
 
     def _figures(self, before: service_units.UnitState, now: service_units.UnitState) -> dict[str, Any]:
         back_s = now.active_at_s - (self.hits.last_round_s or self.began_s)
@@ -394,10 +408,12 @@ class ProcessFault(Fault):
 
     def _held_down(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         guarded = _start_ban.is_banned(self.name, now)
-        dead = not self._still_at_work()  # a busy systemd may not have begun the job that stops a unit
+        at_work = {process.unit for process in self._still_at_work()}
+        dead = not at_work  # a busy systemd may not have begun the job that stops a unit
         down = all(not state.wanted or (state.job and dead) for state in now.values())
         present = down and (guarded or not self.bans)
-        return {"present": present, "effective": dead, "guarded": guarded}
+        effective = at_work.issubset(self._being_stopped(now))
+        return {"present": present, "effective": effective, "guarded": guarded}
 
     def _paused(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         """Check that all processes are stopped, except new ones that the keeper has not had time to stop."""
@@ -421,7 +437,9 @@ class ProcessFault(Fault):
     def _restarted(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         anew = {name: state.invocation != self.before[name].invocation for name, state in now.items()}
         under_way = all(anew[name] or state.job for name, state in now.items())
-        return {"present": under_way, "effective": all(anew.values()) and not self.hits.alive()}
+        unfinished = {name for name in now if not anew[name]}
+        unfinished.update(process.unit for process in self.hits.latest() if processes.lives(process))
+        return {"present": under_way, "effective": unfinished.issubset(self._being_stopped(now))}
 
     @staticmethod
     def revert(undo: dict[str, Any]) -> None:
@@ -457,16 +475,23 @@ class ProcessFault(Fault):
         ]
 
     async def recovered(self) -> bool:
-        """Whether, within 15 s, every unit that ran before runs again or is kept down by another fault."""
+        """Whether, within 15 s, every unit that ran before runs again or is kept down by another fault.
+
+        systemd starts a unit only when it has stopped, so the time counts from then.
+        """
         deadline_s = time.monotonic() + RECOVERY_S
+        latest_s = deadline_s + LONGEST_STOP_S
         while True:
             ran = _process_units.must_run(self.undo(), ACTIVE.records(but=self.name))
             states = await asyncio.get_running_loop().run_in_executor(None, service_units.show, ran)
             if all(state.up for state in states):
                 return True
+            is_stopping = any(state.stopping and state.job for state in states)
+            if is_stopping:
+                deadline_s = min(time.monotonic() + RECOVERY_S, latest_s)
             if time.monotonic() > deadline_s:
                 return False
-            await asyncio.sleep(0.1)
+            await asyncio.sleep(STOPPING_LOOK_S if is_stopping else RECOVERY_LOOK_S)
 
 
 def _stray(name: str, units: Sequence[str]) -> dict[str, Any]:

@@ -58,6 +58,11 @@ class UnitState:
             return False
         return self.active == "failed" or (self.active == "inactive" and not self.has_trigger)
 
+    @property
+    def stopping(self) -> bool:
+        """Whether systemd has begun to stop it, and waits for its processes or its `ExecStop`."""
+        return self.active == "deactivating"
+
 
 def parse_show(text: str) -> list[UnitState]:
     """Return the states of units from the output of `systemctl show`, one block of lines per unit."""

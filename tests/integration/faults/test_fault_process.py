@@ -168,3 +168,29 @@ def test_a_kill_spares_the_command_that_cleans_up_after_it(node, tidy_unit, hold
     for number in range(1, len(kills) + 1):
         killed = proof(ledger, f"process-{number}")
         assert (killed["hit"], killed["effective"]) == (1, True)
+
+
+@pytest.fixture
+def slow_unit(node):
+    """A unit that ignores SIGTERM, so that systemd kills it after 25 s."""
+    file = "/run/systemd/system/slow.service"
+    lines = ["[Service]", "ExecStart=env --ignore-signal=TERM sleep infinity", "TimeoutStopSec=25"]
+    node.on(NODE, f"printf '%s\\n' {shlex.join(lines)} > {file}; systemctl start slow")
+    yield "slow.service"
+    node.on(NODE, "systemctl stop --no-block slow; systemctl kill --signal=KILL slow", check=False)
+    node.on(NODE, f"systemctl stop slow; rm {file}; systemctl daemon-reload")
+    node.on(NODE, "systemctl reset-failed slow", check=False)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("program", [{"action": "terminate", "hold": True}, {"action": "restart"}])
+def test_a_unit_that_is_slow_to_stop_proves_the_fault_and_runs_again(node, slow_unit, program):
+    last = proof(stage(node, NODE, [process(1, 4, units=[slow_unit], **program)], pace=1).finish())
+    assert (last["effective"], last["alive"], last["stopping"]) == (True, 1, [slow_unit])
+    assert node.on(NODE, f"systemctl is-active {slow_unit}").strip() == "active"
+
+
+@pytest.mark.slow
+def test_a_signal_that_is_ignored_proves_nothing_without_a_stop(node, slow_unit):
+    last = proof(stage(node, NODE, [process(1, 4, action="terminate", units=[slow_unit])]).finish())
+    assert not last["effective"] and "stopping" not in last

@@ -266,6 +266,23 @@ def test_only_the_receiver_of_a_one_way_cut_need_not_drop_anything(run, directio
     assert judged().faults[0].proved is proved
 
 
+@pytest.mark.parametrize("after_the_load_s", [-1.0, 5.0])
+def test_a_note_says_that_a_unit_was_still_stopping_and_whether_the_load_saw_its_start(run, after_the_load_s):
+    records, judged = run
+    assert not any("still stopping" in note for note in judged().notes)
+    changes = {
+        "record": {"stopping": ["db\x1b.service"]},
+        "gone": {"t_s": records.plan.duration_s + after_the_load_s},
+    }
+    records.ledger = [
+        entry | changes.get(entry["event"], {}) if entry["node"] == "n4" else entry
+        for entry in records.ledger
+    ]
+    (note,) = [note for note in judged().notes if "still stopping" in note]
+    assert "on n4" in note and note.isprintable()
+    assert ("longer than measured" in note) is (after_the_load_s > 0)
+
+
 def probed(records, accepted=True, **states):
     nodes = {
         node: {"state": states.get(node, "recovered"), "error": "503\x1b"} for node in records.plan.served_by

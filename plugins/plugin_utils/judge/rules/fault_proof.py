@@ -12,7 +12,7 @@ from ...records.judgement import (
     Judgement,
     note,
 )
-from ...records.ledger_entry import joined
+from ...records.ledger_entry import joined, number
 from ...records.results import JudgedFault
 from ..evidence import RunEvidence
 
@@ -31,10 +31,27 @@ def judge(evidence: RunEvidence) -> Iterator[Judgement]:
                 yield note(f"Fault {fault.id} on {name}: {printable(remark)}.")
             if stays_open := node.figures.get("stays_open"):
                 yield note(f"Fault {fault.id} on {name} left open: {printable(joined(stays_open))}.")
+            if node.figures.get("stopping"):
+                yield note(_still_stopping(fault, name, evidence))
             if node.proved and (missed := node.figures.get("missed")):
                 yield note(
                     f"Fault {fault.id} on {name}: {printable(missed)}. Another fault can explain that."
                 )
+
+
+def _still_stopping(fault: JudgedFault, node: str, evidence: RunEvidence) -> str:
+    """Return the note on units that were slow to stop; what they did after the load is not in the outage."""
+    units = printable(joined(fault.evidence.nodes[node].figures["stopping"]))
+    sentence = f"Fault {fault.id} on {node}: systemd was still stopping {units} at the heal."
+    for entry in evidence.records.ledger:
+        is_end = (entry.get("event"), entry.get("fault"), entry.get("node")) == ("gone", fault.id, node)
+        if is_end and entry.get("probe_passed") is True:
+            back_s = number(entry.get("t_s"), 0.0)
+            sentence += f" It ran again at {back_s:.1f} s."
+            if back_s > evidence.plan.duration_s:
+                sentence += " The load had ended by then, so the outage may be longer than measured."
+            break
+    return sentence
 
 
 def _doubt(fault: JudgedFault) -> Doubt | None:
