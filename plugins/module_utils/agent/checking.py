@@ -6,8 +6,10 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import os
+import select
 import threading
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -20,9 +22,8 @@ from ..checks.receipts import acknowledged_among, history_values
 from ..checks.sighting import EVENT, EVENTUALLY, FOUND, UNABLE, Sighting
 from ..checks.traffic import Traffic
 from ..linux.files import sync
-from ..load.early_end import until_or_early_end
 from ..oci.installed import ASSERTIONS, WITHOUT_SDK
-from ..packets.addresses import announced_addresses
+from ..packets.addresses import AddressChanges, announced_addresses
 from ..paths import run_dir
 from .ledger import Ledger
 from .lock import require_unlocked
@@ -56,17 +57,41 @@ class Notes:
         self._ledger.write(EVENT, **error._asdict())
 
 
-async def watch(part: Part, ledger: Ledger, duration_s: float) -> None:
+class Over(threading.Event):
+    """The end of the watch, for which a thread can wait together with a descriptor."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._reading, self._writing = os.pipe()
+
+    def set(self) -> None:
+        """Wake all threads."""
+        super().set()
+        os.write(self._writing, b"!")
+
+    def wait_or_readable(self, descriptor: int) -> bool:
+        """Wait for the end, or until a descriptor is readable; returns whether it is the end."""
+        poll = select.poll()
+        poll.register(self._reading, select.POLLIN)
+        poll.register(descriptor, select.POLLIN)
+        with contextlib.suppress(OSError):  # under pressure, the caller looks again instead
+            poll.poll()
+        return self.is_set()
+
+
+async def watch(part: Part, ledger: Ledger, end_of_load: Awaitable[object]) -> None:
     """Ask the checks, and note assertions, connections and floating addresses, until the load ends."""
-    notes, over = Notes(ledger), threading.Event()
+    notes, over = Notes(ledger), Over()
     loop, checks = asyncio.get_running_loop(), [each for each in part["asked"] if each["rule"] != EVENTUALLY]
     await ledger.clock.until(0)
     work = [loop.run_in_executor(None, _keep_asking, each, part, notes, over) for each in checks]
-    work.append(loop.run_in_executor(None, _keep_looking, part, ledger, notes, over))
+    work.append(loop.run_in_executor(None, _note_connections, part, ledger, over))
+    if part["assertions"]:
+        work.append(loop.run_in_executor(None, _note_assertions, notes, over))
     if ledger.node in part["nodes"].values():
         work.append(loop.run_in_executor(None, _note_floating_addresses, part, ledger, over))
     try:
-        await until_or_early_end(ledger.clock, duration_s, ledger.path.parent)
+        await end_of_load
     finally:
         over.set()
     for error in filter(None, await asyncio.gather(*work, return_exceptions=True)):
@@ -101,27 +126,43 @@ def _shared_outputs() -> list[Output]:
     return [Output(ASSERTIONS / SHARED), Output(ASSERTIONS / WITHOUT_SDK)]
 
 
-def _keep_looking(part: Part, ledger: Ledger, notes: Notes, over: threading.Event) -> None:
-    outputs = _shared_outputs() if part["assertions"] else []
+def _note_assertions(notes: Notes, over: Over) -> None:
+    outputs = _shared_outputs()
+    while not over.wait(LOOK_S):
+        for output in outputs:
+            notes.add(output.read())
+
+
+def _note_connections(part: Part, ledger: Ledger, over: Over) -> None:
     known = {ledger.node}
     with contextlib.closing(Traffic(part["nodes"])) as traffic:
-        while not over.wait(LOOK_S):
-            for output in outputs:
-                notes.add(output.read())
-            for peer in sorted(traffic.receivers() - known):
-                known.add(peer)
+        traffic.ignore(known)
+        while not (over.wait(LOOK_S) or over.wait_or_readable(traffic.fileno())):
+            peers = traffic.receivers() - known
+            for peer in sorted(peers):
                 ledger.write("connection", to=peer)
+            if peers:
+                known |= peers
+                traffic.ignore(known)
 
 
-def _note_floating_addresses(part: Part, ledger: Ledger, over: threading.Event) -> None:
+def _note_floating_addresses(part: Part, ledger: Ledger, over: Over) -> None:
     noted: list[str] = []
-    while not over.is_set():
-        with contextlib.suppress(OSError):  # pressure may leave no descriptor or memory for a look
-            held = floating_among(announced_addresses(), part["nodes"], part.get("floating", ()))
+    changes = None
+    with contextlib.ExitStack() as stack:
+        while not over.is_set():
+            try:
+                changes = changes or stack.enter_context(contextlib.closing(AddressChanges()))
+                changes.clear()
+                held = floating_among(announced_addresses(), part["nodes"], part.get("floating", ()))
+            except OSError:  # pressure may leave no descriptor or memory for a look
+                over.wait(LOOK_S)
+                continue
             if held != noted:
                 ledger.write(HOLDS, addresses=held)
                 noted = held
-        over.wait(LOOK_S)
+            over.wait(LOOK_S)
+            over.wait_or_readable(changes.fileno())
 
 
 def acknowledged(check: bool, run: str) -> dict[str, Any]:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import os
 import signal
 import sys
@@ -149,12 +150,12 @@ class Agent:
             self._mark_start(),
             self._sample(),
             self._sample_cpu(),
-            self._until(self.program["duration_s"]),
+            self._end_of_load,
             self._disturb(faults),
             *(self._generate(load) for load in self.program["load"] if not self.resumed),
         ]
         if "checks" in self.program:
-            work.append(checking.watch(self.program["checks"], self.ledger, self.program["duration_s"]))
+            work.append(checking.watch(self.program["checks"], self.ledger, self._end_of_load))
         stop = asyncio.Event()
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, self._stop_soon, stop)
@@ -175,8 +176,20 @@ class Agent:
         noting.cancel()
         return stop.is_set()
 
+    @functools.cached_property
+    def _end_of_load(self) -> asyncio.Future[float]:
+        """Resolves at the end of the load, to its time. It is the only task that looks for an early end."""
+        return asyncio.ensure_future(until_or_early_end(self.clock, self.program["duration_s"], self.folder))
+
     async def _until(self, at_s: float) -> float:
-        return await until_or_early_end(self.clock, at_s, self.folder)
+        """Sleep until a time of the run, or until its load ends early; returns that time."""
+        end = self._end_of_load
+        while not end.done() and (left_s := at_s - self.clock.now_s()) > 0:
+            await asyncio.wait([end], timeout=left_s)
+        if end.done() and end.result() < self.program["duration_s"]:
+            return min(at_s, end.result())
+        await self.clock.until(at_s)
+        return at_s
 
     async def _disturb(self, faults: list[FaultRun]) -> None:
         """Carry out the faults, then help the server if they included an outage."""

@@ -7,8 +7,11 @@ from __future__ import annotations
 import contextlib
 import socket
 import struct
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from ipaddress import IPv4Address
+from typing import Optional
 
+from ..packets import socket_filter as bpf
 from ..packets.probe import DISCARD
 from ..paths import EXPORTER_PORT, PROMETHEUS_PORT, ROUTER_PORT
 
@@ -18,6 +21,11 @@ ALL_PROTOCOLS, IPV4 = 0x0003, 0x0800
 SYN_OR_PUSH = 0x0A
 # The bytes that are read of each packet, and the most packets in one look; the kernel drops the rest.
 HEAD_BYTES, MOST_PACKETS = 80, 400
+# Offsets in the headers of IPv4, and of TCP and UDP.
+PROTOCOL_AT = 9
+DESTINATION_AT = 16
+PORTS_AT = (0, 2)
+TCP_FLAGS_AT = 13
 
 
 def receiver(packet: bytes) -> str:
@@ -29,6 +37,28 @@ def receiver(packet: bytes) -> str:
     return socket.inet_ntoa(packet[16:20]) if has_data or packet[9] == socket.IPPROTO_UDP else ""
 
 
+def packet_filter(destinations: Optional[Collection[str]] = None) -> list[bpf.Instruction]:
+    """Return a filter for outgoing packets that have a `receiver`: any, or one of `destinations`. Pure."""
+    program = [bpf.Instruction(bpf.LOAD_WORD, bpf.DIRECTION), *bpf.drop_unless(socket.PACKET_OUTGOING)]
+    program += [bpf.Instruction(bpf.LOAD_WORD, bpf.LINK_PROTOCOL), *bpf.drop_unless(IPV4)]
+    program.append(bpf.Instruction(bpf.FIND_PAYLOAD))
+    for offset in PORTS_AT:
+        program.append(bpf.Instruction(bpf.LOAD_PAYLOAD_SHORT, offset))
+        for port in sorted(OWN_PORTS):
+            program += bpf.drop_if(port)
+    tcp = [*bpf.drop_unless(socket.IPPROTO_TCP), bpf.Instruction(bpf.LOAD_PAYLOAD_BYTE, TCP_FLAGS_AT)]
+    tcp += bpf.drop_unless(SYN_OR_PUSH, bpf.JUMP_IF_ANY_BIT)
+    program.append(bpf.Instruction(bpf.LOAD_BYTE, PROTOCOL_AT))
+    program += [bpf.Instruction(bpf.JUMP_IF_EQUAL, socket.IPPROTO_UDP, if_true=len(tcp)), *tcp]
+    accept = bpf.Instruction(bpf.RETURN, HEAD_BYTES)
+    if destinations is None:
+        return [*program, accept]
+    program.append(bpf.Instruction(bpf.LOAD_WORD, DESTINATION_AT))
+    for address in destinations:
+        program += [bpf.Instruction(bpf.JUMP_IF_EQUAL, int(IPv4Address(address)), if_false=1), accept]
+    return [*program, bpf.DROP]
+
+
 class Traffic:
     """Watches for packets to `nodes`, by their addresses, except on the ports of the testbed itself."""
 
@@ -36,6 +66,19 @@ class Traffic:
         self._nodes = nodes
         kind = socket.SOCK_DGRAM | socket.SOCK_NONBLOCK
         self._socket = socket.socket(socket.AF_PACKET, kind, socket.htons(ALL_PROTOCOLS))
+        self._filter(None)
+
+    def fileno(self) -> int:
+        """Return a descriptor that is readable when there are packets to look at."""
+        return self._socket.fileno()
+
+    def ignore(self, known: Collection[str]) -> None:
+        """Watch only for packets to the other nodes from now on."""
+        self._filter([address for address, node in self._nodes.items() if node not in known])
+
+    def _filter(self, destinations: Optional[Collection[str]]) -> None:
+        with contextlib.suppress(OSError, ValueError):  # a filter only saves work
+            bpf.attach(self._socket, packet_filter(destinations))
 
     def receivers(self) -> set[str]:
         """Return the nodes that this host has sent to since the last call."""

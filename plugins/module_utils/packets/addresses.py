@@ -1,9 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""List this host's IPv4 addresses through netlink, which is cheap enough to do several times a second."""
+"""List this host's IPv4 addresses through netlink, and learn when they change."""
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import socket
 import struct
@@ -16,6 +17,8 @@ from .netlink import attributes
 RTM_NEWADDR = 20
 RTM_GETADDR = 22
 DUMP_REQUEST = 0x301
+RTMGRP_LINK = 0x1
+RTMGRP_IPV4_IFADDR = 0x10
 IFA_LOCAL = 2
 SIOCGIFFLAGS = 0x8913
 IFF_UP = 0x1
@@ -39,6 +42,29 @@ def announced_addresses() -> list[IPv4Interface]:
     """
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as netlink:
         return [address.value for address in list(_dump(netlink)) if _uses_arp(address.interface)]
+
+
+class AddressChanges:
+    """The kernel's notices of changes to addresses and interfaces, from now on."""
+
+    def __init__(self) -> None:
+        kind = socket.SOCK_RAW | socket.SOCK_NONBLOCK
+        self._socket = socket.socket(socket.AF_NETLINK, kind, socket.NETLINK_ROUTE)
+        self._socket.bind((0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR))
+
+    def fileno(self) -> int:
+        """Return a descriptor that is readable if there are notices, or if the kernel has dropped one."""
+        return self._socket.fileno()
+
+    def clear(self) -> None:
+        """Forget the notices so far."""
+        with contextlib.suppress(OSError):
+            while True:
+                self._socket.recv(1)
+
+    def close(self) -> None:
+        """Stop listening."""
+        self._socket.close()
 
 
 def _dump(netlink: socket.socket) -> Iterator[Address]:
