@@ -5,38 +5,38 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import functools
-import http.client
-import io
+import ipaddress
 import os
-import re
 import socket
 import ssl
 from collections.abc import Mapping
 from typing import Any, Optional
 
+from .http_answer import HttpAnswer
+
 Request = Mapping[str, Any]
 """A `request` as in the plan."""
 PIECE_BYTES = 2**16
-WITHOUT_BODY = (204, 304)
-_STATUS_LINE = re.compile(rb"HTTP/1\.[01] ([1-9][0-9][0-9])\b")
 
 
 async def request_error(request: Request, timeout_s: float) -> str:
     """Send a request and read the whole answer; returns what went wrong, or nothing."""
+    answer = HttpAnswer(request["method"])
     try:
-        status, headers = await asyncio.wait_for(_exchange(request), timeout_s)
+        await _exchange(request, answer, timeout_s)
     except asyncio.TimeoutError:
         return f"no answer within {timeout_s:g} s"
-    except (asyncio.IncompleteReadError, ConnectionResetError, BrokenPipeError):
+    except (EOFError, ConnectionResetError, BrokenPipeError):
         return "the connection was closed before the end of the answer"
     except (ssl.SSLError, socket.gaierror) as error:
         return str(error)
     except OSError as error:
         return os.strerror(error.errno) if error.errno else str(error)
-    except (ValueError, asyncio.LimitOverrunError, http.client.HTTPException):
+    except ValueError:
         return "the answer is not HTTP"
-    return status_error(status, request["status"], headers.get("Location", ""))
+    return status_error(answer.status, request["status"], answer.headers.get("location", ""))
 
 
 def status_error(status: int, wanted: list[int], location: str = "") -> str:
@@ -80,45 +80,93 @@ def _server_name(request: Request) -> Optional[str]:
     return str(hosts[0].partition(":")[0] if hosts else request["host"])
 
 
-async def _exchange(request: Request) -> tuple[int, http.client.HTTPMessage]:
+@functools.cache
+def _family_of(host: str) -> Optional[socket.AddressFamily]:
+    """Return the family of an address; None for a name."""
+    try:
+        return socket.AF_INET if ipaddress.ip_address(host).version == 4 else socket.AF_INET6
+    except ValueError:
+        return None
+
+
+async def _exchange_by_stream(request: Request, answer: HttpAnswer) -> None:
     context = _any_certificate() if request["tls"] else None
     reader, writer = await asyncio.open_connection(
         request["host"], request["port"], ssl=context, server_hostname=_server_name(request)
     )
     try:
         writer.write(message_of(request))
-        status, headers = await _read_head(reader)
-        while status // 100 == 1:
-            status, headers = await _read_head(reader)
-        if request["method"] != "HEAD" and status not in WITHOUT_BODY:
-            await _skip_body(reader, headers)
-        return status, headers
+        while not answer.feed(await reader.read(PIECE_BYTES)):
+            pass
     finally:
         writer.transport.abort()
 
 
-async def _read_head(reader: asyncio.StreamReader) -> tuple[int, http.client.HTTPMessage]:
-    status = _STATUS_LINE.match(await reader.readuntil(b"\n"))
-    if not status:
-        raise ValueError("no status line")
-    lines = []
-    while (line := await reader.readuntil(b"\n")).strip():
-        lines.append(line)
-    return int(status[1]), http.client.parse_headers(io.BytesIO(b"".join(lines)))
+class _PlainExchange:
+    """A request that needs neither TLS nor a lookup. A bare socket takes far less CPU time than a stream."""
 
+    def __init__(self, connection: socket.socket, message: bytes, answer: HttpAnswer):
+        self._loop = asyncio.get_running_loop()
+        self._connection = connection
+        self._unsent = message
+        self._answer = answer
+        self._waits_to_send = False
+        self._ended: asyncio.Future[None] = self._loop.create_future()
 
-async def _skip_body(reader: asyncio.StreamReader, headers: http.client.HTTPMessage) -> None:
-    if "chunked" in headers.get("Transfer-Encoding", "").lower():
-        while size := int((await reader.readuntil(b"\n")).partition(b";")[0], 16):
-            await _skip(reader, size)
-            await reader.readuntil(b"\n")
-    elif "Content-Length" in headers:
-        await _skip(reader, int(headers["Content-Length"]))
-    else:
-        while await reader.read(PIECE_BYTES):
+    async def run(self, address: tuple[str, int], timeout_s: float) -> None:
+        """Connect, send and receive; raises the error of any step, or asyncio.TimeoutError."""
+        descriptor = self._connection.fileno()
+        with contextlib.suppress(BlockingIOError):  # `send` reports how it has ended
+            self._connection.connect(address)
+        timer = self._loop.call_later(timeout_s, self._end, asyncio.TimeoutError())
+        try:
+            self._send()
+            self._loop.add_reader(descriptor, self._receive)
+            await self._ended
+        finally:
+            timer.cancel()
+            self._loop.remove_reader(descriptor)
+            if self._waits_to_send:
+                self._loop.remove_writer(descriptor)
+
+    def _send(self) -> None:
+        try:
+            self._unsent = self._unsent[self._connection.send(self._unsent) :]
+        except BlockingIOError:
             pass
+        except OSError as error:
+            self._end(error)
+            return
+        if self._unsent and not self._waits_to_send:
+            self._loop.add_writer(self._connection.fileno(), self._send)
+        elif self._waits_to_send and not self._unsent:
+            self._loop.remove_writer(self._connection.fileno())
+        self._waits_to_send = bool(self._unsent)
+
+    def _receive(self) -> None:
+        try:
+            if self._answer.feed(self._connection.recv(PIECE_BYTES)):
+                self._end(None)
+        except BlockingIOError:
+            pass
+        except (OSError, EOFError, ValueError) as error:
+            self._end(error)
+
+    def _end(self, error: Optional[Exception]) -> None:
+        if self._ended.done():
+            return
+        if error:
+            self._ended.set_exception(error)
+        else:
+            self._ended.set_result(None)
 
 
-async def _skip(reader: asyncio.StreamReader, size: int) -> None:
-    while size > 0:
-        size -= len(await reader.readexactly(min(size, PIECE_BYTES)))
+async def _exchange(request: Request, answer: HttpAnswer, timeout_s: float) -> None:
+    family = _family_of(request["host"])
+    if request["tls"] or family is None:
+        await asyncio.wait_for(_exchange_by_stream(request, answer), timeout_s)
+        return
+    with socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as connection:
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        exchange = _PlainExchange(connection, message_of(request), answer)
+        await exchange.run((request["host"], request["port"]), timeout_s)

@@ -103,6 +103,21 @@ def test_a_silent_server_and_a_closed_port_are_told_apart():
         assert asyncio.run(request_error(request, 20)) == "Connection refused"
 
 
+def test_a_name_and_an_address_give_the_same_result_even_for_a_large_body():
+    async def run(host):
+        async def handle(reader, writer):
+            await reader.readuntil(b"\r\n\r\n")
+            await reader.readexactly(2**23)
+            writer.write(b"HTTP/1.1 503 Down\r\n\r\n")
+            writer.close()
+
+        async with await asyncio.start_server(handle, "127.0.0.1", 0) as server:
+            request = request_for(f"http://{host}:{server.sockets[0].getsockname()[1]}")
+            return await request_error({**dict(request), "body": "x" * 2**23}, 20)
+
+    assert [asyncio.run(run(host)) for host in ("127.0.0.1", "localhost")] == ["status 503"] * 2
+
+
 def test_the_method_headers_and_body_reach_the_server():
     keys = {"method": "post", "headers": {"host": "shop.example", "X-Try": 1}, "body": "é"}
     received = exchange(OK + b"\r\n", path="/caf\u00e9?a=b#top", **keys)[1]
