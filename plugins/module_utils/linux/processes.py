@@ -8,6 +8,7 @@ A process is identified by its PID and start time, because PIDs are reused.
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import re
 import signal
@@ -18,6 +19,9 @@ from typing import Any, Optional
 
 PROC = Path("/proc")
 TICKS_PER_S = os.sysconf("SC_CLK_TCK")
+PIECE_BYTES = 4096
+# A folder has two links, and one more for each folder in it.
+LINKS_OF_A_LEAF = 2
 # States of a process that has ended: zombie or dead.
 ENDED = "ZX"
 # Faults must not touch these: they are needed to reach the node and to revert the fault. The unit of ssh is
@@ -90,7 +94,7 @@ def read_process(pid: int) -> Optional[Process]:
         if state in ENDED:
             thread = live_thread(pid)
             _, state, _ = _read_stat(thread)
-        unit = parse_unit((PROC / str(thread) / "cgroup").read_text())
+        unit = parse_unit(_read(f"{PROC}/{thread}/cgroup"))
     except (OSError, ValueError):
         return None
     return None if state in ENDED else Process(pid, start, name, state, unit)
@@ -108,7 +112,19 @@ def live_thread(pid: int) -> int:
 
 
 def _read_stat(thread: int) -> tuple[str, str, int]:
-    return parse_stat((PROC / str(thread) / "stat").read_text(errors="replace"))
+    return parse_stat(_read(f"{PROC}/{thread}/stat"))
+
+
+def _read(path: str) -> str:
+    """Return the text of one of the kernel's files. pathlib and `open` would cost more than the reading."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        data = b""
+        while piece := os.read(descriptor, PIECE_BYTES):
+            data += piece
+        return data.decode(errors="replace")
+    finally:
+        os.close(descriptor)
 
 
 def command_line(pid: int) -> str:
@@ -208,33 +224,59 @@ class UnitGroups:
     """The control groups of some units, which list their processes without a look at all others."""
 
     def __init__(self, units: Iterable[str]):
-        self._units, self._tops, self._lists = list(units), _hierarchies(), set[Path]()
+        self._units, self._tops, self._lists = list(units), _hierarchies(), set[str]()
         self.refresh()
 
     def refresh(self) -> None:
         """Look for new groups. Those of a unit that is down are expected in their usual place."""
         for top in self._tops:
+            outer = _slices_in(top)
+            slices = [*outer, *(inner for each in outer for inner in _slices_in(each))]
             for unit in self._units:
-                self._lists.add(top / "system.slice" / unit / "cgroup.procs")
-                for group in (*top.glob(f"*.slice/{unit}"), *top.glob(f"*.slice/*.slice/{unit}")):
-                    self._lists.update(Path(folder, "cgroup.procs") for folder, _, _ in os.walk(group))
+                self._lists.add(f"{top}/system.slice/{unit}/cgroup.procs")
+                for each in slices:
+                    self._add(f"{each}/{unit}")
+
+    def _add(self, group: str) -> None:
+        """Add a group and those below it, if it exists."""
+        with contextlib.suppress(OSError):
+            children = _groups_in(group)
+            self._lists.add(f"{group}/cgroup.procs")
+            for child in children:
+                self._add(child)
 
     def pids(self) -> set[int]:
         """Return the PIDs in the groups."""
         pids: set[int] = set()
         for path in self._lists:
-            with contextlib.suppress(OSError), path.open("rb", 0) as file:
-                pids.update(map(int, file.read().split()))
+            with contextlib.suppress(OSError):
+                pids.update(map(int, _read(path).split()))
         return pids - {0, 1}
 
 
-def _hierarchies() -> list[Path]:
+def _groups_in(group: str) -> list[str]:
+    """Return the children of a control group; raises OSError."""
+    if os.stat(group).st_nlink == LINKS_OF_A_LEAF:  # noqa: PTH116  # saves listing its many files
+        return []
+    with os.scandir(group) as entries:
+        return [entry.path for entry in entries if entry.is_dir(follow_symlinks=False)]
+
+
+def _slices_in(group: str) -> list[str]:
+    try:
+        return [child for child in _groups_in(group) if child.endswith(".slice")]
+    except (FileNotFoundError, PermissionError):
+        return []
+
+
+@functools.cache
+def _hierarchies() -> list[str]:
     """Return the mount points of systemd's control group hierarchies."""
     folders = []
     for line in (PROC / "self" / "mounts").read_text().splitlines():
         _, place, kind, options, *_ = line.split()
         if kind == "cgroup2" or (kind == "cgroup" and "name=systemd" in options.split(",")):
-            folders.append(Path(place))
+            folders.append(place)
     return folders
 
 
