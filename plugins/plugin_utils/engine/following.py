@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import threading
 import time
 from collections.abc import Sequence
 
@@ -17,8 +18,10 @@ from .run import Run
 from .user import User
 from .watching import Progress, Watch, give_up_s, pause_s, read_progress
 
-HEED_EVERY_S, LINE_EVERY_S, LOOK_S, HEALTH_EVERY_S = 0.05, 2.0, 60.0, 1.0
+HEED_EVERY_S, LINE_EVERY_S, LOOK_S, HEALTH_EVERY_S = 0.1, 2.0, 60.0, 2.0
 PLAYBOOK_LINE_EVERY_S = 10.0
+# Seconds before the end of the load, or a power cut, after which a host is not asked for its health.
+HEALTH_MARGIN_S = 1.0
 
 
 def with_progress(plan: Plan) -> list[str]:
@@ -31,13 +34,15 @@ def follow_all(run: Run, hosts: Hosts, user: User) -> bool:
     user.enter("during")
     names = with_progress(run.plan)
     services = [name for name in run.plan.checks.nodes if name not in names and run.state.episode]
+    is_over = threading.Event()
 
     def watch(_run: Run, host: Host) -> Answer:
-        return (
-            _follow_health(run, host, user)
-            if host.name in services
-            else follow(run, host, names, hosts.provider, user)
-        )
+        if host.name in services:
+            return _follow_health(run, host, is_over)
+        try:
+            return follow(run, host, names, hosts.provider, user)
+        finally:
+            is_over.set()
 
     answers = hosts.each(watch, run, [*names, *services])
     if not user.interrupted():
@@ -87,14 +92,19 @@ def _follow(run: Run, host: Host, names: Sequence[str], provider: Provider, user
     return {"finished": finished, "stopped": stopped}
 
 
-def _follow_health(run: Run, host: Host, user: User) -> Answer:
+def _follow_health(run: Run, host: Host, is_over: threading.Event) -> Answer:
     """Post a service's health for the live view of a search, until the load ends or its power may be cut."""
     cuts_s = [fault.start_s for fault in run.plan.faults if host.name in fault.power]
     progress = Progress(run.folder)
-    while run.now_s() + 2 * HEALTH_EVERY_S < min([run.plan.duration_s, *cuts_s]) and not user.interrupted():
-        _heed(user, HEALTH_EVERY_S)
+    posted = ""
+    while run.now_s() + HEALTH_EVERY_S + HEALTH_MARGIN_S < min([run.plan.duration_s, *cuts_s]):
+        if is_over.wait(HEALTH_EVERY_S):
+            break
         answer = host.ask_in_turn("progress", {"run": run.name, "with_health": True}, LOOK_S)
-        progress.post_health(host.name, "down" if answer.get("healthy") is False else "up")
+        health = "down" if answer.get("healthy") is False else "up"
+        if health != posted:
+            progress.post_health(host.name, health)
+            posted = health
         if answer.get("done") is True:  # as after `testbed heal`, which must also end a playbook
             break
     if cuts_s:
