@@ -7,20 +7,22 @@ Each verb imports only what it needs: a run starts the agent several times on ev
 
 from __future__ import annotations
 
+import gc
 import json
 import sys
+from collections.abc import Iterable
 from importlib import import_module
 from pathlib import Path
 from typing import Any, Callable
 
-from ..checks.system import client_module, status, warm_up
-from .staging import await_program, read_staged
-from .undo import UndoJournal
+from ..paths import RUNS, UNDO, VOLATILE_UNDO
 
 
 def monitor(folder: str) -> int:
     """Monitor the run staged in `folder` until told to stop."""
+    from ..checks.system import client_module, warm_up
     from ..monitor.main import run_monitor
+    from .staging import await_program, read_staged
 
     wanted = read_staged(Path(folder))["monitor"]
     adapter = client_module(wanted["system"])
@@ -31,7 +33,7 @@ def monitor(folder: str) -> int:
 
 def revert(run: str, fault: str = "") -> None:
     """Revert one fault of a run, or all that its agent left behind."""
-    journal = UndoJournal()
+    journal = part("undo").UndoJournal()
     if fault:
         journal.revert_one(run, fault)
         return
@@ -40,10 +42,27 @@ def revert(run: str, fault: str = "") -> None:
         part("recover").revert_run(run)
 
 
+def recover() -> None:
+    """After a boot, revert and resume. Usually there is nothing to do, which shows without slow imports."""
+    if may_need_recovery(RUNS, (UNDO, VOLATILE_UNDO)):
+        part("recover").recover()
+
+
+def may_need_recovery(runs: Path, journals: Iterable[Path]) -> bool:
+    """Return whether an undo journal has any file, or a run has not ended or has not been collected."""
+    if any(any(journal.glob("*")) for journal in journals):
+        return True
+    marks = (folder / name for folder in runs.glob("*") for name in ("done.json", "collected"))
+    return not all(mark.exists() for mark in marks)
+
+
 def serve() -> None:
     """Be the standing agent; a slow host takes seconds to import that."""
+    gc.disable()  # imports leave little garbage, and what they create lives until the end
     with part("heartbeat").beating():
         standing = part("serve")
+    gc.freeze()
+    gc.enable()
     standing.serve()
 
 
@@ -69,11 +88,11 @@ VERBS: dict[str, Callable[..., Any]] = {
     "operate": lambda name, operation: part("operating").main(name, operation),
     "serve": serve,
     "revert": revert,
-    "recover": lambda: part("recover").recover(),
+    "recover": recover,
     "heal": lambda run=None: say(part("heal").heal(run)),
     "to-heal": lambda run=None: say(part("heal").to_heal(run)),
     "active": lambda: say(part("heal").active()),
-    "health": lambda name: say(status(name)),
+    "health": lambda name: say(import_module("..checks.system", __package__).status(name)),
 }
 
 

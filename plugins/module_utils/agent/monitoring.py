@@ -24,11 +24,10 @@ LONGEST_WAIT_S, POLL_S = 60.0, 0.25
 
 
 def pause() -> None:
-    """Pause the monitoring, unless it is paused."""
-    if not PAUSED.exists():
-        PAUSED.parent.mkdir(exist_ok=True)
-        PAUSED.touch()
-        _send(signal.SIGSTOP)
+    """Pause the monitoring, including what has started since the last call: the host may still be booting."""
+    PAUSED.parent.mkdir(exist_ok=True)
+    PAUSED.touch()
+    _send(signal.SIGSTOP)
 
 
 def resume() -> None:

@@ -19,7 +19,7 @@ import traceback
 from pathlib import Path
 from typing import Any, BinaryIO, Optional
 
-from ..checks import system
+from ..checks import no_client, system
 from ..fault import fault_class, fault_kinds
 from ..linux.tools import add_system_tools
 from ..paths import CHECKSUM
@@ -29,7 +29,11 @@ from .heartbeat import beating, end_frozen
 # Seconds without a request after which the agent exits: a controller may vanish without closing anything.
 IDLE_S = 600.0
 # Tasks that only use files and commands, and would cost less than their fork.
-WITHOUT_FORK = ("vacant", "reset", "sync_if_stopped", "arm", "progress", "fetch", "collected")
+WITHOUT_FORK = (
+    "vacant", "reset", "sync_if_stopped", "addresses", "arm", "progress", "end_load", "fetch", "collected",
+)  # fmt: skip
+# Tasks that show a twin to be returning to its deployed state, which its metrics would only slow down.
+OF_A_RESTORE = ("start_site", "try_load")
 
 
 def serve(checksum: Path = CHECKSUM, idle_s: float = IDLE_S) -> None:
@@ -45,9 +49,6 @@ def _serve(checksum: Path, idle_s: float) -> None:
     own = _read(checksum)
     requests, answers = _take_streams()
     add_system_tools()
-    with beating():
-        for kind in fault_kinds():
-            fault_class(kind)
     while select.select([requests], [], [], idle_s)[0] and (line := requests.readline()):
         request = json.loads(line)
         if request.get("replaces"):
@@ -62,23 +63,27 @@ def _serve(checksum: Path, idle_s: float) -> None:
 
 @beating()
 def _work_on(request: dict[str, Any], answers: BinaryIO) -> None:
-    if needs_fork(request["module"], request["arguments"]):
-        _import_ahead(request["arguments"])
+    task, arguments = request["module"], request["arguments"]
+    _import_ahead(task, arguments)
+    if needs_fork(task, arguments):
         _answer_in_child(request, answers)
     else:
         _send(answers, _answer(request))
-    if _is_episode(request["arguments"]):
+        no_client.forget()
+    if _is_episode(arguments) or task in OF_A_RESTORE:
         with contextlib.suppress(OSError):
             monitoring.pause()
 
 
 def needs_fork(task: str, arguments: dict[str, Any]) -> bool:
-    """Whether a task may leave something in its process, as a system's client or a Locust file may. Pure."""
-    if task == "preflight":
-        return any(arguments.get(key) for key in ("systems", "faults", "locustfile"))
-    if task == "collect":
-        return bool(arguments.get("comeback"))
-    return task not in WITHOUT_FORK
+    """Whether a task may leave something in its process, as a system's client or a Locust file may."""
+    if task not in ("preflight", "start_site", "collect"):
+        return task not in WITHOUT_FORK
+    if arguments.get("faults") or arguments.get("locustfile"):
+        return True
+    servers = (arguments.get("comeback") or {}).get("servers", ())
+    systems = [*arguments.get("systems", ()), *(server["system"] for server in servers)]
+    return not all(map(system.is_only_units, systems))
 
 
 def _is_episode(arguments: dict[str, Any]) -> bool:
@@ -98,8 +103,11 @@ def _take_streams() -> tuple[BinaryIO, BinaryIO]:
     return requests, answers
 
 
-def _import_ahead(arguments: dict[str, Any]) -> None:
-    """Import what a request needs, so that later ones find it imported."""
+def _import_ahead(task: str, arguments: dict[str, Any]) -> None:
+    """Import what a request needs, so that later ones find it imported. An episode needs few fault types."""
+    if task == "objection" or (task == "preflight" and arguments.get("with_traces", True)):
+        for kind in fault_kinds():
+            fault_class(kind)
     for name in arguments.get("systems", ()):
         system.prepare(name)
     if _is_episode(arguments):

@@ -21,7 +21,13 @@ def adapter(units: Sequence[str]) -> dict[str, Any]:
         error = stopped_unit(units)
         return {"healthy": not error, "error": error or None}
 
-    return {"status": status, "version": lambda: "unknown"}
+    return {"status": status, "version": lambda: "unknown", "testbed_stands_in": True}
+
+
+def forget() -> None:
+    """Forget what systemd has reported, so that the next task of this process asks again."""
+    _SEEN_UP.clear()
+    _real_name.cache_clear()
 
 
 def stopped_unit(units: Sequence[str]) -> str:

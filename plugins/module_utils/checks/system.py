@@ -21,6 +21,14 @@ def client_module(system: str) -> Any:
     return importlib.import_module(f"ansible_collections.foundation.testbed.roles.{system}.files.client")
 
 
+def is_only_units(system: str) -> bool:
+    """Return whether a system's status depends only on its units, and so runs no code of the user's."""
+    try:
+        return hasattr(client_module(system), "testbed_stands_in") and not spec_of(system)
+    except Exception:
+        return False
+
+
 def status(system: str, short: bool = False) -> dict[str, Any]:
     """Return the status of this node's member: `{healthy, leader, revision, error}`; never raises.
 

@@ -110,12 +110,12 @@ def main(arguments: list[str]) -> int:
     path = Path(folder) / "testbed.prom"
     disk, count = DiskWrites(), 0
     child = subprocess.Popen(exporter_command(address, folder, own_limits.in_container()))
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])  # `child.wait` would poll 20 times a second
     try:
         while child.poll() is None:
             count += 1
             _replace(path, exposition(figures(disk, count, every_s)) + live_metrics(time.time()))
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                child.wait(every_s - time.monotonic() % every_s)
+            signal.sigtimedwait([signal.SIGCHLD], every_s - time.monotonic() % every_s)
         return child.returncode or 1
     finally:
         child.terminate()

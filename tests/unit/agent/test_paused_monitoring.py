@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import subprocess
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.agent import monitoring, serve
@@ -54,9 +55,15 @@ def test_queries_wait_for_new_samples_only_after_a_pause(is_stopped, monkeypatch
         ("preflight", {"systems": ["kv"]}, True),
         ("preflight", {"locustfile": {"text": ""}}, True),
         ("collect", {}, False),
-        ("collect", {"comeback": {"system": "kv"}}, True),
+        ("collect", {"comeback": {"servers": [{"system": "kv"}]}}, True),
+        ("collect", {"comeback": {"servers": [{"system": "site"}]}}, False),
+        ("preflight", {"systems": ["site"]}, False),
+        ("preflight", {"systems": ["site"], "faults": [{"type": "process"}]}, True),
+        ("start_site", {"systems": ["site", "kv"]}, True),
         ("stage", {}, True),
     ],
 )
-def test_a_users_code_runs_only_in_a_fork_of_the_standing_agent(task, arguments, forks):
+def test_a_users_code_runs_only_in_a_fork_of_the_standing_agent(monkeypatch, task, arguments, forks):
+    clients = {"kv": SimpleNamespace(), "site": SimpleNamespace(**serve.no_client.adapter([]))}
+    monkeypatch.setattr(serve.system, "client_module", clients.get)
     assert serve.needs_fork(task, arguments) == forks
