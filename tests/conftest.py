@@ -9,6 +9,7 @@ import os
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils import workload
+from ansible_collections.foundation.testbed.plugins.module_utils.linux import systemd_bus
 from ansible_collections.foundation.testbed.plugins.module_utils.load import client_variables
 from ansible_collections.foundation.testbed.plugins.plugin_utils.ansible_adapter.loaded_cluster import (
     LoadedCluster,
@@ -41,6 +42,12 @@ def _forget_the_cluster():
     yield
     hand_over(LoadedCluster())
     client_variables.VALUES.clear()
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _leave_this_machines_systemd_alone():
+    """Let code in this process use `systemctl`, which tests replace."""
+    systemd_bus.SOCKET = os.devnull
 
 
 @pytest.fixture

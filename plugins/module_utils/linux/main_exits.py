@@ -16,11 +16,11 @@ import os
 import re
 import signal
 import struct
-import sys
 from collections.abc import AsyncIterator, Mapping
-from typing import Any, NamedTuple, Optional
+from typing import NamedTuple, Optional
 
-SOCKET = "/run/systemd/private"
+from . import systemd_bus
+
 PROPERTIES = (
     "InvocationID",
     "ExecMainCode",
@@ -32,9 +32,6 @@ PROPERTIES = (
 # The codes of waitid(2), by systemd's names.
 CODES = {os.CLD_EXITED: "exited", os.CLD_KILLED: "killed", os.CLD_DUMPED: "dumped"}
 CLEAN_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM, signal.SIGPIPE)
-# A message's byte order, the length of its body, and that of its header fields.
-_FIXED_HEADER = struct.Struct("=c3xI4xI")
-_NATIVE_ORDER = b"l" if sys.byteorder == "little" else b"B"
 _UNIT_PATH = re.compile(rb"/org/freedesktop/systemd1/unit/\w+")
 
 
@@ -64,13 +61,13 @@ class SignalReader:
         if not match:
             return None
         unit = match[0]
-        if (code := _value(message, "ExecMainCode", "i", "i")) is not None:
-            status = _value(message, "ExecMainStatus", "i", "i")
-            mono_us = _value(message, "ExecMainExitTimestampMonotonic", "t", "Q")
+        if (code := systemd_bus.value(message, "ExecMainCode", "i", "i")) is not None:
+            status = systemd_bus.value(message, "ExecMainStatus", "i", "i")
+            mono_us = systemd_bus.value(message, "ExecMainExitTimestampMonotonic", "t", "Q")
             self._ended.pop(unit, None)
             if code[0] in CODES and status and mono_us:
                 self._ended[unit] = (CODES[code[0]], status[0], mono_us[0])
-        elif unit in self._ended and (invocation := _value(message, "InvocationID", "ay", "I16s")):
+        elif unit in self._ended and (invocation := systemd_bus.value(message, "InvocationID", "ay", "I16s")):
             length, own_id = invocation
             ended = MainExit(own_id.hex(), *self._ended.pop(unit))
             if length == len(own_id) and self._reported.get(unit) != ended:
@@ -79,34 +76,19 @@ class SignalReader:
         return None
 
 
-def _value(message: bytes, name: str, signature: str, layout: str) -> Optional[tuple[Any, ...]]:
-    """Return the value of a property. A server's status text cannot forge one, as it has no zero bytes."""
-    key = struct.pack("=I", len(name)) + f"{name}\0{chr(len(signature))}{signature}\0".encode()
-    start = message.find(key)
-    if start < 0:
-        return None
-    offset = _aligned(start + len(key), struct.calcsize(f"={layout[0]}"))
-    return struct.unpack_from(f"={layout}", message, offset)
-
-
-def _aligned(offset: int, size: int) -> int:
-    return offset + -offset % size
-
-
 async def watch() -> AsyncIterator[MainExit]:
     """Yield the exits of all services from now on. It ends if systemd cannot be reached."""
     with contextlib.suppress(OSError, EOFError, struct.error):
-        stream, writer = await asyncio.open_unix_connection(SOCKET)
+        stream, writer = await asyncio.open_unix_connection(systemd_bus.SOCKET)
         with contextlib.closing(writer):
-            writer.write(f"\0AUTH EXTERNAL {str(os.geteuid()).encode().hex()}\r\nBEGIN\r\n".encode())
+            writer.write(systemd_bus.login())
             is_accepted = (await stream.readline()).startswith(b"OK ")
             signals = SignalReader()
             while is_accepted:
-                header = await stream.readexactly(_FIXED_HEADER.size)
-                order, body_bytes, fields_bytes = _FIXED_HEADER.unpack(header)
-                if order != _NATIVE_ORDER:
+                header = await stream.readexactly(systemd_bus.HEADER.size)
+                if not header.startswith(systemd_bus.NATIVE_ORDER):
                     return
-                rest = await stream.readexactly(_aligned(fields_bytes, 8) + body_bytes)
+                rest = await stream.readexactly(systemd_bus.bytes_after(header))
                 if ended := signals.read(header + rest):
                     yield ended
 

@@ -4,11 +4,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
+import struct
 import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
+
+from . import systemd_bus
 
 PROPERTIES = (
     "Id,LoadState,ActiveState,SubState,MainPID,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,Job,"
@@ -87,10 +91,34 @@ def _state(lines: Sequence[str]) -> UnitState:
     )
 
 
+def state_in(message: bytes) -> UnitState:
+    """Return the state of a unit from the message with its properties; raises struct.error. Pure."""
+
+    def text(name: str) -> str:
+        return systemd_bus.content(message, name).decode(errors="replace")
+
+    def number(name: str, signature: str, layout: str) -> int:
+        return int((systemd_bus.value(message, name, signature, layout) or (0,))[0])
+
+    return UnitState(
+        name=text("Id"),
+        load=text("LoadState"),
+        active=text("ActiveState"),
+        sub=text("SubState"),
+        main_pid=number("MainPID", "u", "I"),
+        restarts=number("NRestarts", "u", "I"),
+        invocation=systemd_bus.content(message, "InvocationID", "ay").hex(),
+        active_at_s=number("ActiveEnterTimestampMonotonic", "t", "Q") / 1e6,
+        job=number("Job", "(uo)", "I") != 0,
+    )
+
+
 def show(names: Sequence[str]) -> list[UnitState]:
     """Return the states of units, in the order of `names`; for an alias, the state has the real name."""
     if not names:
         return []
+    with contextlib.suppress(OSError, struct.error):  # systemctl also completes names, and needs no root
+        return [state_in(message) for message in systemd_bus.all_properties(names)]
     return parse_show(systemctl("show", f"--property={PROPERTIES}", "--", *names).stdout)
 
 
