@@ -46,6 +46,17 @@ class _Success(NamedTuple):
     took_s: float
 
 
+class Operation(NamedTuple):
+    """One run of a command, from its start on."""
+
+    number: int
+    name: str
+    phase: str
+    due_s: float
+    began_s: float
+    testbed_id: str
+
+
 class SavedCommands(NamedTuple):
     """What a generator needs to repeat its final try in another process."""
 
@@ -234,39 +245,48 @@ class CommandLoad:
             next_s = max(began_s + period_s, self._clock.now_s() + self._load["think_time_s"])
             await self._clock.until(min(next_s, until_s, self._end_s))
 
-    async def _run(
-        self, name: str, user: int, phase: str = "main", timeout_s: float = 0.0, due_s: Optional[float] = None
-    ) -> Ended:
+    async def _run(self, name: str, user: int, phase: str = "main", timeout_s: float = 0.0) -> Ended:
+        operation = self._invoke(name, phase)
+        variables = {"TESTBED_USER": str(user), "TESTBED_ID": operation.testbed_id}
+        timeout_s = min(timeout_s or float("inf"), self._load["operation_timeout_s"])
+        ended = await self._attempt(name, variables, timeout_s)
+        self._complete(operation, ended)
+        return ended
+
+    def _invoke(self, name: str, phase: str, due_s: Optional[float] = None) -> Operation:
+        """Record that an operation begins."""
         number, began_s = next(self._numbers), self._clock.now_s()
         if due_s is None:
             due_s = min(began_s, self._load["duration_s"] - 0.001)  # the measures leave out what is due later
-        head = (number, round(due_s * NS), "command", name)
-        testbed_id = f"{self._checks['unique']}-{number}"
-
-        def record(kind: str, receipt: dict[str, Any], error: Optional[str] = None) -> None:
-            now_ns = round(self._clock.now_s() * NS)
-            process = number * self._load["generators"] + self._load["index"]
-            value = None if "request" in self._load else receipt  # a URL gets no id
-            self._recorder.line(kind, head, process, name, value, now_ns, None, error, phase)
-            self._recorder.flush()
-
-        record("invoke", {"id": testbed_id})
+        operation = Operation(number, name, phase, due_s, began_s, f"{self._checks['unique']}-{number}")
+        self._record(operation, "invoke", {"id": operation.testbed_id})
         self._tally.sent += phase == "main"
-        variables = {"TESTBED_USER": str(user), "TESTBED_ID": testbed_id}
-        timeout_s = min(timeout_s or float("inf"), self._load["operation_timeout_s"])
-        ended = await self._attempt(name, variables, timeout_s)
-        took_s = self._clock.now_s() - began_s
+        return operation
+
+    def _complete(self, operation: Operation, ended: Ended) -> None:
+        """Record how an operation has ended."""
+        took_s = self._clock.now_s() - operation.began_s
         if ended.status == 0:
-            self._successes.append(_Success(began_s, took_s))
+            self._successes.append(_Success(operation.began_s, took_s))
         if ended.cause == STOPPED:
             self._was_stopped = True
         else:
             self._has_failed_last = ended.status != 0
-        is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or name != RUN))
-        record("ok" if is_ok else "info", receipt_of(testbed_id, ended), None if is_ok else ended.words)
-        if phase == "main":
-            self._tally.complete("ok" if is_ok else "info", is_ok, None, took_s)
-        return ended
+        is_ok = ended.status == 0 or (ended.cause == STOPPED and (self._is_endless or operation.name != RUN))
+        kind = "ok" if is_ok else "info"
+        self._record(operation, kind, receipt_of(operation.testbed_id, ended), None if is_ok else ended.words)
+        if operation.phase == "main":
+            self._tally.complete(kind, is_ok, None, took_s)
+
+    def _record(
+        self, operation: Operation, kind: str, receipt: dict[str, Any], error: Optional[str] = None
+    ) -> None:
+        now_ns = round(self._clock.now_s() * NS)
+        head = (operation.number, round(operation.due_s * NS), "command", operation.name)
+        process = operation.number * self._load["generators"] + self._load["index"]
+        value = None if "request" in self._load else receipt  # a URL gets no id
+        self._recorder.line(kind, head, process, operation.name, value, now_ns, None, error, operation.phase)
+        self._recorder.flush()
 
     async def _attempt(self, name: str, variables: Mapping[str, str], timeout_s: float) -> Ended:
         return await asyncio.to_thread(self._execute, name, variables, timeout_s)

@@ -5,38 +5,44 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
+import errno
 import functools
 import ipaddress
 import os
 import socket
 import ssl
 from collections.abc import Mapping
-from typing import Any, Optional
+from typing import Any, Callable, Optional
 
 from .http_answer import HttpAnswer
 
 Request = Mapping[str, Any]
 """A `request` as in the plan."""
 PIECE_BYTES = 2**16
+NONBLOCKING_STREAM = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
 
 
 async def request_error(request: Request, timeout_s: float) -> str:
     """Send a request and read the whole answer; returns what went wrong, or nothing."""
-    answer = HttpAnswer(request["method"])
+    ended: asyncio.Future[str] = asyncio.get_running_loop().create_future()
+    abandon = Sender(request).send(timeout_s, lambda error: None if ended.done() else ended.set_result(error))
     try:
-        await _exchange(request, answer, timeout_s)
-    except asyncio.TimeoutError:
+        return await ended
+    finally:
+        abandon()
+
+
+def error_words(error: BaseException, timeout_s: float) -> str:
+    """Return why a request got no whole answer. Pure."""
+    if isinstance(error, asyncio.TimeoutError):
         return f"no answer within {timeout_s:g} s"
-    except (EOFError, ConnectionResetError, BrokenPipeError):
+    if isinstance(error, (EOFError, ConnectionResetError, BrokenPipeError)):
         return "the connection was closed before the end of the answer"
-    except (ssl.SSLError, socket.gaierror) as error:
+    if isinstance(error, (ssl.SSLError, socket.gaierror)):
         return str(error)
-    except OSError as error:
+    if isinstance(error, OSError):
         return os.strerror(error.errno) if error.errno else str(error)
-    except ValueError:
-        return "the answer is not HTTP"
-    return status_error(answer.status, request["status"], answer.headers.get("location", ""))
+    return "the answer is not HTTP"
 
 
 def status_error(status: int, wanted: list[int], location: str = "") -> str:
@@ -80,7 +86,6 @@ def _server_name(request: Request) -> Optional[str]:
     return str(hosts[0].partition(":")[0] if hosts else request["host"])
 
 
-@functools.cache
 def _family_of(host: str) -> Optional[socket.AddressFamily]:
     """Return the family of an address; None for a name."""
     try:
@@ -102,71 +107,122 @@ async def _exchange_by_stream(request: Request, answer: HttpAnswer) -> None:
         writer.transport.abort()
 
 
-class _PlainExchange:
-    """A request that needs neither TLS nor a lookup. A bare socket takes far less CPU time than a stream."""
+class Sender:
+    """Sends one request any number of times, in the running event loop.
 
-    def __init__(self, connection: socket.socket, message: bytes, answer: HttpAnswer):
+    It works by callbacks, and over a bare socket unless it needs TLS or a lookup. A task and a stream for
+    each request would take more CPU time than a small site needs to answer.
+    """
+
+    def __init__(self, request: Request):
+        self._request = request
         self._loop = asyncio.get_running_loop()
-        self._connection = connection
+        self._message = message_of(request)
+        self._family = None if request["tls"] else _family_of(request["host"])
+
+    def send(self, timeout_s: float, report: Callable[[str], object]) -> Callable[[], object]:
+        """Start a request; returns a function that abandons it.
+
+        `report` gets what went wrong, or nothing. It may be called before this returns.
+        """
+        request = self._request
+        answer = HttpAnswer(request["method"])
+
+        def end(error: Optional[BaseException]) -> None:
+            if error:
+                report(error_words(error, timeout_s))
+            else:
+                report(status_error(answer.status, request["status"], answer.headers.get("location", "")))
+
+        async def by_stream() -> Optional[BaseException]:
+            try:
+                await asyncio.wait_for(_exchange_by_stream(request, answer), timeout_s)
+            except (asyncio.TimeoutError, OSError, EOFError, ValueError) as error:
+                return error
+            return None
+
+        def after_stream(task: asyncio.Task[Optional[BaseException]]) -> None:
+            if not task.cancelled():
+                end(task.result())
+
+        if self._family is None:
+            task = self._loop.create_task(by_stream())
+            task.add_done_callback(after_stream)
+            return task.cancel
+        exchange = _PlainExchange(self._loop, self._message, answer, end)
+        exchange.start(self._family, (request["host"], request["port"]), timeout_s)
+        return exchange.close
+
+
+class _PlainExchange:
+    """One request over a bare socket. Unless it is closed first, it calls `end` once, with any error."""
+
+    def __init__(
+        self,
+        loop: asyncio.AbstractEventLoop,
+        message: bytes,
+        answer: HttpAnswer,
+        end: Callable[[Optional[BaseException]], None],
+    ):
+        self._loop = loop
         self._unsent = message
         self._answer = answer
+        self._report_end = end
+        self._socket: Optional[socket.socket] = None
+        self._timer: Optional[asyncio.TimerHandle] = None
         self._waits_to_send = False
-        self._ended: asyncio.Future[None] = self._loop.create_future()
 
-    async def run(self, address: tuple[str, int], timeout_s: float) -> None:
-        """Connect, send and receive; raises the error of any step, or asyncio.TimeoutError."""
-        descriptor = self._connection.fileno()
-        with contextlib.suppress(BlockingIOError):  # `send` reports how it has ended
-            self._connection.connect(address)
-        timer = self._loop.call_later(timeout_s, self._end, asyncio.TimeoutError())
+    def start(self, family: socket.AddressFamily, address: tuple[str, int], timeout_s: float) -> None:
+        """Connect, and send what the socket takes."""
         try:
-            self._send()
-            self._loop.add_reader(descriptor, self._receive)
-            await self._ended
-        finally:
-            timer.cancel()
-            self._loop.remove_reader(descriptor)
-            if self._waits_to_send:
-                self._loop.remove_writer(descriptor)
+            self._socket = socket.socket(family, NONBLOCKING_STREAM)
+            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            code = self._socket.connect_ex(address)
+            if code not in (0, errno.EINPROGRESS):
+                raise OSError(code, os.strerror(code))
+            self._loop.add_reader(self._socket.fileno(), self._receive, self._socket)
+        except OSError as error:
+            self._end(error)
+            return
+        self._timer = self._loop.call_later(timeout_s, self._end, asyncio.TimeoutError())
+        self._send(self._socket)
 
-    def _send(self) -> None:
+    def _send(self, connection: socket.socket) -> None:
         try:
-            self._unsent = self._unsent[self._connection.send(self._unsent) :]
+            self._unsent = self._unsent[connection.send(self._unsent) :]
         except BlockingIOError:
             pass
         except OSError as error:
             self._end(error)
             return
         if self._unsent and not self._waits_to_send:
-            self._loop.add_writer(self._connection.fileno(), self._send)
+            self._loop.add_writer(connection.fileno(), self._send, connection)
         elif self._waits_to_send and not self._unsent:
-            self._loop.remove_writer(self._connection.fileno())
+            self._loop.remove_writer(connection.fileno())
         self._waits_to_send = bool(self._unsent)
 
-    def _receive(self) -> None:
+    def _receive(self, connection: socket.socket) -> None:
         try:
-            if self._answer.feed(self._connection.recv(PIECE_BYTES)):
-                self._end(None)
+            is_whole = self._answer.feed(connection.recv(PIECE_BYTES))
         except BlockingIOError:
-            pass
+            return
         except (OSError, EOFError, ValueError) as error:
             self._end(error)
-
-    def _end(self, error: Optional[Exception]) -> None:
-        if self._ended.done():
             return
-        if error:
-            self._ended.set_exception(error)
-        else:
-            self._ended.set_result(None)
+        if is_whole:
+            self._end(None)
 
+    def _end(self, error: Optional[BaseException]) -> None:
+        self.close()
+        self._report_end(error)
 
-async def _exchange(request: Request, answer: HttpAnswer, timeout_s: float) -> None:
-    family = _family_of(request["host"])
-    if request["tls"] or family is None:
-        await asyncio.wait_for(_exchange_by_stream(request, answer), timeout_s)
-        return
-    with socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as connection:
-        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        exchange = _PlainExchange(connection, message_of(request), answer)
-        await exchange.run((request["host"], request["port"]), timeout_s)
+    def close(self) -> None:
+        """Cancel all callbacks, and close the connection."""
+        if self._timer:
+            self._timer.cancel()
+        if self._socket:
+            self._loop.remove_reader(self._socket.fileno())
+            if self._waits_to_send:
+                self._loop.remove_writer(self._socket.fileno())
+            self._socket.close()
+            self._socket = None

@@ -7,22 +7,28 @@ from __future__ import annotations
 import asyncio
 import resource
 from collections.abc import Mapping
-from typing import Any
+from functools import partial
+from typing import Any, Callable, Optional
 
 from ..load.schedule import NS, intended_times
-from .command_load import RUN, CommandLoad
+from .command_load import RUN, CommandLoad, Operation
 from .executing import Ended
-from .http_request import request_error
+from .http_request import Sender, request_error
 
 LOOKUP_THREADS = 32
+# Seconds between two looks at whether the last requests have ended.
+ANSWERS_LOOK_S = 0.01
 
 
 class UrlLoad(CommandLoad):
     """A system's own load whose command is one HTTP request.
 
     It differs from a load of commands only in when it sends, and in how. The records, the proof of traffic
-    and the last tries after the end are the same.
+    and the last tries after the end are the same. Callbacks send the requests: a task for each would double
+    the turns of the event loop.
     """
+
+    _error: Optional[BaseException] = None
 
     @property
     def _threads(self) -> int:
@@ -31,31 +37,74 @@ class UrlLoad(CommandLoad):
     async def _send_load(self) -> bool:
         most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-        waiting: set[asyncio.Future[Ended]] = set()
-        second = 0
-        for due_ns in intended_times(dict(self._load)):
-            due_s = due_ns / NS
-            await self._clock.until(due_s)
-            if self._phase == "stopped" or due_s >= self._end_s:
-                break
-            if int(due_s) > second:
-                self._tally.end_second(second)
-                second = int(due_s)
-            self._tally.lateness_ns.append(round((self._clock.now_s() - due_s) * NS))
-            request = asyncio.ensure_future(self._run(RUN, 0, due_s=due_s))
-            waiting.add(request)
-            request.add_done_callback(waiting.discard)
-        self._tally.end_second(second)
-        if self._phase == "stopped":  # their outcome stays unknown
-            for unanswered in waiting:
-                unanswered.cancel()
-        elif waiting:
-            await asyncio.gather(*waiting)
+        self._sender = Sender(self._load["request"])
+        self._due_ns = intended_times(dict(self._load))
+        self._second = 0
+        self._unanswered: dict[int, Callable[[], object]] = {}
+        self._loop = asyncio.get_running_loop()
+        self._all_sent: asyncio.Future[None] = self._loop.create_future()
+        # An error in a callback, such as on a full disk, must end the generator instead of being logged.
+        self._loop.set_exception_handler(self._fail)
+        self._schedule_next()
+        await self._all_sent
+        self._tally.end_second(self._second)
+        while self._unanswered and self._phase != "stopped":
+            await asyncio.sleep(ANSWERS_LOOK_S)
+        for abandon in self._unanswered.values():  # their outcome stays unknown
+            abandon()
+        self._unanswered.clear()
+        self._loop.set_exception_handler(None)
+        if self._error:
+            raise self._error
         return True
 
+    def _fail(self, loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+        if "handle" not in context or "exception" not in context:
+            loop.default_exception_handler(context)
+            return
+        self._error = context["exception"]
+        self._abandon()
+        if not self._all_sent.done():
+            self._all_sent.set_result(None)
+
+    def _schedule_next(self) -> None:
+        due_ns = next(self._due_ns, None)
+        if due_ns is None:
+            self._all_sent.set_result(None)
+        else:
+            self._loop.call_later(due_ns / NS - self._clock.now_s(), self._send, due_ns / NS)
+
+    def _send(self, due_s: float) -> None:
+        if self._all_sent.done():
+            return
+        if self._phase == "stopped" or due_s >= self._end_s:
+            self._all_sent.set_result(None)
+            return
+        if int(due_s) > self._second:
+            self._tally.end_second(self._second)
+            self._second = int(due_s)
+        self._tally.lateness_ns.append(max(round((self._clock.now_s() - due_s) * NS), 0))
+        operation = self._invoke(RUN, "main", due_s)
+        self._unanswered[operation.number] = _nothing
+        abandon = self._sender.send(self._load["operation_timeout_s"], partial(self._answered, operation))
+        if operation.number in self._unanswered:  # unless it has failed at once
+            self._unanswered[operation.number] = abandon
+        self._schedule_next()
+
+    def _answered(self, operation: Operation, error: str) -> None:
+        if self._unanswered.pop(operation.number, None):
+            self._complete(operation, _ended(error))
+
     async def _attempt(self, name: str, variables: Mapping[str, str], timeout_s: float) -> Ended:
-        error = await request_error(self._load["request"], timeout_s)
-        return Ended(None, cause=error) if error else Ended(0)
+        return _ended(await request_error(self._load["request"], timeout_s))
+
+
+def _ended(error: str) -> Ended:
+    return Ended(None, cause=error) if error else Ended(0)
+
+
+def _nothing() -> None:
+    """Stand in for the function that abandons a request, until that has started."""
 
 
 def generator_class(load: Mapping[str, Any]) -> type[CommandLoad]:

@@ -152,6 +152,21 @@ def test_requests_leave_at_their_rate_although_none_is_answered(tmp_path, monkey
     assert (summary["sent"], summary["ok"], summary["finished"]) == (50 + last_try, 0, True)
 
 
+def test_a_generator_that_cannot_record_ends_with_the_error(tmp_path, monkeypatch):
+    monkeypatch.setattr(command_load, "Traffic", MagicMock())
+    monkeypatch.setattr(UrlLoad, "_complete", MagicMock(side_effect=OSError("the disk is full")))
+
+    async def run():
+        server, url = await serve(OK + b"\r\n", [])
+        program = program_of(plan_for(application(load=url), conditions=[]), "observer1", "r", 0, [])
+        load = UrlLoad(program["load"][0], program["checks"], RunClock(time.time_ns()), tmp_path, list)
+        async with server:
+            await load.run()
+
+    with pytest.raises(OSError, match="the disk is full"):
+        asyncio.run(run())
+
+
 def test_a_url_alone_is_sent_fifty_times_a_second_and_a_scenario_can_change_that():
     cluster = application(load=" HTTPS://app/ ")
     (load,) = plan_for(cluster).load
