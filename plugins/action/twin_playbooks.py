@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import shutil
+import time
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from ansible.utils.color import ANSIBLE_COLOR
@@ -12,10 +15,12 @@ from ansible.utils.display import Display
 
 from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.inputs.exit_status import ExitStatus
+from ..plugin_utils.twin import unfinished
 from ..plugin_utils.twin.failure import explain_failure
 from ..plugin_utils.twin.inputs import stored
 from ..plugin_utils.twin.kernel_limits import settings_without_effect
 from ..plugin_utils.twin.playbooks import Deployment, PlaybookResult
+from ..plugin_utils.twin.unit_logs import HostReport, ask_hosts, describe_logs
 from ..plugin_utils.users_ansible.installation import find_ansible
 
 LOG = "playbooks.log"
@@ -27,16 +32,36 @@ class ActionModule(TwinAction):
     def carry_out(self) -> dict[str, Any]:
         if self._task.check_mode:
             return {"changed": True}
-        result = self._deploy(self._deployment())
-        if result.status == 0:
-            return {"changed": True, "blocked": result.blocked}
+        deployment = self._deployment()
+        earlier = unfinished.Unfinished.read(self.paths.home)
+        if earlier:
+            Display().warning(unfinished.warning_before(earlier))
+        with self._output() as show:
+            began_s = time.monotonic()
+            unfinished.remember(self.paths.home, unfinished.if_interrupted(earlier))
+            result = self._deploy(deployment, show)
+            undone = unfinished.left_undone(earlier, result)
+            unfinished.remember(self.paths.home, undone if result.status else None)
+            for line in settings_without_effect(self.paths, deployment.lab_addresses):
+                show(line)
+            if result.status:
+                reports = self._show_failed_units(deployment, result, began_s, show)
+                return self._failure(result, reports, undone)
+        if undone and (warning := unfinished.warning_after_success(undone)):
+            Display().warning(warning)
+        return {"changed": True, "blocked": result.blocked}
+
+    def _failure(
+        self, result: PlaybookResult, reports: dict[str, HostReport], undone: unfinished.Unfinished | None
+    ) -> dict[str, Any]:
         log = self.paths.home / LOG
         if self.paths != self.original:  # the copy is about to be removed
             kept = self.original.home / f"copy-{LOG}"
             kept.touch(0o600)
             shutil.copyfile(log, kept)
             log = kept
-        message = "\n".join(explain_failure(result, self.lab, log))
+            undone = None
+        message = "\n".join(explain_failure(result, reports, undone, self.lab, log))
         return {"failed": True, "msg": message, "testbed_exit": int(ExitStatus.TESTBED_FAILED)}
 
     def _deployment(self) -> Deployment:
@@ -50,22 +75,34 @@ class ActionModule(TwinAction):
         }
         return Deployment(self.lab, self.paths, addresses, ansible, inputs)
 
-    def _deploy(self, deployment: Deployment) -> PlaybookResult:
-        """Run the playbooks. Their output may have a vault's values, so a search's log does not get it."""
-        is_shown = "testbed_campaign_options" not in self.variables
+    @property
+    def _is_shown(self) -> bool:
+        return "testbed_campaign_options" not in self.variables
+
+    @contextlib.contextmanager
+    def _output(self) -> Iterator[Callable[[str], None]]:
+        """Yield a function that shows a line. That may have a vault's values, so no shared log gets it."""
         (self.paths.home / LOG).touch(0o600)
         with (self.paths.home / LOG).open("w", encoding="utf-8", buffering=1) as log:
 
             def show(line: str) -> None:
                 print(line, file=log)
-                if is_shown:
+                if self._is_shown:
                     Display().display(line, screen_only=True)
 
-            ansible = deployment.ansible
-            show(
-                f"playbooks {' '.join(self.lab.site.twin.playbooks)}, by {ansible.program} {ansible.version}"
-            )
-            result = deployment.run_playbooks(show, in_colour=is_shown and bool(ANSIBLE_COLOR))
-            for line in settings_without_effect(self.paths, deployment.lab_addresses):
-                show(line)
-            return result
+            yield show
+
+    def _deploy(self, deployment: Deployment, show: Callable[[str], None]) -> PlaybookResult:
+        ansible = deployment.ansible
+        show(f"playbooks {' '.join(self.lab.site.twin.playbooks)}, by {ansible.program} {ansible.version}")
+        return deployment.run_playbooks(show, in_colour=self._is_shown and bool(ANSIBLE_COLOR))
+
+    def _show_failed_units(
+        self, deployment: Deployment, result: PlaybookResult, began_s: float, show: Callable[[str], None]
+    ) -> dict[str, HostReport]:
+        """Show the logs of the failed hosts' failed units; returns the reports of the hosts that answer."""
+        failed_hosts = [task.host for task in result.failed]
+        answers = ask_hosts(self.paths, deployment.lab_addresses, failed_hosts, began_s)
+        for line in describe_logs(answers):
+            show(line)
+        return {host: report for host, report in answers.items() if report}

@@ -20,6 +20,7 @@ from ..plugin_utils.engine.admission import Admission, refuse_living
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
+from ..plugin_utils.twin import unfinished
 from ..plugin_utils.twin.restoring import UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
 
@@ -70,6 +71,7 @@ class ActionModule(TwinAction):
             Display().display(f"Running the playbooks again, as {reason}")
         seconds = round(time.monotonic() - began_s, 2)
         if not reason:
+            unfinished.remember(self.paths.home, None)  # the disks are from before any failed try
             Display().display(f"{seconds:6.1f} s  Return to the deployed state")
         return {"changed": True, "needs_playbooks": bool(reason), "seconds": seconds}
 

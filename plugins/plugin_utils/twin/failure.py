@@ -2,30 +2,43 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Say why a twin's playbooks have failed, and what to try. Pure.
 
-These lines go into logs, so they name tasks and hosts but quote no result: that may hold a vault's value.
+These lines go into logs, so they name tasks, units and hosts, but quote no result and no journal: those may
+hold a vault's value.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ...module_utils.words import listed
 from ..cluster.twin_hosts import TwinLab
 from ..inputs.printable import printable
+from .inherited_limits import describe_ceiling, limits_behind
 from .kernel_limits import beyond_containers
 from .playbooks import FailedTask, PlaybookResult
+from .unfinished import Unfinished, advice_after_failure
+from .unit_logs import HostReport
+
+MAX_NAMED = 5
 
 
-def explain_failure(result: PlaybookResult, lab: TwinLab, log: Path) -> list[str]:
-    """Return the lines of the error; `log` has Ansible's output."""
+def explain_failure(
+    result: PlaybookResult,
+    reports: Mapping[str, HostReport],
+    unfinished: Unfinished | None,
+    lab: TwinLab,
+    log: Path,
+) -> list[str]:
+    """Return the lines of the error; `reports` are the failed hosts', and `log` has Ansible's output."""
     lines = [_first_line(result, lab.folder)]
+    if units := _name_units(reports):
+        lines.append(
+            f"These units have failed or keep restarting: {units}. Their logs follow Ansible's output."
+        )
     if lab.cluster.provider == "container" and result.failed:
-        last = result.failed[-1]
-        if limit := beyond_containers(last.action, last.message):
-            lines.append(
-                f"A container shares this machine's kernel, and cannot {limit}. "
-                f"Set `provider: vm` in {lab.file}, or skip the task with --skip-tags in twin.arguments."
-            )
+        hints = [*_task_hints(result.failed[-1], reports, lab.file), *_unit_hints(reports, lab.file)]
+        lines += list(dict.fromkeys(hints))[:MAX_NAMED]
     if result.blocked:
         hosts = ", ".join(result.blocked)
         lines.append(
@@ -34,7 +47,42 @@ def explain_failure(result: PlaybookResult, lab: TwinLab, log: Path) -> list[str
     lines.append(
         f"Ansible's output is in {log}. The lab stays up: repeat `testbed up`, or look with `testbed ssh`."
     )
+    if unfinished:
+        lines.append(advice_after_failure(unfinished))
     return lines
+
+
+def _name_units(reports: Mapping[str, HostReport]) -> str:
+    hosts_by_unit: dict[str, list[str]] = {}
+    for host, report in reports.items():
+        for unit in report.units:
+            hosts_by_unit.setdefault(unit.name, []).append(host)
+    return printable("; ".join(f"{unit} on {listed(hosts)}" for unit, hosts in hosts_by_unit.items()))
+
+
+def _task_hints(task: FailedTask, reports: Mapping[str, HostReport], file: str) -> Iterator[str]:
+    if limit := beyond_containers(task.action, task.message):
+        yield _needs_kernel(limit, file)
+    if report := reports.get(task.host):
+        for inherited in limits_behind(task.message, report.ceilings, asked_for={}):
+            yield describe_ceiling(inherited, report.ceilings[inherited.name])
+
+
+def _unit_hints(reports: Mapping[str, HostReport], file: str) -> Iterator[str]:
+    for report in reports.values():
+        for unit in report.units:
+            log = "\n".join(unit.lines)
+            if limit := beyond_containers("", log):
+                yield f"{unit.name}: {_needs_kernel(limit, file)}"
+            for inherited in limits_behind(log, report.ceilings, unit.soft_limits):
+                yield f"{unit.name}: {describe_ceiling(inherited, report.ceilings[inherited.name])}"
+
+
+def _needs_kernel(limit: str, file: str) -> str:
+    return (
+        f"A container shares this machine's kernel, and cannot {limit}. "
+        f"Set `provider: vm` in {file}, or skip the task with --skip-tags in twin.arguments."
+    )
 
 
 def _first_line(result: PlaybookResult, folder: Path) -> str:

@@ -29,7 +29,7 @@ SIGNS = {
     ),
     DEVICES: r"\blosetup: |failed to set ?up loop device",
 }
-"""The same, by a pattern in a failed task's message."""
+"""The same, by a pattern in a failed task's message or a failed unit's log."""
 
 
 def beyond_containers(action: str, message: str) -> str:

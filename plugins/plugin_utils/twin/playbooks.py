@@ -19,6 +19,7 @@ from ..cluster.twin_hosts import TwinLab
 from ..inputs.arguments import LOGIN_PROMPT_OPTIONS
 from ..inputs.printable import printable
 from ..users_ansible import task_events
+from ..users_ansible.handlers import Handlers, parse_handlers
 from ..users_ansible.installation import UsersAnsible, find_ansible
 from ..users_ansible.outcome import Playbook, TaskResult, parse_tasks
 from ..users_ansible.vault import split_vault_arguments, vault_environment
@@ -64,6 +65,9 @@ class PlaybookResult:
     failed: list[FailedTask]
     blocked: list[str]
     """The hosts from which a download was refused."""
+    has_changed: bool = False
+    """Whether any task has reported a change."""
+    handlers: Handlers = field(default_factory=Handlers)
 
 
 @dataclass(frozen=True)
@@ -88,12 +92,15 @@ class Deployment:
             status = seal.run(
                 self._command(seal, Playbook(twin.playbooks)), self.lab.folder, environment, show
             )
-            failed = [
-                FailedTask(task.host, task.name, task.place, task.action, task.message)
-                for task in self._tasks(seal)
-                if task.status in ("failed", "unreachable")
-            ]
-        return PlaybookResult(status, failed, blocked)
+            tasks = self._tasks(seal)
+            handlers = parse_handlers(seal.read_file(task_events.HANDLERS_FILE))
+        failed = [
+            FailedTask(task.host, task.name, task.place, task.action, task.message)
+            for task in tasks
+            if task.status in ("failed", "unreachable")
+        ]
+        has_changed = any(task.status == "changed" for task in tasks)
+        return PlaybookResult(status, failed, blocked, has_changed, handlers)
 
     def launch(
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]

@@ -1,6 +1,6 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A callback plugin for the user's Ansible: it records each task on each host.
+"""A callback plugin for the user's Ansible: it records each task on each host, and the pending handlers.
 
 That Ansible gets this file's text, so it imports nothing of the testbed, and works with old versions.
 """
@@ -9,17 +9,25 @@ from __future__ import annotations
 
 import json
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from ansible.playbook.handler import Handler
 from ansible.plugins.callback import CallbackBase
 
 FILE = "tasks.jsonl"
+HANDLERS_FILE = "handlers.jsonl"
 MAX_CHARACTERS = 2000
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
-    """Appends a line to `FILE`, in the folder above this plugin's, when a task starts and when it ends."""
+    """Appends a line to `FILE`, in the folder above this plugin's, when a task starts and when it ends.
+
+    It appends one to `HANDLERS_FILE` when a handler is notified and when it has run. Ansible reports a
+    notification only once it flushes the handlers, which a failed host never reaches. So this plugin looks
+    up the handlers of each changed task itself.
+    """
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -30,6 +38,17 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def __init__(self, *arguments: Any, **options: Any):
         super().__init__(*arguments, **options)
         self._began_wall_s: dict[tuple[str, str], float] = {}
+        self._play: Any = None
+        self._pending: dict[tuple[str, str], str] = {}
+        """The written names of the pending handlers, by host and `_identity`."""
+
+    def v2_playbook_on_play_start(self, play: Any) -> None:
+        """Keep the play, which has the handlers."""
+        self._play = play
+
+    def v2_playbook_on_notify(self, handler: Any, host: Any) -> None:
+        """Record a handler that is about to run; a loop may have notified it by a name for each item."""
+        self._note_pending(host.get_name(), handler)
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         """Record that a task has started."""
@@ -40,6 +59,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """Record a task that has succeeded."""
         host, task, values = _parts(result)
         self._record(host, task, "changed" if values.get("changed") else "ok")
+        if values.get("changed") and task.notify:
+            for handler in _notified_handlers(task, self._play):
+                self._note_pending(host.get_name(), handler)
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         """Record a task that was skipped."""
@@ -68,8 +90,47 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             "ended_wall_s": now_s,
             "message": message,
         }
-        with Path(__file__).parent.with_name(FILE).open("a", encoding="utf-8", errors="replace") as file:
-            file.write(json.dumps(record, ensure_ascii=False) + "\n")
+        _append(FILE, record)
+        if isinstance(task, Handler) and status in ("ok", "changed", "skipped", "ignored"):
+            self._note_done(host.get_name(), task)
+
+    def _note_pending(self, host: str, handler: Any) -> None:
+        is_meta = handler.action.rpartition(".")[2] == "meta"  # Ansible reports no result of these
+        if not is_meta and (host, _identity(handler)) not in self._pending:
+            name = _written_name(handler)
+            self._pending[host, _identity(handler)] = name
+            _append(HANDLERS_FILE, {"host": host, "name": name, "is_pending": True})
+
+    def _note_done(self, host: str, handler: Any) -> None:
+        for pending_host, identity in list(self._pending):
+            if identity == _identity(handler) and (pending_host == host or handler.run_once):
+                name = self._pending.pop((pending_host, identity))
+                _append(HANDLERS_FILE, {"host": pending_host, "name": name, "is_pending": False})
+
+
+def _append(name: str, record: dict[str, Any]) -> None:
+    with Path(__file__).parent.with_name(name).open("a", encoding="utf-8", errors="replace") as file:
+        file.write(json.dumps(record, ensure_ascii=False) + "\n")
+
+
+def _notified_handlers(task: Any, play: Any) -> Iterator[Any]:
+    """Yield the handlers that a task notifies. Of several with one name, the one that runs is first."""
+    notifications = [task.notify] if isinstance(task.notify, str) else task.notify
+    for block in reversed(play.handlers):
+        for handler in block.block:
+            if not isinstance(handler, Handler):
+                continue
+            topics = [handler.listen] if isinstance(handler.listen, str) else handler.listen or []
+            names = [handler.name, handler.get_name(), handler.get_name(include_role_fqcn=False), *topics]
+            if any(notification in names for notification in notifications):
+                yield handler
+
+
+def _identity(handler: Any) -> str:
+    """Return what tells handlers apart: Ansible runs only one of those with the same name."""
+    source = getattr(handler, "_ds", None)
+    name = source.get("name") if isinstance(source, dict) else handler.name
+    return str(name or handler._uuid)
 
 
 def _parts(result: Any) -> tuple[Any, Any, Any]:
