@@ -33,9 +33,7 @@ def explain_failure(
     """Return the lines of the error; `reports` are the failed hosts', and `log` has Ansible's output."""
     lines = [_first_line(result, lab.folder)]
     if units := _name_units(reports):
-        lines.append(
-            f"These units have failed or keep restarting: {units}. Their logs follow Ansible's output."
-        )
+        lines.append(f"Failed or restarting: {units}. Their logs are at the end of Ansible's output.")
     if lab.cluster.provider == "container" and result.failed:
         hints = [*_task_hints(result.failed[-1], reports, lab.file), *_unit_hints(reports, lab.file)]
         lines += list(dict.fromkeys(hints))[:MAX_NAMED]

@@ -65,8 +65,8 @@ class PlaybookResult:
     failed: list[FailedTask]
     blocked: list[str]
     """The hosts from which a download was refused."""
-    has_changed: bool = False
-    """Whether any task has reported a change."""
+    has_begun: bool = False
+    """Whether any task has started. After a syntax error, none has."""
     handlers: Handlers = field(default_factory=Handlers)
 
 
@@ -99,8 +99,7 @@ class Deployment:
             for task in tasks
             if task.status in ("failed", "unreachable")
         ]
-        has_changed = any(task.status == "changed" for task in tasks)
-        return PlaybookResult(status, failed, blocked, has_changed, handlers)
+        return PlaybookResult(status, failed, blocked, bool(tasks), handlers)
 
     def launch(
         self, playbook: Playbook, limit_s: float, must_stop: Callable[[], bool], show: Callable[[str], None]

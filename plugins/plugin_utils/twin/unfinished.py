@@ -57,7 +57,7 @@ def if_interrupted(earlier: Unfinished | None) -> Unfinished:
 
 def left_undone(earlier: Unfinished | None, result: PlaybookResult) -> Unfinished | None:
     """Return what this try and the earlier ones may have left undone. Pure."""
-    has_stopped_halfway = result.status != 0 and result.has_changed
+    has_stopped_halfway = result.status != 0 and result.has_begun
     if earlier is None and not has_stopped_halfway:
         return None
     earlier = earlier or Unfinished()
@@ -74,7 +74,7 @@ def advice_after_failure(unfinished: Unfinished) -> str:
         return f"Ansible forgets its pending handlers, {risk}: {_name(unfinished.handlers)}. {FRESH_START}"
     if unfinished.was_interrupted:
         return f"An earlier try was interrupted, and may have lost handlers, {risk}. {FRESH_START}"
-    return f"No handler is pending, but a repeat skips tasks that wait for a change. {FRESH_START}"
+    return f"No handler is pending, but a repeat may skip tasks that run only after a change. {FRESH_START}"
 
 
 def warning_before(earlier: Unfinished) -> str:

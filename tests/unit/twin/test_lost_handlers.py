@@ -52,8 +52,8 @@ RESTART = Handler(host="n1", name="Restart")
 RELOAD = Handler(host="n1", name="Reload")
 
 
-def result(status, pending=(), succeeded=(), has_changed=True):
-    return PlaybookResult(status, [], [], has_changed, Handlers(pending, succeeded))
+def result(status, pending=(), succeeded=(), has_begun=True):
+    return PlaybookResult(status, [], [], has_begun, Handlers(pending, succeeded))
 
 
 def test_the_handlers_that_were_notified_and_did_not_succeed_are_named_without_secrets(tmp_path):
@@ -91,15 +91,15 @@ def test_a_handlers_last_event_counts_whatever_else_is_in_the_file(name, noise, 
     assert len(handlers.pending) + len(handlers.succeeded) == 1
 
 
-def test_a_first_try_that_passes_or_changes_nothing_leaves_nothing_undone():
+def test_a_first_try_that_passes_or_starts_no_task_leaves_nothing_undone():
     assert unfinished.left_undone(None, result(0)) is None
-    assert unfinished.left_undone(None, result(4, has_changed=False)) is None
+    assert unfinished.left_undone(None, result(4, has_begun=False)) is None
     assert unfinished.left_undone(None, result(2)) == unfinished.Unfinished()
 
 
 def test_lost_handlers_add_up_over_failed_tries_until_they_run():
     first = unfinished.left_undone(None, result(2, [RESTART]))
-    assert unfinished.left_undone(first, result(2, has_changed=False)) == first
+    assert unfinished.left_undone(first, result(2, has_begun=False)) == first
     second = unfinished.left_undone(first, result(2, [RELOAD, RESTART]))
     assert second.handlers == [RESTART, RELOAD]
     partly = unfinished.left_undone(second, result(0, succeeded=[RESTART]))
