@@ -34,9 +34,9 @@ class ActionModule(TwinAction):
             return {"changed": True}
         deployment = self._deployment()
         earlier = unfinished.Unfinished.read(self.paths.home)
-        if earlier:
-            Display().warning(unfinished.warning_before(earlier))
         with self._output() as show:
+            if earlier:  # Ansible would hold back a warning of its own until this task has ended
+                show(f"warning   {unfinished.warning_before(earlier)}")
             began_s = time.monotonic()
             unfinished.remember(self.paths.home, unfinished.if_interrupted(earlier))
             result = self._deploy(deployment, show)

@@ -84,14 +84,13 @@ def is_running(project):
 
 @pytest.fixture(scope="module")
 def failed_up(project):
-    """The output of an `up` that starts all units, and Ansible's own log of it."""
+    """The output of an `up` that starts all units, and the lab's private log of it."""
     write_play(project, [{"command": f"systemctl start {' '.join(UNITS)}"}])
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("ANSIBLE_LOG_PATH", str(project / "ansible.log"))
         output = call(project, "up", status=2)
     private_log = (LAB / "playbooks.log").read_text()
     call(project, "ssh", "web1", "systemctl stop looping correct; systemctl reset-failed")
-    print(output)
     return output, private_log
 
 
@@ -142,14 +141,24 @@ def test_a_repeated_up_names_the_handler_that_never_ran_and_a_reset_forgets_a_fa
     call(project, "up", status=2)
     write_play(project, [CONFIGURE])
     output = call(project, "up")
-    print(output)
     assert not is_running(project)
-    assert in_one_line(output).count("'Start it' on web1") == 2  # before the playbooks, and after them
+    before, _play, after = in_one_line(output).partition("PLAY [web1]")
+    assert "'Start it' on web1" in before
+    assert "'Start it' on web1" in after
     assert unfinished.Unfinished.read(LAB) is None
 
 
 def is_sleeping():
     return "sleep 4712" in subprocess.check_output(["ps", "-eo", "args"], text=True).splitlines()
+
+
+def test_a_handler_that_runs_in_the_repeated_up_is_not_reported_as_lost(project):
+    write_play(project, [CONFIGURE | {"changed_when": True}, {"fail": {}}])
+    call(project, "up", status=2)
+    write_play(project, [CONFIGURE | {"changed_when": True}])
+    _before, _play, after = in_one_line(call(project, "up")).partition("PLAY [web1]")
+    assert is_running(project)
+    assert unfinished.FRESH_START not in after
 
 
 def test_an_interrupted_up_is_remembered(project):
