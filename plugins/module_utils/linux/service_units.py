@@ -110,6 +110,8 @@ def state_in(message: bytes) -> UnitState:
         invocation=systemd_bus.content(message, "InvocationID", "ay").hex(),
         active_at_s=number("ActiveEnterTimestampMonotonic", "t", "Q") / 1e6,
         job=number("Job", "(uo)", "I") != 0,
+        result=text("Result") if systemd_bus.value(message, "Result", "s", "I") else "",  # a target has none
+        has_trigger=number("TriggeredBy", "as", "I") != 0,
     )
 
 

@@ -62,6 +62,17 @@ def test_a_state_is_read_whatever_the_server_says_about_itself(status, job, invo
     )
 
 
+@pytest.mark.parametrize("triggers", [b"", sized(b"db.socket") + b"\0"])
+def test_a_state_has_the_result_and_says_whether_anything_triggers_the_unit(triggers):
+    own = {
+        "ReloadResult": text("success"),
+        "Result": text("timeout"),
+        "TriggeredBy": (b"as", 4, sized(triggers)),
+    }
+    state = service_units.state_in(message(unit() | own))
+    assert (state.has_timed_out, state.has_trigger) == (True, bool(triggers))
+
+
 def test_signals_before_a_reply_are_skipped():
     stream = io.BytesIO(message(unit("other"), systemd_bus.SIGNAL) + message(unit()))
     assert systemd_bus.read_reply(stream) == message(unit())
