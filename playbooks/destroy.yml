@@ -1,4 +1,13 @@
 ---
+- name: Keep the deployed state of a twin
+  hosts: "{{ 'localhost' if testbed_keep | default(false) | bool else [] }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Save the deployed disks
+      foundation.testbed.twin_kept:
+        state: saved
+
 - name: Release the bare-metal hosts
   ansible.builtin.import_playbook: release.yml
 

@@ -20,8 +20,8 @@ from ..plugin_utils.engine.admission import Admission, refuse_living
 from ..plugin_utils.inputs.exit_status import ExitStatus
 from ..plugin_utils.inputs.printable import printable
 from ..plugin_utils.inputs.validation import InputError
-from ..plugin_utils.twin import unfinished
-from ..plugin_utils.twin.restoring import UNFINISHED, Restorer
+from ..plugin_utils.twin.kept import collection_checksums
+from ..plugin_utils.twin.restoring import NOT_HEALTHY, UNFINISHED, Restorer
 from ..plugin_utils.twin.running import ask_all
 
 
@@ -43,7 +43,7 @@ class ActionModule(TwinAction):
         with connected(self, self.variables, [*cluster.nodes, *cluster.observers]) as hosts:
             restorer = restorer_of(self.variables, cluster, hosts)
             if state == "started":
-                restorer.finish_restore()
+                restorer.start_units()
                 return {"changed": True}
             if state == "kept":
                 return self._keep(restorer)
@@ -60,18 +60,21 @@ class ActionModule(TwinAction):
         if self.variables.get("testbed_is_repair") and restorer.is_current():
             return {"changed": False}
         began_s = time.monotonic()
-        if problem := restorer.keep():
+        collections = collection_checksums(self.lab) if self.paths == self.original else None
+        if problem := restorer.keep(collections):
             Display().warning(f"Every reset will run the playbooks again, as {problem}")
         return {"changed": True, "seconds": round(time.monotonic() - began_s, 2)}
 
     def _restore(self, restorer: Restorer) -> dict[str, Any]:
         self._require_vacant(restorer)
         began_s = time.monotonic()
-        if reason := restorer.restore(interrupted):
+        reason = restorer.boot()
+        if not reason and (lack := restorer.await_deployed(interrupted)):
+            reason = f"{NOT_HEALTHY}: {lack.words}"
+        if reason:
             Display().display(f"Running the playbooks again, as {reason}")
         seconds = round(time.monotonic() - began_s, 2)
         if not reason:
-            unfinished.remember(self.paths.home, None)  # the disks are from before any failed try
             Display().display(f"{seconds:6.1f} s  Return to the deployed state")
         return {"changed": True, "needs_playbooks": bool(reason), "seconds": seconds}
 

@@ -51,6 +51,11 @@ options:
     description: Seconds within which all nodes must answer ssh.
     type: float
     default: 30
+  keep_state:
+    description: With O(state=absent), leave the state that C(testbed down --keep) has kept of a twin.
+    type: bool
+    default: false
+    version_added: 0.24.0
   state_dir:
     description: State folder of the container provider.
     type: path
@@ -104,6 +109,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.ansible_module import testbed_module
 from ..module_utils.containers.copies import remove_copies
+from ..module_utils.containers.kept_state import remove_kept_state
 from ..module_utils.containers.lab import Lab, NodesNotStarted
 from ..module_utils.containers.node import Node
 from ..module_utils.lab import owner
@@ -148,6 +154,8 @@ def make_absent(module: AnsibleModule, lab: Lab, _record: LabRecord) -> dict:
     diff = {"before": "".join(f"{n}\n" for n in lab.paths.node_names()), "after": ""}
     if not module.check_mode:
         there = remove_copies(lab.paths) | lab.destroy()
+        if not module.params["keep_state"]:
+            there |= remove_kept_state(lab.paths)
     return {"changed": there, "diff": diff}
 
 
@@ -160,6 +168,7 @@ def main() -> None:
             "subnet": {"type": "str"},
             "gateway": {"type": "str"},
             "timeout_s": {"type": "float", "default": 30.0},
+            "keep_state": {"type": "bool", "default": False},
             "state_dir": {"type": "path", "default": "/var/lib/foundation-testbed"},
         },
         required_if=[("state", "present", ("nodes", "subnet", "gateway"))],

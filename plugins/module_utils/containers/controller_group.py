@@ -30,6 +30,38 @@ def beside_labs() -> Iterator[None]:
         yield
 
 
+@contextlib.contextmanager
+def yielding(testbed_id: str) -> Iterator[None]:
+    """Let a lab, with this process and its new children, take only the CPU time that other labs leave.
+
+    A reset takes all that it gets, and would delay the requests of labs that measure an outage.
+    """
+    lab = cgroup.LABS_GROUP / testbed_id
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(OSError):  # without it, other labs only wait longer
+            for hierarchy in cgroup.cpu_hierarchies():
+                home = hierarchy.mount_point / cgroup.CONTROLLER_GROUP
+                others = set(cgroup.members(hierarchy.mount_point / cgroup.LABS_GROUP)) - {
+                    hierarchy.mount_point / lab
+                }
+                if others and os.getpid() in cgroup.pids_below(home):
+                    stack.callback(_stop_yielding, hierarchy, lab)
+                    (hierarchy.mount_point / lab / cgroup.YIELDING).mkdir(parents=True, exist_ok=True)
+                    _join(hierarchy.mount_point / lab / cgroup.YIELDING)
+                    cgroup.weigh_lab(hierarchy, lab)
+        yield
+
+
+def _stop_yielding(hierarchy: cgroup.Hierarchy, lab: Path) -> None:
+    group = hierarchy.mount_point / lab / cgroup.YIELDING
+    for pid in cgroup.pids_below(group):  # new ssh sessions outlast the work
+        with contextlib.suppress(OSError):
+            _join(hierarchy.mount_point / cgroup.CONTROLLER_GROUP, pid)
+    with contextlib.suppress(OSError):
+        cgroup.weigh_lab(hierarchy, lab)
+        group.rmdir()
+
+
 def group_of(own_groups: str, hierarchy: cgroup.Hierarchy) -> str:
     """Return a process's group below the mount point, from the text of `/proc/PID/cgroup`. Pure."""
     wanted = "cpu" if hierarchy.version == 1 else ""
@@ -37,8 +69,8 @@ def group_of(own_groups: str, hierarchy: cgroup.Hierarchy) -> str:
     return next(path for _number, controllers, path in lines if wanted in controllers.split(",")).lstrip("/")
 
 
-def _join(group: Path) -> None:
-    (group / "cgroup.procs").write_text(str(os.getpid()), encoding="utf-8")
+def _join(group: Path, pid: int = 0) -> None:
+    (group / "cgroup.procs").write_text(str(pid or os.getpid()), encoding="utf-8")
 
 
 def _leave(home: Path) -> None:

@@ -8,11 +8,15 @@ disk, where the node cannot reach it. A restore that was cut short is finished b
 
 from __future__ import annotations
 
+import os
+from collections.abc import Mapping, Sequence
 from pathlib import Path
+from typing import Optional
 
-from ..lab.command import run
+from ..lab.command import LabError, run
 from ..lab.paths import NodePaths
 from ..paths import AGENT, ENROLMENT, RUNS
+from .changed_files import copy_attributes, find_changes
 
 STAYING = (AGENT.parent, RUNS, ENROLMENT.with_name("lock.json"))
 """What does not go back: the agent, the records of runs, and the operator's lock.
@@ -23,20 +27,26 @@ APT_CACHES = (Path("var/cache/apt/pkgcache.bin"), Path("var/cache/apt/srcpkgcach
 """They are half of a small server's copy, and apt builds them again when it needs them."""
 # A command that outlived a killed testbed would disturb the next one.
 _TIED = ("setpriv", "--pdeathsig", "KILL")
+# It keeps holes and hard links. Only `--preserve` makes the loss of an extended attribute an error.
+_COPY = ("cp", "--archive", "--preserve=xattr", "--reflink=auto")
+MAX_PATHS = 2000
+"""If more have changed, a restore replaces all files."""
+BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
 
 
 class DeployedDisk:
     """The copy of one node.
 
     A restore has two steps. `mark` is instant, so that all nodes of a lab can commit to it together. `finish`
-    does the work, and can be repeated after a kill at any point.
+    does the work, and can be repeated after a kill at any point. The first restore replaces all files, and
+    each later one only those that have changed.
     """
 
     def __init__(self, paths: NodePaths):
         self._paths = paths
         self._copy = paths.home / "deployed"
         self._mark = paths.home / "restoring"
-        self._staying = paths.home / "staying"
+        self._restored = paths.home / "restored"
         self._scratch = paths.home / "scratch"
 
     def exists(self) -> bool:
@@ -45,6 +55,7 @@ class DeployedDisk:
 
     def discard(self) -> None:
         """Remove the copy, and what a kill has left of one; raises LabError or OSError."""
+        self.forget_restore()
         self._drop(self._copy)
 
     def keep(self) -> None:
@@ -55,6 +66,29 @@ class DeployedDisk:
                 _remove(self._scratch / cache)
         self._scratch.rename(self._copy)
 
+    def share_with(self, other: NodePaths) -> None:
+        """Give another node the same copy. Hard links save the space, as no copy is changed in place."""
+        target = DeployedDisk(other)
+        # No link leads from one mount to another, and a lab's folder may be a mount of itself.
+        common = os.path.commonpath([self._copy.resolve(), other.home.resolve()])
+        on_one_mount = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" "$0"; exec "$@"', common]
+        try:
+            _copy(self._copy, target._scratch, "--link", within=on_one_mount)
+        except LabError:  # they lie on different file systems
+            _remove(target._scratch)
+            _copy(self._copy, target._scratch)
+        target._scratch.rename(target._copy)
+
+    def replace_files(self, files: Mapping[str, Optional[str]]) -> None:
+        """Give files of the copy other texts, or remove those with None; raises LabError or OSError."""
+        for name, text in files.items():
+            if _is_plain(self._copy, Path(name).parent):
+                (self._copy / name).unlink(missing_ok=True)
+            elif text is not None:
+                raise LabError(f"/{Path(name).parent} is no folder on {self._paths.home.name}")
+            if text is not None:
+                (self._copy / name).write_text(text, encoding="utf-8")
+
     def mark(self) -> None:
         """Decide that a node which is off returns to its copy."""
         self._mark.touch()
@@ -63,22 +97,38 @@ class DeployedDisk:
         """Return whether a restore waits to be finished."""
         return self._mark.exists()
 
+    def forget_restore(self) -> None:
+        """Let the next restore replace all files: a failed disk may have lost the times of writes."""
+        self._restored.unlink(missing_ok=True)
+
     def finish(self) -> None:
-        """Replace the files of a node, whose root must not be mounted; raises LabError or OSError."""
+        """Undo the changes of a node, whose root must not be mounted; raises LabError or OSError."""
         upper = self._paths.upper
-        if not self._staying.exists():
-            _remove(self._scratch)
-            self._scratch.mkdir()
-            _carry_over(upper, self._scratch, creating_folders=True)
-            self._scratch.rename(self._staying)
-        _remove(upper, self._paths.work)
-        _copy(self._copy, upper)
+        upper.mkdir(exist_ok=True)
+        staying = [path.relative_to("/") for path in STAYING]
+        since_ns = self._last_restore_ns()
+        changes = find_changes(self._copy, upper, since_ns, staying)
+        if len(changes.stale) + len(changes.missing) > MAX_PATHS:
+            since_ns = None
+            changes = find_changes(self._copy, upper, since_ns, staying)
+        _remove(self._paths.work, *(upper / path for path in changes.stale))
+        if changes.missing:  # in one command, which keeps their hard links
+            missing = map(str, changes.missing)
+            run([*_TIED, "env", f"--chdir={self._copy}", *_COPY, "--parents", "--", *missing, str(upper)])
+        for folder in changes.folders:
+            if (upper / folder).lstat().st_ctime_ns >= (since_ns or 0):
+                copy_attributes(self._copy / folder, upper / folder)
         self._paths.work.mkdir()
-        _carry_over(self._staying, upper, creating_folders=False)
         if self._paths.disk_image.exists():  # or a power cut in the next run could lose deployed files
             run(["sync", "--file-system", str(upper)])
-        self._drop(self._staying)
+        self._restored.write_text(BOOT_ID.read_text(encoding="ascii"), encoding="ascii")
         self._mark.unlink()
+
+    def _last_restore_ns(self) -> Optional[int]:
+        """Return when the files were last equal to the copy; None if this machine has booted since."""
+        if not self._restored.exists() or self._restored.read_bytes() != BOOT_ID.read_bytes():
+            return None
+        return self._restored.stat().st_mtime_ns
 
     def _drop(self, folder: Path) -> None:
         """Remove a folder, so that it is either complete or gone."""
@@ -88,28 +138,14 @@ class DeployedDisk:
             _remove(self._scratch)
 
 
-def _carry_over(source: Path, target: Path, creating_folders: bool) -> None:
-    """Copy the paths that stay from one root to another. A node's symbolic links are never followed."""
-    for path in STAYING:
-        relative = path.relative_to("/")
-        if creating_folders:
-            (target / relative).parent.mkdir(parents=True, exist_ok=True)
-        is_there = (source / relative).is_dir() or (source / relative).is_file()
-        if _is_plain(source, relative) and is_there and _is_plain(target, relative.parent):
-            _remove(target / relative)
-            _copy(source / relative, target / relative)
-
-
 def _is_plain(root: Path, relative: Path) -> bool:
     """Return whether a path exists below a root, without a symbolic link on the way."""
     steps = [root / step for step in (*reversed(relative.parents), relative)]
     return all(not step.is_symlink() and step.exists() for step in steps)
 
 
-def _copy(source: Path, target: Path) -> None:
-    """Copy with holes and hard links. Only `--preserve` makes the loss of an extended attribute an error."""
-    options = ["--archive", "--preserve=xattr", "--reflink=auto", "--no-target-directory"]
-    run([*_TIED, "cp", *options, "--", str(source), str(target)])
+def _copy(source: Path, target: Path, *options: str, within: Sequence[str] = ()) -> None:
+    run([*_TIED, *within, *_COPY, *options, "--no-target-directory", "--", str(source), str(target)])
 
 
 def _remove(*paths: Path) -> None:

@@ -17,16 +17,23 @@ from .deployed_disk import DeployedDisk
 from .freezer import frozen
 from .lab import Lab
 from .node import Node
+from .twin_state import TwinState
 
 BOOT_S = 120.0
+KILL_S = 30.0
+"""A killed process ends only once the disk has answered it, which takes a while on a busy machine."""
 
 
 class DeployedDisks:
-    """The copies of a twin's hosts. To the hosts, a restore is a power cut at the end of their deployment."""
+    """The copies of a twin's hosts. To the hosts, a restore is a power cut at the end of their deployment.
 
-    def __init__(self, lab: LabPaths, names: Iterable[str]):
+    The `observers` are never restored. They have copies so that another lab can boot from this one's state.
+    """
+
+    def __init__(self, lab: LabPaths, names: Iterable[str], observers: Iterable[str] = ()):
         self._lab = Lab(lab)
         self._nodes = [Node(lab, name) for name in names]
+        self._with_observers = [*self._nodes, *(Node(lab, name) for name in observers)]
 
     def exist(self) -> bool:
         """Return whether every host has a copy; one that was created again has none."""
@@ -35,21 +42,22 @@ class DeployedDisks:
     def discard(self) -> None:
         """Remove the copies; raises LabError or OSError."""
         with locked(self._lab.paths):
-            self._on_all(lambda node: DeployedDisk(node.paths).discard())
+            _on_each(self._with_observers, lambda node: DeployedDisk(node.paths).discard())
 
     def keep(self) -> None:
         """Replace the copies, while all hosts stand still; raises LabError or OSError."""
         self.discard()
-        groups = [group for node in self._nodes if (group := node.v2_group())]
-        if len(groups) < len(self._nodes):
+        groups = [group for node in self._with_observers if (group := node.v2_group())]
+        if len(groups) < len(self._with_observers):
             raise LabError("this machine has no cgroup v2, which holds the hosts still meanwhile")
         with locked(self._lab.paths), frozen(groups):
-            self._on_all(lambda node: DeployedDisk(node.paths).keep())
+            _on_each(self._with_observers, lambda node: DeployedDisk(node.paths).keep())
+        TwinState(self._lab.paths.home).keep_seal()
 
     def thaw(self) -> None:
         """Let hosts go on that a kill has left frozen."""
         with locked(self._lab.paths):
-            self._on_all(Node.thaw)
+            _on_each(self._with_observers, Node.thaw)
 
     def restore(self, limits: Mapping[str, Limits]) -> None:
         """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
@@ -57,17 +65,18 @@ class DeployedDisks:
             if not (self.exist() and SiteNetwork(self._lab.paths).exists()):
                 raise LabError("the lab is not up; run `testbed up`")
             made_from = {node.name: node.made_from() or {} for node in self._nodes}
-            self._on_all(Node.kill)
+            _on_each(self._nodes, lambda node: node.kill(KILL_S))
             for node in self._nodes:
                 DeployedDisk(node.paths).mark()
-            self._on_all(lambda node: node.mount(made_from[node.name]["images"]))
+            _on_each(self._nodes, lambda node: node.mount(made_from[node.name]["images"]))
             for node in self._nodes:
                 node.start(limits[node.name])
-            self._on_all(lambda node: _await_ssh(node, made_from[node.name]["address"]))
+            _on_each(self._nodes, lambda node: _await_ssh(node, made_from[node.name]["address"]))
 
-    def _on_all(self, work: Callable[[Node], None]) -> None:
-        with ThreadPoolExecutor(max_workers=8) as pool:
-            list(pool.map(work, self._nodes))
+
+def _on_each(nodes: Iterable[Node], work: Callable[[Node], None]) -> None:
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        list(pool.map(work, nodes))
 
 
 def _await_ssh(node: Node, address: str) -> None:

@@ -32,6 +32,18 @@ def shortfalls(hosts: int, more: int, proc: Path = Path("/proc")) -> list[Shortf
     return [problem for problem in problems if problem]
 
 
+def labs_that_fit(hosts: int, proc: Path = Path("/proc")) -> tuple[int, str]:
+    """Return how many labs of so many hosts fit, counting one that runs, and the setting that limits them."""
+    free_watches = int((proc / WATCHES).read_text()) - watches_in_use(proc)
+    # One node more than the labs have, as a node that boots again may overlap with its last life.
+    further = (free_watches - WATCHES_PER_NODE) // (hosts * WATCHES_PER_NODE)
+    limits = [(1 + max(further, 0), "fs.inotify.max_user_instances")]
+    with contextlib.suppress(FileNotFoundError):
+        by_neighbours = int((proc / NEIGHBOURS).read_text()) // neighbours(hosts)
+        limits.append((max(by_neighbours, 1), "net.ipv4.neigh.default.gc_thresh3"))
+    return min(limits)
+
+
 def watches_problem(more: int, used: int, allowed: int) -> Optional[Shortfall]:
     """Return an error if there are too few inotify instances for `more` nodes, else None."""
     needed = used + more * WATCHES_PER_NODE

@@ -22,6 +22,7 @@ from ..lab.ssh_greeting import answers_ssh
 from . import kernel_limits, shared_mount
 from .node import Node
 from .shared_disk import SharedDisk
+from .twin_state import TwinState, files_in_lab
 
 
 @dataclass(eq=False)
@@ -102,8 +103,7 @@ class Lab:
         try:
             if not standing:  # a mount over the folder would hide those of existing nodes
                 shared_mount.ensure(self.paths.home)
-            # The folder holds the lab's keys, and nodes may have created setuid files in it.
-            self.paths.home.chmod(0o700)
+            self._close_folder()
             bridge.ensure(self.paths.testbed_id, specs[0].gateway, subnet)
             for name in change.remove:
                 Node(self.paths, name).destroy()
@@ -124,6 +124,43 @@ class Lab:
             self._remove_made(standing - set(change.remove), change.create)
             raise
         return change
+
+    def boot_from(
+        self, state: TwinState, specs: Sequence[NodeSpec], subnet: str, timeout_s: float, is_monitored: bool
+    ) -> None:
+        """Create a lab that does not exist from the deployed state of a twin, and wait for its ssh servers.
+
+        Raises LabError or OSError, and then leaves nothing.
+        """
+        kernel_limits.require(len(specs), len(specs))
+
+        def create(spec: NodeSpec) -> None:
+            files = files_in_lab(spec, self.paths.testbed_id, is_monitored)
+            Node(self.paths, spec.name).create_as_deployed(spec, files)
+
+        try:
+            shared_mount.ensure(self.paths.home)
+            self._close_folder()
+            own = TwinState(self.paths.home)
+            state.share_with(own)
+            own.start_seal()
+            bridge.ensure(self.paths.testbed_id, specs[0].gateway, subnet)
+            if specs[0].site:
+                SiteNetwork(self.paths).ensure(specs[0].site)
+            with ThreadPoolExecutor(max_workers=8) as pool:
+                list(pool.map(create, specs))
+            self._write_known_hosts(specs)
+            self._start(specs)
+            self._await(specs, time.monotonic() + timeout_s, timeout_s)
+        except (LabError, OSError) as error:
+            if isinstance(error, NodesNotStarted):
+                error.consoles.update(self._keep_consoles([*error.failures, *error.time_outs]))
+            self.destroy()
+            raise
+
+    def _close_folder(self) -> None:
+        """The folder holds the lab's keys, and nodes may have created setuid files in it."""
+        self.paths.home.chmod(0o700)
 
     def destroy(self) -> bool:
         """Remove nodes, bridge and keys; returns whether there was anything. Raises LabError."""
@@ -160,7 +197,10 @@ class Lab:
             list(
                 pool.map(lambda spec: Node(self.paths, spec.name).create(spec, authorized_key, hosts), fresh)
             )
-        keys = {spec: self.paths.host_key(spec.name) for spec in everyone}
+        self._write_known_hosts(everyone)
+
+    def _write_known_hosts(self, specs: Sequence[NodeSpec]) -> None:
+        keys = {spec: self.paths.host_key(spec.name) for spec in specs}
         write_known_hosts(
             self.paths.ssh / "known_hosts",
             [

@@ -9,7 +9,7 @@ import json
 import os
 import shutil
 import subprocess
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any, Optional
@@ -71,10 +71,7 @@ class Node:
 
     def create(self, spec: NodeSpec, authorized_key: str, hosts: dict[str, str]) -> None:
         """Create the node's files: overlay, name, address, keys; raises LabError."""
-        disk.make(self.paths, spec.disk_bytes)
-        disk.mount(self.paths)
-        for folder in (self.paths.upper, self.paths.work, self.paths.root):
-            folder.mkdir(parents=True, exist_ok=True)
+        self._make_disk(spec)
         self.mount(spec.images)
         files = identity_files(spec, authorized_key, hosts)
         if spec.site and not spec.site.is_observer:
@@ -86,9 +83,27 @@ class Node:
         for suffix, mode in (("", 0o600), (".pub", 0o644)):
             text = host_key.with_name(host_key.name + suffix).read_text(encoding="utf-8")
             _write(self.paths.root / f"etc/ssh/ssh_host_ed25519_key{suffix}", text, mode)
-        self.paths.spec.write_text(json.dumps(spec.identity(), sort_keys=True), encoding="utf-8")
+        self._record(spec)
         if self.has_disk():  # the node's identity must survive a power cut
             run(["sync", "--file-system", str(self.paths.disk)])
+
+    def create_as_deployed(self, spec: NodeSpec, files: Mapping[str, Optional[str]]) -> None:
+        """Create the node from the copy of a deployed disk in its folder, with some `files` replaced."""
+        self._make_disk(spec)
+        deployed = DeployedDisk(self.paths)
+        deployed.replace_files(files)
+        deployed.mark()
+        self.mount(spec.images)
+        self._record(spec)
+
+    def _make_disk(self, spec: NodeSpec) -> None:
+        disk.make(self.paths, spec.disk_bytes)
+        disk.mount(self.paths)
+        for folder in (self.paths.upper, self.paths.work, self.paths.root):
+            folder.mkdir(parents=True, exist_ok=True)
+
+    def _record(self, spec: NodeSpec) -> None:
+        self.paths.spec.write_text(json.dumps(spec.identity(), sort_keys=True), encoding="utf-8")
 
     def mount(self, images: Sequence[str]) -> None:
         """Mount the node's root unless it is mounted. A failed disk is mounted again; a restore finished."""
@@ -204,6 +219,7 @@ class Node:
 
     def mount_anew(self) -> None:
         """Unmount and mount the disk of a node that is off, as a booting machine would; raises LabError."""
+        DeployedDisk(self.paths).forget_restore()
         self.unmount()
         disk.await_release(self.paths)
         disk.mount(self.paths)

@@ -27,6 +27,9 @@ INIT_GROUP = "init"
 LABS_GROUP = Path("foundation-testbed")
 CONTROLLER_GROUP = LABS_GROUP / "_controllers"
 """Group of the controllers of running campaigns, beside those of the labs."""
+YIELDING = "_yielding"
+"""In a lab's group, that of its controller while the lab yields the CPU to the other labs."""
+YIELDING_DIVISOR = 10
 CPU_WEIGHT = 100
 """Default weight of a group in systemd and cgroup v2; 1,024 in v1."""
 WEIGHTS = {1: ("cpu.shares", 262_144), 2: ("cpu.weight", 10_000)}
@@ -175,8 +178,7 @@ class NodeGroup:
                     for name, value in files.items():
                         changed |= _write_if_other(hierarchy.mount_point / self.below / name, value)
             if "cpu" in hierarchy.controllers:
-                _weigh(hierarchy, self.below.parent)
-                weigh_labs(hierarchy)
+                weigh_lab(hierarchy, self.below.parent)
         return changed
 
     def _delegate(self, hierarchy: Hierarchy) -> None:
@@ -227,6 +229,14 @@ def cpu_hierarchies() -> list[Hierarchy]:
     return [hierarchy for hierarchy in _wanted_hierarchies() if "cpu" in hierarchy.controllers]
 
 
+def weigh_lab(hierarchy: Hierarchy, lab: Path) -> None:
+    """Weigh the group of one lab, which counts far less while it yields, and then that of all labs."""
+    weight = _weigh(hierarchy, lab)
+    if pids_below(hierarchy.mount_point / lab / YIELDING):
+        _set_weight(hierarchy, lab, weight // YIELDING_DIVISOR)
+    weigh_labs(hierarchy)
+
+
 def weigh_labs(hierarchy: Hierarchy) -> None:
     """Weigh the group of all labs; the controllers may take a third of its CPU time when all are busy."""
     weight = _weigh(hierarchy, LABS_GROUP)
@@ -240,13 +250,13 @@ def _weigh(hierarchy: Hierarchy, group: Path) -> int:
     Otherwise, all nodes together would get as much CPU time as one process of this machine.
     """
     weight = 0
-    for member in _members(hierarchy.mount_point / group):
+    for member in members(hierarchy.mount_point / group):
         with contextlib.suppress(OSError):  # another lab may be removed meanwhile
             weight += int((member / WEIGHTS[hierarchy.version][0]).read_text(encoding="utf-8"))
     return _set_weight(hierarchy, group, weight)
 
 
-def _members(folder: Path) -> list[Path]:
+def members(folder: Path) -> list[Path]:
     """Return the groups of the labs or nodes in a group; none if it is gone, even meanwhile."""
     _, names, _ = next(os.walk(folder), ("", [], []))
     return [folder / name for name in names if not name.startswith("_")]
@@ -262,10 +272,10 @@ def _set_weight(hierarchy: Hierarchy, group: Path, weight: int) -> int:
 def remove_unused(hierarchy: Hierarchy, *labs: Path) -> None:
     """Remove the groups of these labs, of the controllers and of all labs, as far as they are unused."""
     top = hierarchy.mount_point
-    for group in labs:
+    for group in (*(lab / YIELDING for lab in labs), *labs):
         with contextlib.suppress(OSError):
             (top / group).rmdir()
-    if not _members(top / LABS_GROUP):
+    if not members(top / LABS_GROUP):
         outside = top / INIT_GROUP if (top / INIT_GROUP).is_dir() else top
         for pid in pids_below(top / CONTROLLER_GROUP):  # ssh keeps its connections after a campaign
             with contextlib.suppress(OSError):

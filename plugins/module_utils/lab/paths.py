@@ -116,6 +116,11 @@ class LabPaths:
         return Path("/run/foundation-testbed-twins", self.testbed_id)
 
     @property
+    def kept(self) -> Path:
+        """The deployed state of a twin that was removed with `--keep`."""
+        return self.state_dir / "kept" / self.testbed_id
+
+    @property
     def failures(self) -> Path:
         """Console logs of nodes that did not start; kept when the lab is removed."""
         return self.state_dir / "failures" / self.testbed_id

@@ -24,6 +24,8 @@ LAB_NAMESPACE = "/run/foundation-testbed-lab"
 """On a server, the network namespace with its link to the lab."""
 FOLDER = "etc/foundation-testbed-twin"
 UNITS = "etc/systemd/system/foundation-testbed"
+NETWORK_UNIT = f"{UNITS}-site.service"
+"""The only file of a twin's host that has its address in the lab."""
 SSHD = "foundation-testbed-sshd"
 
 Files = dict[str, tuple[str, int]]
@@ -72,7 +74,7 @@ class SiteNode:
 def site_files(name: str, site: SiteNode, lab_address: str, authorized_key: str) -> Files:
     """Return the files of a node in a twin; `lab_address` includes the prefix length."""
     own = _observer_files(site) if site.is_observer else _server_files(site, authorized_key)
-    own[f"{UNITS}-site.service"] = _network_unit(site, lab_address)
+    own[NETWORK_UNIT] = network_unit(site, lab_address)
     started = [path.rpartition("/")[2] for path in own if _starts_at_boot(path)]
     texts = {
         **own,
@@ -101,7 +103,7 @@ def _starts_at_boot(path: str) -> bool:
     return path.startswith(UNITS) and not path.endswith(("@.service", "-metrics.service", ".conf"))
 
 
-def _network_unit(site: SiteNode, lab_address: str) -> str:
+def network_unit(site: SiteNode, lab_address: str) -> str:
     """Return the unit that sets up the links. At boot, the lab's is eth0, and the site's follow."""
     if site.is_observer:  # Prometheus needs the lab's network, and no playbook runs there
         in_lab = ""

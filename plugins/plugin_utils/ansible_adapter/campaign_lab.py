@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import ipaddress
 import json
 import os
@@ -26,18 +27,25 @@ from ansible.vars.manager import VariableManager
 from ...module_utils.agent.resetting import Step
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.containers import copies
+from ...module_utils.containers.controller_group import yielding
+from ...module_utils.containers.twin_state import TwinState
 from ...module_utils.lab.command import LabError
+from ...module_utils.lab.lock import locked
+from ...module_utils.lab.paths import LabPaths
 from ..campaign.activity import RUNNING, deploying
-from ..campaign.episode import Lab, LabUnusable, ScenarioData
+from ..campaign.episode import CopyLeft, Lab, LabUnusable, ScenarioData
 from ..campaign.recovery_guard import RecoveryGuard
-from ..campaign.twin_reset import TwinReset
+from ..campaign.turns import taking_turn
+from ..campaign.twin_reset import INTERRUPTED, SharedBoots, TwinReset
 from ..cluster.hosts import LAB_COPY
 from ..engine.resetting import ResetStep
 from ..engine.session import EXIT_S
 from ..engine.user import User
 from ..inputs.exit_status import ExitStatus
+from ..inputs.printable import printable
 from ..inputs.validation import parse_model
 from ..scenario.scenario import Scenario
+from ..strategy.outcome import REDEPLOYED
 from ..suites.suite import OVERHEAD_S, child_arguments
 from ..system.placed_commands import PlacedCommands
 from ..system.system_options import role_variables
@@ -47,7 +55,7 @@ from .compiling import shared_state
 from .connections import connected
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
-from .twin_restorer import restorer_of
+from .twin_restorer import boot_twin, restorer_of
 
 Variables = Mapping[str, Any]
 
@@ -80,40 +88,74 @@ def opened_lab(
     """Yield the lab of this number; call this in a process of its own. Raises LabUnusable."""
     log = folder / f"lab-{number}.log"
     play = partial(_play, log, user.interrupted if number > 1 else lambda: False)
+    running = folder / RUNNING
     with contextlib.ExitStack() as stack:
+        has_booted = False
         if number > 1:
+            original = lab_of(variables["testbed_id"], variables)
             variables = stack.enter_context(_copy(action, variables, number))
         cluster = loaded_cluster().view(variables)
-        if number > 1:
-            parsed = parse_model(Scenario, scenario, "")
-            _play(
-                log, lambda: False, "create_nodes"
-            )  # a module that is left running could outlast the removal
-            play("prepare_nodes")
-            _deploy(
-                play, cluster, parsed.system, role_variables(parsed.options, cluster.options[parsed.system])
-            )
+        if number > 1 and can_boot_copies(original, cluster) and not SharedBoots(running).failures_in_a_row:
+            _boot_copy(original, variables, log, user)
+            has_booted = True
+        elif number > 1:
+            _deploy_copy(log, play, cluster, scenario)
         names = [*cluster.nodes, *cluster.observers]
         hosts = stack.enter_context(
             connected(action, variables, names, lambda: user.interrupted() or main_process.interrupted())
         )
         steps, deploy = reset_steps(variables, cluster), partial(_deploy, play, cluster)
-        lab = Lab(hosts, cluster, user, folder / RUNNING / str(number), shared_state(cluster), steps, deploy)
+        lab = Lab(hosts, cluster, user, running / str(number), shared_state(cluster), steps, deploy)
+        lab.is_copy = number > 1
         if cluster.restores:
             repair = partial(_deploy, play, cluster, is_repair=True)
-            lab.twin = TwinReset(restorer_of(variables, cluster, hosts), repair, user.interrupted)
+            restorer = restorer_of(variables, cluster, hosts)
+            lab.twin = TwinReset(
+                restorer, repair, user.interrupted, running, partial(yielding, cluster.testbed_id)
+            )
+            lab.twin.has_just_booted = has_booted
+            lab.twin.is_just_deployed = lab.is_copy and not has_booted
+            if has_booted:
+                restorer.start_units()
         if cluster.terms:
             lab.guard = RecoveryGuard(cluster, hosts, user.interrupted)
         yield lab
         if number == 1:
             lab.restore()
-            for topic, reason in (lab.twin.take_remarks() if lab.twin else {}).items():
-                Display().display(f"{topic} at the end, as {reason}")
+            if lab.twin and lab.twin.why_redeployed:
+                Display().display(f"{REDEPLOYED} at the end, as {lab.twin.why_redeployed}")
+
+
+def can_boot_copies(original: LabPaths, cluster: ClusterView) -> bool:
+    """Return whether a lab is a twin that has all of its deployed state."""
+    return cluster.restores and TwinState(original.home).has([*cluster.nodes, *cluster.observers])
+
+
+def _boot_copy(original: LabPaths, variables: Variables, log: Path, user: User) -> None:
+    """Boot a copy from the deployed disks of a twin; raises LabUnusable."""
+    with deploying(log), taking_turn(log.parent / RUNNING, user.interrupted) as has_turn:
+        if not has_turn:
+            raise LabUnusable(INTERRUPTED)
+        try:
+            with locked(original, fcntl.LOCK_SH), yielding(variables["testbed_id"]):
+                boot_twin(TwinState(original.home), variables, is_monitored=False)
+        except (LabError, OSError) as error:
+            raise LabUnusable(printable(error, 1000), ExitStatus.TESTBED_FAILED) from None
+
+
+def _deploy_copy(log: Path, play: Callable[..., None], cluster: ClusterView, scenario: ScenarioData) -> None:
+    """Create a copy from the roles or the playbooks; raises LabUnusable."""
+    parsed = parse_model(Scenario, scenario, "")
+    _play(log, lambda: False, "create_nodes")  # a module that is left running could outlast the removal
+    play("prepare_nodes")
+    _deploy(play, cluster, parsed.system, role_variables(parsed.options, cluster.options[parsed.system]))
 
 
 @contextlib.contextmanager
 def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]:
     """Yield the variables of a copy, which the playbooks of this process then work on."""
+    if number > copies.MOST_LABS:
+        raise LabUnusable(f"only {copies.MOST_LABS} labs can be made")
     if variables.get("testbed_has_fixed_addresses"):
         raise LabUnusable("the Compose file has fixed addresses")
     original = lab_of(variables["testbed_id"], variables)
@@ -140,7 +182,12 @@ def _copy(action: Any, variables: Variables, number: int) -> Iterator[Variables]
     try:
         yield {**variables, "testbed_id": own["testbed_id"], "groups": groups, "hostvars": hostvars}
     finally:
-        copies.remove_copy(original, number)
+        try:
+            copies.remove_copy(original, number)
+        except (LabError, OSError) as error:
+            raise CopyLeft(
+                f"Lab {number} is not gone yet ({printable(error)}); run `testbed down`."
+            ) from None
 
 
 def _deploy(
@@ -170,7 +217,7 @@ def _play(
         raise LabUnusable(f"{playbook}.yml failed; see {os.path.relpath(log)}", ExitStatus.TESTBED_FAILED)
     log.unlink()
     if child.returncode:
-        raise LabUnusable("it was interrupted")
+        raise LabUnusable(INTERRUPTED)
 
 
 def _await_end(child: subprocess.Popen[bytes], interrupted: Callable[[], bool]) -> None:

@@ -1,18 +1,23 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Make the `Restorer` of a twin from Ansible's variables."""
+"""Return a twin to a deployed state, or boot it from one, as Ansible's variables describe it."""
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.cluster_view import ClusterView
-from ...module_utils.containers.deployed_disks import DeployedDisks
-from ...module_utils.lab.cgroup import Limits
+from ...module_utils.containers.deployed_disks import BOOT_S, DeployedDisks
+from ...module_utils.containers.lab import Lab
+from ...module_utils.containers.twin_state import TwinState
+from ...module_utils.lab.cgroup import CPU_WEIGHT, Limits
+from ...module_utils.lab.lock import locked
 from ..engine.hosts import Hosts
 from ..engine.trying_load import loads_of
-from ..twin.restoring import Restorer
+from ..plan.own_tests import tests_of
+from ..twin.restoring import UNFINISHED, Restorer
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
 
@@ -27,12 +32,38 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
         checksum=loaded_cluster().require_twin(variables).checksum,
         hosts=hosts,
         names=names,
-        disks=DeployedDisks(paths, names) if has_containers else None,
+        disks=DeployedDisks(paths, names, cluster.observers) if has_containers else None,
         limits={name: _limits(variables["hostvars"][name]) for name in names if has_containers},
         floating_addresses=list(dict.fromkeys(cluster.floating_addresses)),
         loads=list(loads_of(cluster)),
+        longest_outage_s=max(tests_of(system, cluster).longest_outage or 0.0 for system in cluster.workloads),
     )
 
 
+def boot_twin(state: TwinState, variables: Mapping[str, Any], is_monitored: bool) -> None:
+    """Create the lab of an inventory from a deployed state; raises LabError or OSError."""
+    hosts = [variables["hostvars"][name] for name in state.names()]
+    subnet = str(hosts[0]["testbed_subnet"])
+    specs = [
+        state.spec(
+            str(host["inventory_hostname"]),
+            str(host["testbed_lab_address"]),
+            ipaddress.ip_network(subnet).prefixlen,
+            str(host["testbed_gateway"]),
+            _limits(host),
+        )
+        for host in hosts
+    ]
+    paths = lab_of(variables["testbed_id"], variables)
+    with locked(paths):
+        Lab(paths).boot_from(state, specs, subnet, BOOT_S, is_monitored)
+        (paths.home / UNFINISHED).touch()
+
+
 def _limits(host: Mapping[str, Any]) -> Limits:
-    return Limits(int(host["testbed_memory_bytes"]), float(host["testbed_cpus"]), int(host["testbed_pids"]))
+    return Limits(
+        int(host["testbed_memory_bytes"]),
+        float(host["testbed_cpus"]),
+        int(host["testbed_pids"]),
+        int(host.get("testbed_cpu_weight") or CPU_WEIGHT),
+    )

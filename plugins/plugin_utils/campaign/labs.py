@@ -13,9 +13,9 @@ from typing import Any, Protocol
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..strategy.outcome import CRASHED, REDEPLOYED, REFUSED, UNHEALTHY, Outcome
-from .episode import LabUnusable, ScenarioData
+from .episode import CopyLeft, LabUnusable, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
-from .room import Room, labs_at_first, labs_for
+from .room import Room
 
 BROKEN = {
     UNHEALTHY: ExitStatus.CLUSTER_NOT_HEALTHY, REFUSED: ExitStatus.TESTBED_FAILED,
@@ -23,8 +23,10 @@ BROKEN = {
 }  # fmt: skip
 # A lab is given up after so many episodes in a row that are void for such causes.
 MOST_BROKEN = 3
-# Creating a lab pays only if the work lasts for so many more seconds.
-WORTH_A_LAB_S = 120.0
+MAX_REPLACED_COPIES = 3
+LABS_PER_PLAYBOOK = 2
+"""So many labs rest while a job runs playbooks, though one other may always work."""
+CANNOT_CARRY = "This machine cannot carry even one lab"
 
 
 @dataclass(frozen=True)
@@ -39,6 +41,11 @@ class Job:
     """The most episodes between two resets. Above 1, it continues its lab's chain if that is open."""
     exploring: bool = False
     """Whether its faults may come late or in another order."""
+    heal_from_s: float | None = None
+    """From this second on, its last fault ends as soon as the site serves again."""
+    runs_alone: bool = False
+    """Whether all other labs must be idle meanwhile."""
+    runs_playbooks: bool = False
 
 
 class Work(Protocol):
@@ -66,6 +73,8 @@ class _Slot:
     hung: tuple[Outcome, Path | None] | None = None
     """The result of its job, while the system waits to be asked again, and while it is asked."""
     is_asking: bool = False
+    has_company: bool = False
+    """Whether another lab has been busy during its job."""
 
     @property
     def is_quiet(self) -> bool:
@@ -74,24 +83,27 @@ class _Slot:
 
     def start(self, job: Job) -> None:
         self.job = job
-        self.process.call("run", job.name, job.scenario, job.plant, job.chain, job.exploring)
+        self.has_company = False
+        self.process.call("run", job.name, job.scenario, job.plant, job.chain, job.exploring, job.heal_from_s)
 
 
 class Labs:
     """Runs the jobs of some work side by side, each in the process of a lab.
 
-    Lab 1 is the user's own cluster. There are `first` labs, and up to `most` if there is room. If a system
-    hangs, no further job starts. Once all labs are quiet, that system is asked again, before any reset.
+    Lab 1 is the user's own cluster, and the `room` decides how many copies work beside it. A copy that
+    breaks is replaced. If a system hangs, no further job starts. Once all labs are quiet, that system is
+    asked again, before any reset. A job that runs alone waits in the same way.
     """
 
-    def __init__(
-        self, open_lab: OpenLab, scenario: ScenarioData, first: int, most: int, warn: Callable[[str], None]
-    ):
+    def __init__(self, open_lab: OpenLab, scenario: ScenarioData, room: Room, warn: Callable[[str], None]):
         self._open_lab, self._scenario, self._warn = open_lab, scenario, warn
-        self._wanted, self._most = first, most
+        self._room = room
         self._slots: dict[int, _Slot] = {}
-        self._room: Room | None = None
-        self._has_redeployed = False
+        self._last_number = 1
+        self._replaced = 0
+        self._waiting: Job | None = None
+        """The job that runs alone as soon as all labs are quiet."""
+        self._warned: set[str] = set()
 
     def __enter__(self) -> Labs:
         return self
@@ -104,6 +116,8 @@ class Labs:
             for result in slot.process.wait():
                 if isinstance(result, LabCrashed) or (number == 1 and isinstance(result, LabUnusable)):
                     self._warn(f"Lab {number} was not restored: {result.args[0]}")
+                elif isinstance(result, CopyLeft):
+                    self._warn(result.reason)
 
     def check(self, samples: Mapping[str, ScenarioData]) -> dict[str, str]:
         """Open lab 1, and return why it cannot apply the faults of a sample; raises LabUnusable."""
@@ -116,8 +130,6 @@ class Labs:
 
     def carry_out(self, work: Work, interrupted: Callable[[], bool]) -> None:
         """Run jobs until the work ends; raises LabUnusable if lab 1 is."""
-        if self._wanted < self._most and work.left_s() > WORTH_A_LAB_S:
-            self._wanted = min(labs_at_first(), self._most)
         try:
             self._work(work, interrupted)
         finally:
@@ -126,11 +138,8 @@ class Labs:
 
     def _work(self, work: Work, interrupted: Callable[[], bool]) -> None:
         while (work.left_s() > 0 or self._is_resting()) and not interrupted():
-            if self._is_resting():
-                self._room = None  # the idle time of resting labs is no room for more
-            else:
-                self._adapt(work)
-            working = [slot for _number, slot in sorted(self._slots.items()) if slot.is_ready][: self._wanted]
+            wanted = self._adapt(work)
+            working = [slot for _number, slot in sorted(self._slots.items()) if slot.is_ready][:wanted]
             self._hand_out(work, working)
             work.show(1 if self._is_resting() else len(working))
             for number in self._await_results():
@@ -139,27 +148,60 @@ class Labs:
                 except LabUnusable as error:
                     if number == 1:
                         raise
-                    self._warn(f"Going on without lab {number}: {error.reason}")
-                    self._record_open_hang(self._slots[number], work)
-                    self._close(number)
-                    self._most = len(self._slots)
+                    self._give_up(number, error, work)
+
+    def _give_up(self, number: int, error: LabUnusable, work: Work) -> None:
+        """Close a copy. One that has worked is replaced; its job is left for the work to offer again."""
+        slot = self._slots[number]
+        if slot.is_ready and self._replaced < MAX_REPLACED_COPIES:
+            self._replaced += 1
+            self._warn(f"Replacing lab {number}: {error.reason}")
+        else:
+            self._room.most = len(self._slots) - 1
+            self._warn(f"Going on without lab {number}: {error.reason}")
+        self._record_open_hang(slot, work)
+        self._close(number)
 
     def _running(self) -> list[Job]:
-        return [slot.job for slot in self._slots.values() if slot.job]
+        jobs = [self._waiting, *(slot.job for slot in self._slots.values())]
+        return [job for job in jobs if job]
 
     def _is_resting(self) -> bool:
         return any(slot.hung for slot in self._slots.values())
 
+    def _is_alone(self) -> bool:
+        return any(job.runs_alone for job in self._running())
+
+    def _may_start_job(self, labs: int) -> bool:
+        running = self._running()
+        if any(job.runs_playbooks for job in running) and len(running) >= max(labs - LABS_PER_PLAYBOOK, 2):
+            return False
+        return not (self._is_resting() or self._is_alone())
+
     def _hand_out(self, work: Work, working: Sequence[_Slot]) -> None:
-        """Give jobs to idle labs; while a system hangs, ask it again as soon as all labs are quiet."""
-        if not self._is_resting():
-            for slot in working:
-                if slot.job is None and (job := work.next_job(self._running())):
+        """Give jobs to idle labs. As soon as all are quiet, ask a hung system again, or run a job alone."""
+        for slot in working:
+            if (
+                slot.job is None
+                and self._may_start_job(len(working))
+                and (job := work.next_job(self._running()))
+            ):
+                if job.runs_alone:
+                    self._waiting = job
+                else:
                     slot.start(job)
-        elif all(slot.is_quiet for slot in self._slots.values()):
+        busy = [slot for slot in self._slots.values() if not slot.is_quiet]
+        for slot in busy:
+            slot.has_company |= len(busy) > 1
+        if busy:
+            return
+        if self._is_resting():
             slot = next(slot for slot in self._slots.values() if slot.hung)
             slot.is_asking = True
             slot.process.call("ask_again")
+        elif self._waiting:
+            working[0].start(self._waiting)
+            self._waiting = None
 
     @staticmethod
     def _record_open_hang(slot: _Slot, work: Work) -> None:
@@ -174,15 +216,16 @@ class Labs:
         answered = wait([each.pipe for each in processes.values()], 0.25)
         return [number for number, each in processes.items() if each.pipe in answered or each.has_hung()]
 
-    def _adapt(self, work: Work) -> None:
-        """Add labs where the machine has room, and rest some while it is starved."""
-        if self._most > 1 and not (self._room and all(slot.is_ready for slot in self._slots.values())):
-            self._room = Room()  # creating a lab takes all of the CPU time
-        elif self._room and (idle_share := self._room.idle_share()) is not None:
-            limit = self._most if work.left_s() > WORTH_A_LAB_S else len(self._slots)
-            self._wanted = min(labs_for(idle_share, self._wanted), limit)
-        while len(self._slots) < min(self._wanted, self._most):
-            self._start(max(self._slots) + 1, {})
+    def _adapt(self, work: Work) -> int:
+        """Create the labs for which there is room; returns how many should work."""
+        is_paused = self._is_resting() or self._is_alone()
+        is_steady = not is_paused and all(slot.is_ready for slot in self._slots.values())
+        wanted = self._room.wanted(len(self._slots), is_steady, work.left_s())
+        # A new number each time, as a copy that was given up may not be gone.
+        while len(self._slots) < wanted and not is_paused:
+            self._last_number += 1
+            self._start(self._last_number, {})
+        return wanted
 
     def _take_result(self, number: int, work: Work) -> None:
         slot = self._slots[number]
@@ -204,9 +247,11 @@ class Labs:
         if job:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)
-            if REDEPLOYED in outcome.remarks and not self._has_redeployed:
-                self._has_redeployed = True
-                self._warn(f"{REDEPLOYED} in lab {number}, as {outcome.remarks[REDEPLOYED]}")
+            self._room.note(outcome)
+            if REDEPLOYED in outcome.remarks:
+                self._warn_once(REDEPLOYED, f" in lab {number}, as {outcome.remarks[REDEPLOYED]}")
+            if outcome.starvation and not slot.has_company:  # else fewer labs may be enough
+                self._warn_once(CANNOT_CARRY, f", so failures may stay undecided. {outcome.starvation}")
             if outcome.void not in BROKEN:
                 slot.broken = 0
             elif not outcome.follows:  # else a reset may still help
@@ -215,6 +260,11 @@ class Labs:
                 raise LabUnusable(
                     f"{MOST_BROKEN} episodes in a row were void: {outcome.reason}", BROKEN[outcome.void]
                 )
+
+    def _warn_once(self, topic: str, rest: str) -> None:
+        if topic not in self._warned:
+            self._warned.add(topic)
+            self._warn(topic + rest)
 
     def _start(self, number: int, samples: Mapping[str, ScenarioData]) -> _Slot:
         process = LabProcess(number, self._open_lab, [slot.process for slot in self._slots.values()])
@@ -225,4 +275,6 @@ class Labs:
     def _close(self, number: int) -> None:
         process = self._slots.pop(number).process
         process.call(None)
-        process.wait()
+        for result in process.wait():
+            if isinstance(result, CopyLeft):
+                self._warn(result.reason)

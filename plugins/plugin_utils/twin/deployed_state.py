@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
 from pydantic import BaseModel, ValidationError
 
+from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.linux.files import write_json
 from ..inputs.printable import printable
 from .running import Survey, Unit
-
-FILE = "deployed.json"
 
 
 class DeployedHost(BaseModel):
@@ -52,6 +52,9 @@ class DeployedState(BaseModel):
 
     checksum: str
     """That of the user's repository."""
+    deployed_at: str = ""
+    collections: dict[str, str] | None = None
+    """The checksum of each collection of the user's; None if they could not be listed."""
     hosts: dict[str, DeployedHost]
     floating_addresses: list[str] = []
     """Those that some host held."""
@@ -60,13 +63,13 @@ class DeployedState(BaseModel):
 
     def write(self, lab_folder: Path) -> None:
         """Keep the state with its lab."""
-        write_json(lab_folder / FILE, self.model_dump(), durable=True)
+        write_json(lab_folder / DEPLOYED, self.model_dump(), durable=True)
 
     @classmethod
     def read(cls, lab_folder: Path) -> DeployedState | None:
         """Return the state that a lab has kept, if any."""
         try:
-            return cls.model_validate_json((lab_folder / FILE).read_bytes())
+            return cls.model_validate_json((lab_folder / DEPLOYED).read_bytes())
         except (FileNotFoundError, ValidationError):
             return None
 
@@ -89,14 +92,24 @@ class Readiness(BaseModel):
     addresses: list[str] = []
 
 
-def shortfalls(state: DeployedState, reports: Mapping[str, Readiness]) -> Iterator[str]:
+class Lack(NamedTuple):
+    """What keeps a site from its deployed state, and the `host` on which that shows, if there is one."""
+
+    words: str
+    host: str = ""
+
+
+def lacks(state: DeployedState, reports: Mapping[str, Readiness]) -> Iterator[Lack]:
     """Yield what the site still lacks, the likeliest cause first. Pure."""
     for host, report in reports.items():
-        yield from (f"{printable(unit)} does not run on {host}" for unit in report.waiting)
+        for unit in report.waiting:
+            yield Lack(f"{printable(unit)} does not run on {host}", host)
     for host, report in reports.items():
-        yield from (f"{host} is not healthy: {printable(reason, 200)}" for reason in report.unhealthy)
-        ports = state.hosts.get(host, DeployedHost()).ports
-        yield from (f"nothing listens on port {port} of {host}" for port in ports if port not in report.ports)
+        for reason in report.unhealthy:
+            yield Lack(f"{host} is not healthy: {printable(reason, 200)}", host)
+        for port in state.hosts.get(host, DeployedHost()).ports:
+            if port not in report.ports:
+                yield Lack(f"nothing listens on port {port} of {host}", host)
     for address in state.floating_addresses:
         if not any(address in report.addresses for report in reports.values()):
-            yield f"no host has the floating address {address}"
+            yield Lack(f"no host has the floating address {address}")

@@ -60,15 +60,21 @@ def mount_points(mountinfo: str, hidden: Sequence[str]) -> list[Path]:
     return sorted(points | {Path("/")})
 
 
-def forget_outdated(changes: Path, original: Path) -> None:
-    """Remove each change to a file that the user has changed since, so that their own version shows."""
+def forget_outdated(changes: Path, original: Path, as_of: Path) -> None:
+    """Remove each change to a file that the user has changed since, so that their own version shows.
+
+    If the changes were copied from another lab, `as_of` was changed by that copying, and modified when they
+    were last current.
+    """
+    copying = as_of.stat() if as_of.exists() else None
     for folder, _folders, names in os.walk(changes):
         for name in names:
             changed = Path(folder, name)
             with contextlib.suppress(OSError):  # the user has no such file
-                if (
-                    original / changed.relative_to(changes)
-                ).lstat().st_ctime_ns > changed.lstat().st_ctime_ns:
+                changed_ns = changed.lstat().st_ctime_ns
+                if copying and changed_ns <= copying.st_ctime_ns:
+                    changed_ns = copying.st_mtime_ns
+                if (original / changed.relative_to(changes)).lstat().st_ctime_ns > changed_ns:
                     changed.unlink()
 
 
@@ -92,7 +98,7 @@ def overlay(point: Path, layers: Path, root: Path) -> None:
     changes.mkdir(exist_ok=True)
     changes.chmod(status.st_mode)
     os.chown(changes, status.st_uid, status.st_gid)
-    forget_outdated(changes, point)
+    forget_outdated(changes, point, layers / "as-of")
     with _by_descriptor(point) as lower, _by_descriptor(changes) as upper, _by_descriptor(work) as workdir:
         options = f"lowerdir={lower},upperdir={upper},workdir={workdir},index=off"
         mount("seal", _below(root, point), "overlay", NO_DEVICES, options)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from functools import cached_property
 from hashlib import sha256
 from pathlib import Path
@@ -14,6 +15,7 @@ from pathlib import Path
 from pydantic import ValidationError
 
 from ...module_utils.containers.deployed_disks import DeployedDisks
+from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.lab.cgroup import Limits
 from ...module_utils.lab.command import LabError, wait_until
 from ...module_utils.paths import EXPORTER_PORT
@@ -21,17 +23,21 @@ from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
 from ..engine.trying_load import LoadTry, try_loads
 from ..inputs.printable import printable
-from .deployed_state import FILE, DeployedHost, DeployedState, Readiness, reason_against_disks, shortfalls
+from . import unfinished
+from .deployed_state import DeployedHost, DeployedState, Lack, Readiness, lacks, reason_against_disks
 from .holders import await_settled_holders
 from .running import Survey, ask_all, survey_hosts
 
 ON_VMS = "only containers keep a copy of their disks"
+NOT_HEALTHY = "the restored site is not healthy"
 HEALTH_S = 30.0
-"""How long a restored site may take to become healthy."""
+"""How long a restored site may take to become healthy, besides twice its longest outage."""
 HEALTH_AFTER_PLAYBOOKS_S = 90.0
+CHAIN_S = 10.0
+"""How long a site may take to serve again between two episodes, before it gets a reset instead."""
 FLOATING_S = 5.0
 """How long a deployed site may take to choose who has a floating address; VRRP needs 3.6 s by default."""
-POLL_S = 0.3
+POLL_S = 0.5
 UNFINISHED = "restoring"
 """The file that marks a lab whose hosts may have booted, but lack their units."""
 
@@ -41,8 +47,8 @@ class Restorer:
     """The deployed state of one twin, in its lab's `folder`.
 
     `keep` notes what runs on the site's hosts, and copies their `disks`, which only containers have.
-    `restore` boots them from the copies, starts what ran, and waits for the site's health. If that is not
-    enough, the caller runs the playbooks, and then `await_health`. The observers are not part of the state.
+    `boot` starts them from the copies, with what ran on them, and `await_deployed` waits for the site. If
+    that is not enough, the caller runs the playbooks, and then `await_health`. No observer is restored.
     """
 
     folder: Path
@@ -53,6 +59,8 @@ class Restorer:
     limits: Mapping[str, Limits]
     floating_addresses: Sequence[str] = ()
     loads: Sequence[LoadTry] = ()
+    longest_outage_s: float = 0.0
+    """What a failover may take. After a power cut, a cluster waits for the same leases to end."""
 
     def is_current(self) -> bool:
         """Return whether the lab has all that it can keep of a deployment of the present repository."""
@@ -61,12 +69,12 @@ class Restorer:
 
     def discard(self) -> None:
         """Forget the deployed state; raises LabError or OSError."""
-        (self.folder / FILE).unlink(missing_ok=True)
+        (self.folder / DEPLOYED).unlink(missing_ok=True)
         (self.folder / UNFINISHED).unlink(missing_ok=True)
         if self.disks:
             self.disks.discard()
 
-    def keep(self) -> str:
+    def keep(self, collections: dict[str, str] | None = None) -> str:
         """Make the present state the deployed one; returns why copying has failed. Raises LabError."""
         self.discard()
         wait_until(
@@ -77,6 +85,8 @@ class Restorer:
         for host in hosts.values():
             host.ports = [port for port in host.ports if port != EXPORTER_PORT]
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
+        state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
+        state.collections = collections
         state.without_disks = self._keep_disks(self.disks) if self.disks else ON_VMS
         state.write(self.folder)
         return state.without_disks if self.disks else ""
@@ -100,8 +110,8 @@ class Restorer:
         held = {address for survey in surveys.values() for address in survey.addresses}
         return [address for address in self.floating_addresses if address in held]
 
-    def restore(self, interrupted: Callable[[], bool]) -> str:
-        """Return to the deployed state; returns why the playbooks must run. Raises LabError or OSError."""
+    def boot(self) -> str:
+        """Boot the hosts from their copies; returns why there are none. Raises LabError or OSError."""
         state = DeployedState.read(self.folder)
         obstacle = self._obstacle(state)
         if obstacle or not (state and self.disks):
@@ -110,41 +120,54 @@ class Restorer:
             return obstacle
         (self.folder / UNFINISHED).touch()
         self.disks.restore(self.limits)
-        self._ask_readiness(state, stopping=True)
-        (self.folder / UNFINISHED).unlink()
-        problem = self._await(state, HEALTH_S, interrupted)
-        return problem and f"the restored site is not healthy: {problem}"
+        unfinished.remember(self.folder, None)  # the disks are from before any failed try
+        self.start_units()
+        return ""
 
-    def finish_restore(self) -> None:
-        """Start the units that a restore would have started, if it was cut short."""
-        state = DeployedState.read(self.folder)
-        if state and (self.folder / UNFINISHED).exists():
+    def start_units(self) -> None:
+        """Start what ran on hosts that have just booted from their copies, and stop what did not."""
+        if state := DeployedState.read(self.folder):
             self._ask_readiness(state, stopping=True)
+        (self.folder / UNFINISHED).unlink(missing_ok=True)
+
+    def await_deployed(self, interrupted: Callable[[], bool]) -> Lack | None:
+        """Wait until a site that has booted is as it was deployed; returns what it still lacks."""
+        state = DeployedState.read(self.folder) or DeployedState(checksum=self.checksum, hosts={})
+        return self._await(state, HEALTH_S, interrupted)
 
     def await_health(self, interrupted: Callable[[], bool]) -> str:
         """Wait for the site after its playbooks have run again; returns why it is not healthy."""
         kept = DeployedState.read(self.folder)
         floating_addresses = kept.floating_addresses if kept else []
         state = DeployedState(checksum=self.checksum, hosts={}, floating_addresses=floating_addresses)
-        problem = self._await(state, HEALTH_AFTER_PLAYBOOKS_S, interrupted)
-        return problem and f"the site is not healthy even after its playbooks: {problem}"
+        lack = self._await(state, HEALTH_AFTER_PLAYBOOKS_S, interrupted)
+        return f"the site is not healthy even after its playbooks: {lack.words}" if lack else ""
+
+    def serves(self, interrupted: Callable[[], bool]) -> bool:
+        """Return whether the load succeeds soon. Unlike a restore, this starts nothing."""
+        deadline_s = time.monotonic() + CHAIN_S
+        while try_loads(self.loads, self.hosts, self._agent):
+            if interrupted() or time.monotonic() >= deadline_s:
+                return False
+            time.sleep(POLL_S)
+        return True
 
     def _obstacle(self, state: DeployedState | None) -> str:
         return reason_against_disks(state, self.names, self.disks.exist()) if self.disks else ON_VMS
 
-    def _await(self, state: DeployedState, patience_s: float, interrupted: Callable[[], bool]) -> str:
-        deadline_s = time.monotonic() + patience_s
+    def _await(self, state: DeployedState, health_s: float, interrupted: Callable[[], bool]) -> Lack | None:
+        deadline_s = time.monotonic() + health_s + 2 * self.longest_outage_s
         while True:
-            problem = self._ask_readiness(state, stopping=False) or try_loads(
-                self.loads, self.hosts, self._agent
-            )
-            if not problem and state.floating_addresses:
+            lack = self._ask_readiness(state, stopping=False)
+            if not lack and (problem := try_loads(self.loads, self.hosts, self._agent)):
+                lack = Lack(problem)
+            if not lack and state.floating_addresses:
                 await_settled_holders(self._site_hosts(), state.floating_addresses)
-            if not problem or interrupted() or time.monotonic() >= deadline_s:
-                return problem
+            if not lack or interrupted() or time.monotonic() >= deadline_s:
+                return lack
             time.sleep(POLL_S)
 
-    def _ask_readiness(self, state: DeployedState, stopping: bool) -> str:
+    def _ask_readiness(self, state: DeployedState, stopping: bool) -> Lack | None:
         """Let each host start the units that it lacks; returns the first thing that the site lacks."""
         agent = self._agent
 
@@ -164,12 +187,12 @@ class Restorer:
         reports = {}
         for name, answer in ask_all(self._site_hosts(), ask).items():
             if problem := problem_of(answer):
-                return f"{name}: {problem}"
+                return Lack(f"{name}: {problem}", name)
             try:
                 reports[name] = Readiness.model_validate(answer)
             except ValidationError:
-                return f"{name}: its answer has an unexpected form"
-        return next(shortfalls(state, reports), "")
+                return Lack(f"{name}: its answer has an unexpected form", name)
+        return next(lacks(state, reports), None)
 
     @cached_property
     def _agent(self) -> str:

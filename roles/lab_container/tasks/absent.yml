@@ -3,6 +3,7 @@
   foundation.testbed.container_lab:
     testbed_id: "{{ testbed_id }}"
     state: absent
+    keep_state: "{{ testbed_keep | default(false) }}"
     state_dir: "{{ testbed_state_dir }}"
 
 - name: Remove the image cache

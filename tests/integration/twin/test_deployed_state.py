@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import copies
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.node import Node
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import LabPaths
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.units_key import UNTOUCHED
 from own_project import call, cluster
@@ -181,6 +182,23 @@ def test_a_search_in_two_labs_passes_a_correct_site_and_leaves_it_as_deployed(si
     assert state(site) == before
 
 
+def test_a_kept_state_is_for_root_alone_comes_back_without_the_playbooks_and_goes_with_the_next_down(site):
+    before = state(site)
+    damage(site)
+    call(site, "down", "--keep")
+    assert not LAB.home.exists()
+    assert LAB.kept.stat().st_mode & 0o077 == 0
+    assert PLAYBOOKS_RUN not in call(site, "up", "--kept")
+    assert state(site) == before
+    assert PLAYBOOKS_RUN not in call(site, "run", "calm")
+    call(site, "up", "--kept", status=12)
+    call(site, "down")
+    assert not LAB.kept.exists()
+    call(site, "up", "--kept", status=12)
+    call(site, "down", "--keep", status=12)
+    call(site, "up")
+
+
 def test_a_search_finds_a_server_that_is_not_enabled_and_regress_shows_it_again(site):
     output = call(site, "search", "boots", "--labs", "1", "--budget", "300s", status=10)
     assert "app.service" in output
@@ -201,3 +219,13 @@ def test_a_site_with_state_in_memory_gets_the_playbooks_again_and_the_user_is_to
     assert re.search(r"The playbooks ran again in \d+ episodes?, such as", output)
     assert "The playbooks ran again at the end" in output
     assert call(site, "ssh", "web1", "cat /srv/www/page") == "deployed\n"
+
+
+def test_the_grid_reports_a_site_that_does_not_survive_a_cold_start_and_fills_its_other_cells(site):
+    set_variables(site, page="/run/page")
+    call(site, "up")
+    call(site, "grid", "--only", "cold start,paused,rebooted", "--labs", "2", status=10, timeout_s=800)
+    found = Summary.read(max(site.glob("runs/*-grid-*")))
+    states = {cell.column: cell.state for cell in found.grid.cells}
+    assert (states["cold start"], states["paused"]) == ("broken", "held")
+    assert "cold start" in [finding.kind for finding in found.findings]

@@ -13,15 +13,20 @@ from types import SimpleNamespace
 from unittest import mock
 
 import pytest
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import lab_process
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
+    CopyLeft,
     LabUnusable,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.labs import Job, Labs
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.room import (
+    IdleRoom,
+    TwinRoom,
     labs_for,
     labs_on_processors,
 )
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.turns import taking_turn
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import (
     CRASHED,
     UNHEALTHY,
@@ -65,7 +70,7 @@ class Script:
         (self.folder / str(number)).touch()
 
     def run(self, count=1):
-        with Labs(self.open_lab, {}, count, count, self.warnings.append) as labs:
+        with Labs(self.open_lab, {}, IdleRoom(count, count), self.warnings.append) as labs:
             labs.check({})
             labs.carry_out(self, lambda: False)
         return self
@@ -118,7 +123,7 @@ def test_a_hung_system_is_asked_again_even_after_the_budget(tmp_path):
     def busy():
         return (slot for slot in labs._slots.values() if slot.job)
 
-    with Labs(script.open_lab, {}, 1, 1, print) as labs:
+    with Labs(script.open_lab, {}, IdleRoom(1, 1), print) as labs:
         labs.check({})
         labs.carry_out(script, lambda: False)
     assert script.causes == [""]
@@ -180,7 +185,7 @@ def test_a_lab_that_hangs_while_it_closes_is_killed_with_a_warning(monkeypatch):
 
     monkeypatch.setattr(lab_process, "CLOSE_S", 0.1)
     warnings = []
-    with Labs(open_lab, {}, 1, 1, warnings.append) as labs:
+    with Labs(open_lab, {}, IdleRoom(1, 1), warnings.append) as labs:
         labs.check({})
     assert warnings == ["Lab 1 was not restored: The lab's process hung, and was killed."]
 
@@ -188,6 +193,100 @@ def test_a_lab_that_hangs_while_it_closes_is_killed_with_a_warning(monkeypatch):
 def test_the_work_goes_on_without_a_copy_that_cannot_be_made(tmp_path):
     script = Script(tmp_path, "passes", is_done=lambda script: script.warnings, unusable=[2]).run(2)
     assert script.warnings == ["Going on without lab 2: no room"]
+
+
+def test_a_copy_that_breaks_is_replaced_and_one_that_cannot_be_removed_is_named_without_a_traceback(tmp_path):
+    def run(number):
+        if number == 2:
+            raise LabUnusable("processes survive SIGKILL")
+        time.sleep(0.01)
+        return Outcome(), number
+
+    @contextlib.contextmanager
+    def open_lab(number, _user):
+        yield SimpleNamespace(check=lambda *_: {}, run=lambda *_: run(number))
+        if number == 2:
+            raise CopyLeft("Lab 2 is not gone yet.")
+
+    script = Script(tmp_path, is_done=lambda script: 3 in script.labs)
+    script.open_lab = open_lab
+    assert script.run(2).warnings == ["Replacing lab 2: processes survive SIGKILL", "Lab 2 is not gone yet."]
+
+
+def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
+    def timed():
+        began_s = time.monotonic()
+        time.sleep(0.03)
+        return Outcome(reason=f"{began_s} {time.monotonic()}")
+
+    monkeypatch.setitem(EPISODES, "is timed", timed)
+    script = Script(tmp_path)
+    spans = []
+    alone = itertools.cycle([False, False, False, True])
+    script.is_done = lambda _script: len(spans) >= 12
+    script.next_job = lambda _running: Job("is timed", {}, None, runs_alone=next(alone))
+    script.record = lambda job, one, _lab: spans.append((*map(float, one.reason.split()), job.runs_alone))
+    script.run(3)
+    assert sum(span[2] for span in spans) >= 2
+    for one, other in itertools.pairwise(sorted(spans)):
+        assert one[1] <= other[0] or not (one[2] or other[2])
+
+
+def test_two_labs_rest_while_a_job_runs_playbooks(tmp_path, monkeypatch):
+    def until_released():
+        wait_until((tmp_path / "released").exists, 60)
+        return Outcome()
+
+    def next_job(running):
+        if not running:
+            return Job("plays", {}, None, runs_playbooks=True)
+        beside.append(len(running))
+        if len(beside) == 30:
+            (tmp_path / "released").touch()
+        return Job("passes", {}, None)
+
+    monkeypatch.setitem(EPISODES, "plays", until_released)
+    beside = []
+    script = Script(tmp_path, is_done=lambda _script: len(beside) >= 30)
+    script.next_job = next_job
+    script.run(5)
+    assert max(beside[:30]) <= 2
+
+
+def test_a_machine_that_starves_a_single_lab_gets_one_warning(tmp_path, monkeypatch):
+    monkeypatch.setitem(EPISODES, "is starved", lambda: Outcome(starvation="It waited."))
+    (warning,) = Script(tmp_path, "is starved", "is starved").run().warnings
+    assert warning.startswith("This machine cannot carry even one lab")
+
+
+def labs_after(room, *outcomes, left_s=1000.0):
+    for outcome in outcomes:
+        room.note(outcome)
+    return room.wanted(1, True, left_s)
+
+
+def test_a_twin_gets_as_many_copies_as_its_cpu_time_and_the_work_allow_but_none_before_an_episode():
+    assert labs_after(TwinRoom(8, 2, is_given=True)) == 1
+    assert labs_after(TwinRoom(8, 2, is_given=True), Outcome(lab_share=0.9)) == 8
+    by_share = [labs_after(TwinRoom(8, 2, False), Outcome(lab_share=share)) for share in (0, 0.1, 0.25, 0.9)]
+    assert by_share == [8, 5, 2, 1]
+    assert labs_after(TwinRoom(8, 2, False), Outcome(), left_s=80) == 2
+    assert labs_after(TwinRoom(8, 2, False), Outcome(cold_start={"problem": "its load fails"})) == 2
+
+
+def test_starved_episodes_take_copies_away_and_calm_ones_bring_them_back():
+    room = TwinRoom(4, 2, is_given=False)
+    assert labs_after(room, *[Outcome(starvation="It waited.")] * 2) == 2
+    assert labs_after(room, *[Outcome()] * 4) == 3
+    assert labs_after(room, *[Outcome()] * 40) == 4
+
+
+def test_only_one_lab_on_two_processors_has_a_turn_and_an_interrupt_ends_the_wait(tmp_path, monkeypatch):
+    monkeypatch.setattr(os, "sched_getaffinity", lambda _pid: {0, 1})
+    with taking_turn(tmp_path, lambda: True) as first, taking_turn(tmp_path, lambda: True) as second:
+        assert (first, second) == (True, False)
+    with taking_turn(tmp_path, lambda: True) as later:
+        assert later
 
 
 @pytest.mark.parametrize(

@@ -4,12 +4,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+import random
 import shutil
+import stat
+import time
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.containers import deployed_disk
 from ansible_collections.foundation.testbed.plugins.module_utils.containers.deployed_disk import DeployedDisk
+from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.paths import NodePaths
 
 pytestmark = pytest.mark.skipif(not shutil.which("setpriv"), reason="needs util-linux")
@@ -53,7 +58,7 @@ def test_all_goes_back_but_the_agent_and_the_records_of_runs(tmp_path):
     write(paths.upper, LATER)
     restore(paths)
     assert read(paths.upper) == RESTORED
-    assert sorted(path.name for path in tmp_path.iterdir()) == ["deployed", "disk"]
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["deployed", "disk", "restored"]
 
 
 def test_holes_and_hard_links_survive_and_the_caches_of_apt_do_not(tmp_path):
@@ -67,6 +72,104 @@ def test_holes_and_hard_links_survive_and_the_caches_of_apt_do_not(tmp_path):
     assert (sparse.st_size, sparse.st_blocks) == (2**30, 0)
     assert (paths.upper / "linked").samefile(paths.upper / "data")
     assert not any((paths.upper / "var/cache/apt").iterdir())
+
+
+def restored_node(home):
+    """Return a node whose files are older than its last restore, by the coarse clock of files."""
+    paths = NodePaths(home)
+    write(paths.upper, {**DEPLOYED, "a/one": "1", "a/deep/two": "2", "b/one": "9", "usr/bin/tool": "tool"})
+    (paths.upper / "a/link").symlink_to("one")
+    (paths.upper / "b/same").hardlink_to(paths.upper / "a/deep/two")
+    DeployedDisk(paths).keep()
+    restore(paths)
+    time.sleep(0.02)
+    restore(paths)
+    return paths
+
+
+def described(root):
+    def describe(path):
+        status = path.lstat()
+        content = path.read_text() if stat.S_ISREG(status.st_mode) else None
+        return status.st_mode, status.st_mtime_ns, content
+
+    return {str(path.relative_to(root)): describe(path) for path in (root, *root.rglob("*"))}
+
+
+def test_a_later_restore_leaves_untouched_files_alone(tmp_path):
+    paths = restored_node(tmp_path)
+    before = (paths.upper / "usr/bin/tool").stat()
+    write(paths.upper, LATER)
+    restore(paths)
+    after = (paths.upper / "usr/bin/tool").stat()
+    assert (after.st_ino, after.st_ctime_ns) == (before.st_ino, before.st_ctime_ns)
+    assert (paths.upper / "srv/page").read_text() == "deployed"
+
+
+def test_after_a_failed_disk_a_restore_trusts_no_file(tmp_path):
+    paths = restored_node(tmp_path)
+    before = (paths.upper / "usr/bin/tool").stat()
+    DeployedDisk(paths).forget_restore()
+    restore(paths)
+    assert (paths.upper / "usr/bin/tool").stat().st_ctime_ns > before.st_ctime_ns
+
+
+def overwrite_in_secret(path):
+    before = path.stat()
+    path.write_text("x" * before.st_size)
+    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+
+def swap(one, other):
+    one.rename(one.with_name("spare"))
+    other.rename(one)
+    one.with_name("spare").rename(other)
+
+
+CHANGES = [
+    lambda root: overwrite_in_secret(root / "a/one"),
+    lambda root: overwrite_in_secret(root / "b/same"),
+    lambda root: swap(root / "a", root / "b"),
+    lambda root: shutil.rmtree(root / "a/deep"),
+    lambda root: (root / "a").chmod(0o700),
+    lambda root: (root / "usr/bin/tool").chmod(0o4755),
+    lambda root: (root / "a/link").unlink(),
+    lambda root: (root / "b/new").mkdir(),
+    lambda root: (shutil.rmtree(root / "b"), (root / "b").symlink_to("a")),
+    lambda root: ((root / "srv/page").unlink(), (root / "srv/page").mkdir()),
+]
+
+
+@pytest.mark.parametrize("seed", range(25))
+def test_a_later_restore_undoes_any_changes(tmp_path, seed):
+    paths = restored_node(tmp_path)
+    for change in random.Random(seed).sample(CHANGES, 1 + seed % 4):
+        with contextlib.suppress(OSError):  # an earlier change has removed its file
+            change(paths.upper)
+    restore(paths)
+    assert described(paths.upper) == described(tmp_path / "deployed")
+    assert (paths.upper / "b/same").samefile(paths.upper / "a/deep/two")
+
+
+def test_a_shared_copy_gets_its_own_files_without_changing_the_original(tmp_path):
+    original = deployed_node(tmp_path / "original")
+    other = NodePaths(tmp_path / "other")
+    other.disk.mkdir(parents=True)
+    DeployedDisk(original).share_with(other)
+    DeployedDisk(other).replace_files({"srv/page": "own", RECORD: None, "no/such": None})
+    restore(other)
+    assert read(other.upper) == {"srv/page": "own", AGENT: "old"}
+    assert read(original.home / "deployed") == DEPLOYED
+
+
+def test_no_file_is_replaced_through_a_link_of_the_node(tmp_path):
+    write(tmp_path, {"outside/page": "outside"})
+    paths = deployed_node(tmp_path / "node")
+    (paths.home / "deployed/etc").symlink_to(tmp_path / "outside")
+    with pytest.raises(LabError, match="/etc is no folder"):
+        DeployedDisk(paths).replace_files({"etc/page": "own"})
+    DeployedDisk(paths).replace_files({"etc/page": None})
+    assert read(tmp_path / "outside") == {"page": "outside"}
 
 
 def test_a_node_that_has_lost_its_agent_gets_the_deployed_one(tmp_path):
@@ -110,7 +213,7 @@ def test_a_restore_that_is_killed_after_any_command_can_be_finished(tmp_path, mo
                 assert DeployedDisk(paths).is_marked()
         DeployedDisk(paths).finish()
         assert read(paths.upper) == RESTORED
-    assert commands > 5
+    assert commands > 2
 
 
 def test_a_copy_that_was_cut_short_does_not_count(tmp_path, monkeypatch):

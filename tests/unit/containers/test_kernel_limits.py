@@ -40,6 +40,18 @@ def kernel(folder, watches, neighbours):
     return folder
 
 
+@pytest.mark.parametrize(
+    ("watches", "neighbours", "fitting"),
+    [
+        (128, 1024, (3, "fs.inotify.max_user_instances")),
+        (20, 1024, (1, "fs.inotify.max_user_instances")),
+        (1024, 200, (4, "net.ipv4.neigh.default.gc_thresh3")),
+    ],
+)
+def test_the_copies_of_a_lab_share_both_limits(tmp_path, watches, neighbours, fitting):
+    assert limits.labs_that_fit(6, kernel(tmp_path, watches, neighbours)) == fitting
+
+
 def test_only_roots_own_instances_count(tmp_path):
     for pid, targets in {
         "1": ["anon_inode:inotify", "anon_inode:[eventpoll]"],

@@ -12,9 +12,14 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import LabError
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.twin_reset import TwinReset
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.hosts import Hosts, Settings
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import REDEPLOYED
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import REDEPLOYED, Outcome
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin import holders, restoring
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.deployed_state import DeployedHost
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.deployed_state import (
+    DeployedHost,
+    DeployedState,
+    Lack,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.kept import changes_since
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.restoring import LoadTry, Restorer
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit
 
@@ -50,6 +55,13 @@ class Site:
             return {"addresses": next(self.held, [FLOATING])}
         return self.answers[task]
 
+    def restore(self):
+        """Return why the playbooks must run after a boot."""
+        if obstacle := self.restorer.boot():
+            return obstacle
+        lack = self.restorer.await_deployed(never)
+        return lack.words if lack else ""
+
     @property
     def first_start(self):
         request = next(arguments for task, arguments in self.asked if task == "start_site")
@@ -60,6 +72,7 @@ class Site:
 def site(tmp_path, monkeypatch):
     monkeypatch.setattr(restoring, "HEALTH_S", 0.0)
     monkeypatch.setattr(restoring, "HEALTH_AFTER_PLAYBOOKS_S", 0.0)
+    monkeypatch.setattr(restoring, "CHAIN_S", 0.0)
     monkeypatch.setattr(holders, "SETTLED_S", 0.0)
     return Site(tmp_path)
 
@@ -88,7 +101,7 @@ def test_a_restore_starts_what_ran_and_stops_what_was_left_stopped(unit, started
 
 def test_a_healthy_site_needs_no_playbooks(site):
     assert site.restorer.keep() == ""
-    assert site.restorer.restore(never) == ""
+    assert site.restore() == ""
     site.disks.restore.assert_called_once()
     assert site.first_start == (["app.service"], ["spare.service"])
 
@@ -96,7 +109,7 @@ def test_a_healthy_site_needs_no_playbooks(site):
 def test_a_unit_of_a_tier_is_started_even_if_it_was_down_after_the_deployment(site):
     site.restorer.keep()
     site.settings.units.append("spare.service")
-    site.restorer.restore(never)
+    site.restore()
     assert site.first_start == (["app.service", "spare.service"], [])
 
 
@@ -115,8 +128,8 @@ def test_a_unit_of_a_tier_is_started_even_if_it_was_down_after_the_deployment(si
 def test_a_restored_site_that_lacks_something_needs_the_playbooks(site, task, answer, reason):
     site.restorer.keep()
     site.answers[task] = site.answers[task] | answer
-    problem = site.restorer.restore(never)
-    assert problem.startswith(f"the restored site is not healthy: {reason}")
+    problem = site.restore()
+    assert problem.startswith(reason)
     assert problem.isprintable()
 
 
@@ -126,7 +139,7 @@ def test_a_restore_ends_only_when_the_floating_address_has_stopped_moving(site, 
     monkeypatch.setattr(holders, "SETTLED_S", 2.0)
     site.restorer.keep()
     site.held = iter([[FLOATING], [FLOATING], [], [FLOATING], [FLOATING], []])
-    assert site.restorer.restore(never) == ""
+    assert site.restore() == ""
     assert list(site.held) == []
 
 
@@ -140,15 +153,15 @@ def test_virtual_machines_get_their_units_started_and_then_the_playbooks(tmp_pat
     site = Site(tmp_path, has_disks=False)
     assert site.restorer.keep() == ""
     assert site.restorer.is_current()
-    assert site.restorer.restore(never) == "only containers keep a copy of their disks"
+    assert site.restore() == "only containers keep a copy of their disks"
     assert site.first_start == (["app.service"], [])
 
 
 def test_without_a_copy_of_every_disk_none_is_restored(site):
-    assert site.restorer.restore(never) == "the lab has no copy of its deployed disks"
+    assert site.restore() == "the lab has no copy of its deployed disks"
     site.restorer.keep()
     site.disks.exist.return_value = False
-    assert site.restorer.restore(never) == "the lab has no copy of its deployed disks"
+    assert site.restore() == "the lab has no copy of its deployed disks"
     assert not site.restorer.is_current()
     site.disks.restore.assert_not_called()
 
@@ -156,7 +169,7 @@ def test_without_a_copy_of_every_disk_none_is_restored(site):
 def test_a_copy_that_fails_is_reported_and_does_not_fail_the_deployment(site):
     site.disks.keep.side_effect = LabError("no space left")
     assert site.restorer.keep() == "the deployed disks were not copied: no space left"
-    assert site.restorer.restore(never) == "the deployed disks were not copied: no space left"
+    assert site.restore() == "the deployed disks were not copied: no space left"
     site.disks.restore.assert_not_called()
 
 
@@ -167,41 +180,107 @@ def test_the_state_of_another_version_of_the_repository_is_not_current(site):
     assert not site.restorer.is_current()
 
 
-def twin_reset(reason="", interrupted=never):
-    site = SimpleNamespace(restore=mock.Mock(return_value=reason), await_health=mock.Mock(return_value=""))
-    playbooks = mock.Mock()
-    return TwinReset(site, playbooks, interrupted), site, playbooks
+def test_between_episodes_the_site_must_serve_and_nothing_is_started(site):
+    assert site.restorer.serves(never)
+    site.answers["try_load"] = {"error": "refused"}
+    assert not site.restorer.serves(never)
+    assert {task for task, _arguments in site.asked} == {"try_load"}
 
 
-def test_an_episode_after_a_good_restore_gets_no_remark():
+@pytest.mark.parametrize(
+    ("now", "changes"),
+    [
+        (("sum", {"a.b": "1"}, []), []),
+        (("other", {"a.b": "1"}, []), ["repository"]),
+        (("sum", {"a.b": "2"}, []), ["collections"]),
+        (("sum", {}, ["web"]), ["collections", "image"]),
+        (("sum", None, []), ["collections"]),
+    ],
+)
+def test_a_kept_state_says_what_has_changed_since_its_deployment(now, changes):
+    assert (
+        list(changes_since(DeployedState(checksum="sum", hosts={}, collections={"a.b": "1"}), *now))
+        == changes
+    )
+
+
+COLD = Lack("app does not run on web", "web")
+
+
+@pytest.fixture
+def twin_reset(tmp_path):
+    def make(lack=None, interrupted=never):
+        site = SimpleNamespace(
+            boot=mock.Mock(return_value=""),
+            await_deployed=mock.Mock(return_value=lack),
+            await_health=mock.Mock(return_value=""),
+        )
+        playbooks = mock.Mock()
+        return TwinReset(site, playbooks, interrupted, tmp_path), site, playbooks
+
+    return make
+
+
+def completed(twin):
+    outcome = Outcome()
+    twin.complete(outcome)
+    return outcome
+
+
+def test_an_episode_after_a_good_restore_gets_no_remark(twin_reset):
     twin, _site, playbooks = twin_reset()
     assert twin.reset("site", {}) == []
     assert twin.is_only_restored
-    assert twin.take_remarks() == {}
+    assert completed(twin) == Outcome(cold_start={})
     playbooks.assert_not_called()
 
 
-def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark():
-    twin, _site, playbooks = twin_reset("it is cold")
+def test_only_the_episode_for_which_the_playbooks_ran_gets_the_remark_and_the_failed_cold_start(twin_reset):
+    twin, _site, playbooks = twin_reset(COLD)
     assert twin.reset("site", {"a": 1}) == []
     playbooks.assert_called_once_with("site", {"a": 1})
-    assert twin.take_remarks() == {REDEPLOYED: "it is cold."}
-    assert twin.take_remarks() == {}
+    outcome = completed(twin)
+    assert outcome.remarks == {REDEPLOYED: "the restored site is not healthy: app does not run on web."}
+    assert outcome.cold_start.host == "web"
+    assert completed(twin) == Outcome()
 
 
-def test_a_refused_episode_gets_the_playbooks_once_and_no_second_restore():
+@pytest.mark.parametrize(("has_survived_one", "waits"), [(False, 0), (True, 1)])
+def test_no_lab_waits_for_a_site_that_has_failed_two_cold_starts_and_survived_none(
+    twin_reset, has_survived_one, waits
+):
+    for lack in (COLD, None, COLD) if has_survived_one else (COLD, COLD):
+        twin_reset(lack)[0].reset("site", {})
+    twin, site, playbooks = twin_reset(COLD)
+    twin.reset("site", {})
+    assert site.await_deployed.call_count == waits
+    playbooks.assert_called_once()
+
+
+@pytest.mark.parametrize("how", ["has_just_booted", "is_just_deployed"])
+def test_a_new_copy_is_booted_only_for_its_second_reset(twin_reset, how):
+    twin, site, _playbooks = twin_reset()
+    setattr(twin, how, True)
+    twin.reset("site", {})
+    site.boot.assert_not_called()
+    twin.reset("site", {})
+    site.boot.assert_called_once()
+
+
+def test_a_refused_episode_gets_the_playbooks_once_and_no_second_restore(twin_reset):
     twin, site, playbooks = twin_reset()
     twin.distrust("a check is violated.")
     twin.reset("site", {})
-    site.restore.assert_not_called()
+    site.boot.assert_not_called()
     assert not twin.is_only_restored
     twin.reset("site", {})
     playbooks.assert_called_once()
 
 
-def test_an_interrupt_skips_the_playbooks_except_at_the_end():
-    twin, _site, playbooks = twin_reset("it is cold", interrupted=lambda: True)
+def test_an_interrupt_is_no_failed_cold_start_and_skips_the_playbooks_except_at_the_end(twin_reset):
+    twin, _site, playbooks = twin_reset(COLD, interrupted=lambda: True)
     assert twin.reset("site", {}) == ["it was interrupted"]
+    assert completed(twin) == Outcome()
     playbooks.assert_not_called()
     twin.is_last = True
     assert twin.reset("site", {}) == []

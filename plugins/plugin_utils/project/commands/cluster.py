@@ -33,6 +33,7 @@ from .playing import play
     },
 )
 @click.option("--force", is_flag=True, help="Take every step, even if nothing has changed.")
+@click.option("--kept", is_flag=True, help="Start a twin from the state that `down --keep` has kept.")
 @click.option(
     "-y", "--yes", "testbed_consent", is_flag=True, default=None,
     help="Agree to the faults and the load on attached hosts without being asked.",
@@ -40,11 +41,15 @@ from .playing import play
 @with_build
 @with_inventory
 @as_playbook
-def up(force: bool, **given: Any) -> None:
+def up(force: bool, kept: bool, **given: Any) -> None:
     """Create or update the nodes, and deploy the systems.
 
     It skips the steps for which nothing has changed.
     """
+    if kept and force:
+        raise click.ClickException("--kept: given with --force; allowed: one of them")
+    if kept:
+        play("up_kept", **given)
     play(*(("provision", "deploy", "verify") if force else ("up",)), **given)
 
 
@@ -136,8 +141,13 @@ def unlock(**given: Any) -> None:
     examples={
         "Remove the project's cluster": "testbed down",
         "Also remove the cached images": "testbed down -e lab_container_purge_images=true",
+        "Remove a twin, but keep what its playbooks have deployed": "testbed down --keep",
     },
 )
+@click.option(
+    "--keep", "testbed_keep", is_flag=True, default=None,
+    help="Keep a twin's deployed state for `up --kept`. Without this, a kept state is removed.",
+)  # fmt: skip
 @with_inventory
 @as_playbook
 def down(**given: Any) -> None:

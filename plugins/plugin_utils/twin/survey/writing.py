@@ -22,6 +22,7 @@ testbed_id: {testbed_id}
 {provider}subnet: {subnet} # the testbed's own way to the nodes; each cluster on this machine needs its own
 applications: [{name}]
 partition_tolerance: 1 # how many nodes faults may take down at once
+allow_outages: true # faults may also switch all nodes off, and fill their disks
 resource_limits: {{memory: 1G}} # of each node; a JVM often needs more
 twin:
 {twin}
