@@ -7,34 +7,28 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ..plugin_utils.ansible_adapter.campaign_action import CampaignAction
-from ..plugin_utils.ansible_adapter.loaded_cluster import loaded_cluster
+from ..plugin_utils.ansible_adapter.searching_action import SEARCHING_ARGUMENTS, SearchingAction
 from ..plugin_utils.campaign import beginning, journal, resuming
 from ..plugin_utils.campaign.episode import scenario_text
 from ..plugin_utils.campaign.search import Search, minimum_words, notes_of
 from ..plugin_utils.campaign.summary import Summary
 from ..plugin_utils.inputs.secrets import scenario_without_secrets
-from ..plugin_utils.packing.agent_archive import role_checksums
 from ..plugin_utils.strategy.coverage import MOST_MIN_EPISODES
 from ..plugin_utils.strategy.draw import draw_plan
 from ..plugin_utils.strategy.drawable import build_space
 from ..plugin_utils.strategy.episode_scenario import scenario_of
-from ..plugin_utils.strategy.fault_plan import FaultPlan
 from ..plugin_utils.strategy.space import Space
 from ..plugin_utils.strategy.subject import read_subject
-from ..plugin_utils.system.systems import read_system
 
 
-class ActionModule(CampaignAction):
+class ActionModule(SearchingAction):
     """Search for failures, shrink and certify them."""
 
     ARGUMENTS: ClassVar = {
         "scenario": {"type": "str", "required": True},
         "budget": {"type": "str"},
         "min_episodes": {"type": "str"},
-        "seed": {"type": "str"},
-        "shard": {"type": "str", "default": "1/1"},
-        "resume": {"type": "bool", "default": False},
+        **SEARCHING_ARGUMENTS,
         "fail_fast": {"type": "bool", "default": False},
     }
 
@@ -47,16 +41,10 @@ class ActionModule(CampaignAction):
             first = scenario_without_secrets(scenario_text(scenario_of(draw_plan(space, seed), seed, space)))
             self.live.say("\n".join([*notes_of(space), minimum_words(space, summary), "An episode:", first]))
             return {"changed": False}
-        self.confirm_erasing()
-        shard = f"-{summary.shards[0]}-of-{summary.of_shards}" * (summary.of_shards > 1)
-        folder = folder or self.new_folder(f"search-{summary.scenario}{shard}")
-        summary.run, summary.inventory = folder.name, self.inventory_option
-        with self.labs(folder, scenario_of(FaultPlan(space.short_ms), 1, space)) as labs:
-            Search(space, summary, folder, self.live, self.options["fail_fast"]).run(labs, self.interrupted)
-        from ..plugin_utils.campaign import publish  # a large import would slow down every fork
-
-        publish.report_episodes(folder, summary)
-        return publish.publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)
+        fail_fast = self.options["fail_fast"]
+        return self.run_campaign(
+            space, summary, folder, lambda own: Search(space, summary, own, self.live, fail_fast)
+        )
 
     def _prepare(self) -> tuple[Space, Summary, Path | None]:
         """Check all input; returns the folder only of a campaign that is resumed."""
@@ -68,12 +56,7 @@ class ActionModule(CampaignAction):
             subject.parsed.seed = earlier.seed if seed is None else seed
         space = build_space(subject, self.cluster)
         budget_s = beginning.parse_budget(self.options["budget"], space)
-        deployed = [
-            role_checksums(self.cluster.workloads, loaded_cluster().systems),
-            read_system(subject.parsed.system).model_dump(exclude_defaults=True, warnings=False),
-            [self.variables["hostvars"][name]["testbed_checksums"]["variables"] for name in space.members],
-        ]
-        summary = beginning.new_summary(space, shard, budget_s, deployed)
+        summary = self.new_summary(space, shard, budget_s)
         least = self.whole_number("min_episodes", 1, MOST_MIN_EPISODES)
         summary.min_episodes = least or summary.min_episodes
         if folder and earlier:

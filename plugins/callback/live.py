@@ -42,7 +42,7 @@ from ..plugin_utils.inputs.printable import Terminal
 INTERRUPTED = 99
 # Seconds for Ansible to end by itself after a stop; it may wait for a worker, or for its output.
 EXIT_S = 2.0
-CAMPAIGNS = ("search", "regress")
+CAMPAIGNS = ("grid", "search", "regress")
 PREFIX = "foundation.testbed."
 SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # Ansible looks for a task's result a thousand times a second, which takes CPU time from the nodes.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Author, attributes and options of `search` and `regress`."""
+    """Author, attributes and options of `grid`, `search` and `regress`."""
 
     DOCUMENTATION = r"""
 author: Foundation Testbed contributors (@foundation)

@@ -125,6 +125,8 @@ class Comeback:
         steps_s = [entry["t_s"] for entry in self._steps()]
         entries = Lines(self._ledger.path).records()
         again_s = [entry["t_s"] for entry in entries if entry.get("event") == ASKED_AGAIN]
+        if any(entry.get("stopping") for entry in entries):  # a fault ends only after a slow stop
+            faults_s += [entry["t_s"] for entry in entries if entry.get("event") == "gone"]
         return float(max(self._program["duration_s"], self._helped_s, *faults_s, *steps_s, *again_s))
 
     def _left_s(self) -> float:

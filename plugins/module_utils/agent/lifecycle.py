@@ -15,6 +15,7 @@ from typing import Any, Callable, Optional, TypeVar
 from ..checks import system
 from ..fault import Context, Fault, fault_class
 from ..linux import service_units
+from ..load.early_end import until_early_heal
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
 from . import states
@@ -74,6 +75,7 @@ class FaultRun:
     ):
         self.run_id, self.program, self.clock = run, program, clock
         self.journal = journal
+        self._folder = ledger.path.parent
         self.observe_every_s = observe_every_s(sample_every_s)
         self.fault_id, self.kind = program["id"], program["type"]
         self.start_s, self.end_s = float(program["start_s"]), float(program["end_s"])
@@ -251,11 +253,13 @@ class FaultRun:
         return edge is not None
 
     async def _hold(self, fault: Fault) -> bool:
-        """Observe the fault until its end; returns whether a state of the system ended it early."""
+        """Observe the fault until its end; returns whether a state of the system or site ended it early."""
         ending: Optional[asyncio.Task[Any]] = None
         if "until" in self.program:
             condition = self.program["until"]
             ending = asyncio.ensure_future(states.reached(condition, self.clock, self.end_s))
+        elif self.program.get("held"):
+            ending = asyncio.ensure_future(until_early_heal(self.clock, self._folder))
         times = observation_times(self.start_s, self.end_s, self.observe_every_s)
         entry_s = self.observe_every_s * OBSERVATIONS_PER_ENTRY
         try:
@@ -295,7 +299,7 @@ class FaultRun:
             return False
         if self.end_s > self.clock.now_s():
             self.end_s = self.clock.now_s()
-            self.write("until", condition=self.program["until"], answer=answer)
+            self.write("until", condition=self.program.get("until"), answer=answer)
         return True
 
     async def _end(self, fault: Fault, by_itself: bool) -> None:

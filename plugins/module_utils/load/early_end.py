@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """End a run's load before its planned end. The run stays valid, and everything after the load comes sooner.
 
-The controller names the new end a few seconds ahead, and never one before the end of a fault. The host keeps
-it in a file, which each process of the run watches. A host that is not told keeps to its plan.
+The controller names the new end a few seconds ahead. The host keeps it in a file, which each process of the
+run watches. A host that is not told keeps to its plan. Only a fault that is `held` until the site serves
+again ends sooner too.
 """
 
 from __future__ import annotations
@@ -53,6 +54,13 @@ class EarlyEnd(NamedTuple):
                 self.shorten_load(load)
             if "checks" in program:
                 program["checks"]["calm_from_s"] = self.calm_from_s
+
+
+async def until_early_heal(clock: RunClock, folder: Path) -> dict[str, Any]:
+    """Sleep until the controller lets the last fault end; returns the reason for the ledger."""
+    while clock.now_s() < (at_s := EarlyEnd.read(folder).calm_from_s):
+        await clock.until(min(at_s, clock.now_s() + LOOK_S))
+    return {"serves": True}
 
 
 async def until_or_early_end(clock: RunClock, planned_s: float, folder: Path) -> float:

@@ -1,11 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The base of the action plugins that run episodes: `search` and `regress`."""
+"""The base of the action plugins that run episodes: `grid`, `search` and `regress`."""
 
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import json
 import os
 import shlex
@@ -20,22 +19,36 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.containers.controller_group import beside_labs
 from ...module_utils.containers.copies import MOST_LABS
+from ...module_utils.containers.kernel_limits import labs_that_fit
+from ...module_utils.containers.node import Node
 from ...module_utils.lab.command import wait_until
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.values import whole
+from ...module_utils.words import counted
 from ..campaign.activity import RUNNING
 from ..campaign.episode import LabUnusable, ScenarioData
 from ..campaign.labs import Labs
 from ..campaign.live import Live
-from ..campaign.room import labs_in_memory, labs_on_processors
+from ..campaign.room import (
+    TWIN_HOSTS_PER_CPU,
+    IdleRoom,
+    Room,
+    TwinRoom,
+    labs_in_memory,
+    labs_on_processors,
+    resident_bytes,
+)
+from ..campaign.turns import try_to_lock
+from ..campaign.twin_reset import SharedBoots
 from ..inputs.exit_status import ExitStatus
 from ..inputs.validation import InputError
 from ..records import run_folder
 from ..system.client_values import hide_client_values, require_client_values
 from . import main_process
-from .campaign_lab import opened_lab
+from .campaign_lab import can_boot_copies, opened_lab
 from .erasing import confirm_erasing
 from .loaded_cluster import loaded_cluster
+from .provider_faults import lab_of
 
 GALLERY = Path(__file__).resolve().parents[3] / "gallery"
 CLEANING_UP_S = 90.0
@@ -62,7 +75,7 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
             self.cluster = loaded_cluster().view(task_vars)
             require_client_values(task_vars)
             hide_client_values(task_vars)
-            self._counts = self._lab_counts()
+            self.room = self._find_room()
             return {**result, **self.carry_out()}
         except InputError as error:
             return {**result, "failed": True, "msg": str(error), "testbed_exit": int(ExitStatus.BAD_INPUT)}
@@ -108,11 +121,12 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
     @contextlib.contextmanager
     def labs(self, folder: Path, scenario: ScenarioData) -> Iterator[Labs]:
         """Yield the labs for episodes like this one; a folder that stays empty is removed."""
+        SharedBoots(folder / RUNNING).forget()
         open_lab = partial(opened_lab, self, self.variables, folder, scenario)
         has_containers = "container" in self.cluster.provider.values()
         share = beside_labs() if has_containers else contextlib.nullcontext()
         try:
-            with self._alone(), share, Labs(open_lab, scenario, *self._counts, self.live.say) as labs:
+            with self._alone(), share, Labs(open_lab, scenario, self.room, self.live.say) as labs:
                 yield labs
                 self.live.clear()
         except (InputError, LabUnusable):
@@ -126,33 +140,42 @@ class CampaignAction(ActionBase):  # type: ignore[misc]
         """Lock the inventory against other campaigns, until the process of every lab has ended."""
         source = os.open(self.variables["ansible_inventory_sources"][0], os.O_RDONLY)
         try:
-            if not _try_to_lock(source):
+            if not try_to_lock(source):
                 self.live.say("Waiting for another campaign on this cluster, which may be cleaning up.")
-                wait_until(lambda: self.interrupted() or _try_to_lock(source), CLEANING_UP_S)
-            if not _try_to_lock(source):
+                wait_until(lambda: self.interrupted() or try_to_lock(source), CLEANING_UP_S)
+            if not try_to_lock(source):
                 raise LabUnusable("Another campaign is running on this cluster.", ExitStatus.TESTBED_FAILED)
             yield
         finally:
             os.close(source)
 
-    def _lab_counts(self) -> tuple[int, int]:
-        """Return how many labs to start with, and the most; raises InputError."""
+    def _find_room(self) -> Room:
+        """Return what decides the number of labs; raises InputError."""
         given = self.whole_number("labs", 1, MOST_LABS)
         if set(self.cluster.provider.values()) != {"container"}:
             if given not in (None, 1):
                 raise InputError(
                     Mistake("labs", given=str(given), allowed="1, as only a lab of containers can be copied")
                 )
-            return 1, 1
-        hosts = [self.variables["hostvars"][name] for name in (*self.cluster.nodes, *self.cluster.observers)]
-        in_memory = labs_in_memory(sum(host["testbed_memory_bytes"] for host in hosts))
-        on_processors = labs_on_processors(len(hosts), len(os.sched_getaffinity(0)))
-        return (given, given) if given else (1, min(in_memory, on_processors, MOST_LABS))
+            return IdleRoom(1, 1)
+        names = [*self.cluster.nodes, *self.cluster.observers]
+        limit_bytes = sum(self.variables["hostvars"][name]["testbed_memory_bytes"] for name in names)
+        processors = len(os.sched_getaffinity(0))
+        original = lab_of(self.variables["testbed_id"], self.variables)
+        most_deployed = given or min(labs_in_memory(limit_bytes), labs_on_processors(len(names), processors))
+        if not can_boot_copies(original, self.cluster):
+            most = self._within_kernel_limits(most_deployed, len(names))
+            return IdleRoom(most if given else 1, most)
+        used_bytes = resident_bytes(pid for name in names for pid in Node(original, name).pids())
+        in_memory = labs_in_memory(limit_bytes, used_bytes)
+        on_processors = labs_on_processors(len(names), processors, TWIN_HOSTS_PER_CPU)
+        most = self._within_kernel_limits(given or min(in_memory, on_processors), len(names))
+        return TwinRoom(most, most_deployed, is_given=bool(given))
 
-
-def _try_to_lock(descriptor: int) -> bool:
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError as error:  # some network file systems have no such locks
-        return not isinstance(error, BlockingIOError)
-    return True
+    def _within_kernel_limits(self, labs: int, hosts: int) -> int:
+        """Return as many of some labs as the limits that they share allow, and say if that is fewer."""
+        labs = min(labs, MOST_LABS)
+        fitting, setting = labs_that_fit(hosts) if labs > 1 else (1, "")
+        if fitting < labs:
+            self.live.say(f"This machine's {setting} allows {counted(fitting, 'lab')}; raise it for {labs}.")
+        return min(labs, fitting)

@@ -103,7 +103,8 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
         or any(check.anomalies or check.detail.undecided for check in results.checks)
         or any(check.verdict != "pass" for check in results.named_checks)
         or results.down
-        or _has_failed_over(results)
+        or any(outage.until_end for outage in results.outages)
+        or _has_lost_track_of_holders(plan, results)
         or any(one.verdict == "unknown" for one in results.exits)
         or any(entry.get("event") == "error" for entry in records.ledger)
         or any(map(may_not_have_ended, results.faults))
@@ -111,7 +112,11 @@ def _ends_chain(plan: Plan, outcome: Outcome, results: Results, records: RunReco
     )
 
 
-def _has_failed_over(results: Results) -> bool:
-    """Whether a floating address has moved. That may have broken a standby, which no health check shows."""
-    holders = {(holding.address, holding.node) for holding in results.holdings}
+def _has_lost_track_of_holders(plan: Plan, results: Results) -> bool:
+    """Whether an undeclared floating address has moved. Faults follow only a declared one."""
+    holders = {
+        (holding.address, holding.node)
+        for holding in results.holdings
+        if holding.address not in plan.checks.floating_addresses
+    }
     return len(holders) > len({address for address, _node in holders})

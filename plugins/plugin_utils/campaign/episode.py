@@ -19,6 +19,7 @@ import yaml
 
 from ...module_utils.agent.ledger import STOPPED_EARLY
 from ...module_utils.cluster_view import ClusterView
+from ...module_utils.lab.command import LabError
 from ...module_utils.record_format import FORMAT
 from ..engine.acknowledged import EARLIER_IDS
 from ..engine.admission import admit
@@ -66,6 +67,10 @@ class LabUnusable(Exception):
         self.reason, self.status = reason, status
 
 
+class CopyLeft(LabUnusable):
+    """A copy of a lab could not be removed."""
+
+
 def scenario_text(scenario: ScenarioData) -> str:
     """Return a scenario as YAML, with one line for each condition."""
     conditions = as_declared(scenario.get("conditions", []), list[Any])
@@ -101,6 +106,7 @@ class Lab:
     """Takes the place of the reset steps, in a twin that has none."""
     guard: RecoveryGuard | None = None
     """Only attached hosts have one."""
+    is_copy: bool = False
     _last: Run | None = None
     _is_outdated: bool = False
     _chain: Chain | None = None
@@ -129,13 +135,19 @@ class Lab:
         }
 
     def run(
-        self, name: str, scenario: ScenarioData, plant: bool, most: int = 1, exploring: bool = False
+        self,
+        name: str,
+        scenario: ScenarioData,
+        plant: bool,
+        most: int = 1,
+        exploring: bool = False,
+        heal_from_s: float | None = None,
     ) -> tuple[Outcome, Path]:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable.
 
         If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
         """
-        self.state = self.state.model_copy(update={"exploring": exploring})
+        self.state = self.state.model_copy(update={"exploring": exploring, "heal_from_s": heal_from_s})
         if self.guard and (objection := self.guard.objection()):
             reason = f"The attached site is not healthy, so it gets no further fault: {objection}"
             raise LabUnusable(printable(reason, 1000), ExitStatus.CLUSTER_NOT_HEALTHY)
@@ -144,7 +156,7 @@ class Lab:
             if self.twin.is_only_restored and self._was_not_ready():
                 self.twin.distrust(outcome.reason)
                 outcome, folder = self._run(name, scenario, plant, most)
-            outcome.remarks |= self.twin.take_remarks()
+            self.twin.complete(outcome)
         return outcome, folder
 
     def _was_not_ready(self) -> bool:
@@ -157,7 +169,7 @@ class Lab:
         chain, self._chain = self._chain, None
         run = self._create(name, scenario)
         most = most if can_be_chained(run.plan, self.cluster) else 1
-        if not (chain and most > 1 and chain.admits(run.plan)):
+        if not (chain and most > 1 and chain.admits(run.plan)) or (self.twin and not self.twin.serves()):
             chain = None
         _follow(run, chain)
         problems = self._reset(run, erase=not chain)
@@ -236,9 +248,15 @@ class Lab:
         except Taken as error:
             self._last = None
             raise LabUnusable(str(error)) from None
-        if self.twin and erase:  # this also helps a host that has not answered
+        if not (self.twin and erase):
+            return problems
+        try:  # this also helps a host that has not answered
             return self.twin.reset(run.plan.scenario.system, run.plan.role_variables)
-        return problems
+        except (LabError, OSError) as error:
+            problem = f"the deployed state was not restored: {printable(error)}"
+            if self.is_copy:  # a new copy is as quick as another try
+                raise LabUnusable(problem, ExitStatus.TESTBED_FAILED) from None
+            return [problem]
 
     def _create(self, name: str, scenario: ScenarioData) -> Run:
         """Replace the last episode's folder with that of a new one."""

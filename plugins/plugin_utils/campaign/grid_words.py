@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from ...module_utils.words import counted, duration, listed
@@ -24,6 +24,8 @@ HEADS = {
 }
 MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
 NOT_TRIED = "·"
+RUNNING = "…"
+SHOWN_UNDECIDED = 5
 WIDTH = 110
 GAP = "   "
 
@@ -72,7 +74,25 @@ def progress(grid: GridResults) -> str:
         return ""
     failed = sum(cell.has_failed for cell in grid.cells)
     tried = len(grid.possible) - len(grid.untried)
-    return f"{tried} of {counted(len(grid.possible), 'cell')} tried, {failed} broken"
+    undecided = len(grid.unanswered) - len(grid.untried)
+    words = f"{tried} of {counted(len(grid.possible), 'cell')} tried, {failed} broken"
+    return f"{words}, {undecided} undecided" if undecided else words
+
+
+def done_words(grid: GridResults) -> str:
+    """Return how many cells have had all their runs."""
+    done = sum(bool(cell.text) and not cell.is_open for cell in grid.possible)
+    return f"{done} of {counted(len(grid.possible), 'cell')} done"
+
+
+def live_lines(grid: GridResults, running: Collection[str]) -> list[str]:
+    """Return the tables as compact text, with a mark in the cells that have these names."""
+    marked = [
+        cell.model_copy(update={"text": cell.text + RUNNING}) if cell.name in running else cell
+        for cell in grid.cells
+    ]
+    blocks = (block for table in tables(GridResults(cells=marked)) for block in _blocks(text_rows(table)))
+    return [line for block in blocks for line in block.splitlines()]
 
 
 def legend(grid: GridResults) -> Iterator[str]:
@@ -81,10 +101,15 @@ def legend(grid: GridResults) -> Iterator[str]:
     parts = [f"{counts[CellState.HELD]} held", f"{counts[CellState.BROKEN]} broken (✗)"]
     if once := counts[CellState.BROKE_ONCE]:
         parts.append(f"{once} broke only once (✗?)")
+    if undecided := counts[CellState.UNDECIDED]:
+        parts.append(f"{undecided} undecided")
     if untried := grid.untried:
         minutes = math.ceil(sum(cell.takes_s for cell in untried) / 60)
         parts.append(f"{len(untried)} not tried ({NOT_TRIED}), which would take one lab about {minutes} min")
     yield f"{counted(len(grid.possible), 'cell')}: {', '.join(parts)}."
+    undecided_cells = [cell for cell in grid.cells if cell.state == CellState.UNDECIDED]
+    for cell in undecided_cells[:SHOWN_UNDECIDED]:
+        yield f"Undecided: {cell.name}: {cell.detail}"
     if grid.gap:
         yield grid.gap
     yield from change_lines(grid.cells)

@@ -83,6 +83,7 @@ def _wanted_records(campaign: Campaign) -> Iterator[str]:
     yield from map(void_records_name, campaign.totals.void)
     yield from map(hang_records_name, campaign.hangs.open)
     yield from map(cell_records_name, [*campaign.grid.shown, *campaign.calls.shown])
+    yield from (cell_records_name(finding.episode) for finding in campaign.cell_findings.findings)
     for finding in campaign.findings:
         for plan in finding.candidates:
             yield records_name(finding.kind, plan)

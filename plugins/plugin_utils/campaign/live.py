@@ -20,6 +20,11 @@ class Live:
         self._user, self._drawn, self._shown_s = user, 0, time.monotonic()
 
     @property
+    def redraws(self) -> bool:
+        """Whether the state is shown in place."""
+        return bool(self._user.terminal_size())
+
+    @property
     def is_due(self) -> bool:
         """Whether it is time to show the state again."""
         return time.monotonic() - self._shown_s >= (

@@ -27,6 +27,7 @@ from .words import RECORDS, void_sentence
 
 # The records of a shard may be made so that their report never ends.
 RENDERING_S, RENDERING_BYTES = 120.0, 4 << 30
+ADDED_BY_MERGING = {"seen", "unexplained", "first_s", "is_further", "cells", "file", "secrets"}
 
 
 def merge(
@@ -58,8 +59,8 @@ def _copy_records(shards: Sequence[Shard], summary: Summary, folder: Path) -> No
     for shard in sorted(shards, key=lambda shard: shard.summary.shards, reverse=True):  # the first one stays
         names = (name for name, files in shard.files.items() if files)
         owners |= {name: shard for name in names if name.startswith(("void-", "hang-", "cell-"))}
-    for finding in summary.findings:
-        own = finding.model_dump(exclude={"seen", "unexplained", "first_s", "is_further", "file", "secrets"})
+    for finding in (finding for finding in summary.findings if finding.records):
+        own = finding.model_dump(exclude=ADDED_BY_MERGING)
         owners[finding.records] = next(
             shard
             for shard in shards
@@ -155,4 +156,9 @@ def _doubt(shard: Summary) -> str:
 
 
 def _identity(shard: Summary) -> dict[str, str]:
-    return shard.inputs | {"number of shards": str(shard.of_shards), "set of faults": str(shard.variants)}
+    return shard.inputs | {
+        "command": shard.command,
+        "number of shards": str(shard.of_shards),
+        "set of faults": str(shard.variants),
+        "selection of cells": repr(shard.selection),
+    }

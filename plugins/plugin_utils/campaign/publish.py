@@ -102,7 +102,7 @@ def junit_xml(summary: Summary, folder: str) -> str:
     cases: list[junit.Case] = [
         (each.name, "fail", words.finding_text(each, summary, folder)) for each in summary.findings
     ]
-    cases = cases or [("search", summary.verdict, words.sentence(summary))]
+    cases = cases or [(summary.command, summary.verdict, words.sentence(summary))]
     properties = {"run": summary.run, "seed": summary.seed, "verdict": summary.verdict}
     output = words.terminal_text(summary, folder)
     return junit.document(
@@ -117,7 +117,7 @@ def markdown(summary: Summary, folder: str) -> str:
 
 def _paragraphs(summary: Summary, folder: str) -> Iterator[str]:
     mark = MARKS[summary.verdict].split()[0]
-    yield f"## {mark} {VERDICT_WORDS[summary.verdict]}: search of {plain(summary.title)}"
+    yield f"## {mark} {VERDICT_WORDS[summary.verdict]}: {summary.command} of {plain(summary.title)}"
     yield f"**{plain(words.sentence(summary))}**"
     if summary.grid.cells:
         yield f"### {plain(grid_words.title(summary))}"

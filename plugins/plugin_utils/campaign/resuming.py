@@ -9,6 +9,7 @@ it keeps only the findings and the open hangs, and counts episodes from zero.
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterator
 from pathlib import Path
 
 from pydantic import ValidationError
@@ -27,14 +28,23 @@ from .summary import NAME, Certificate, Inherited, Summary, slug
 from .words import RECORDS
 
 
-def find_earlier(runs_dir: Path, scenario: str, shard: tuple[int, int]) -> tuple[Path, Summary]:
-    """Return the newest campaign of a scenario and shard; raises InputError."""
-    for path in sorted(runs_dir.glob(f"*-search-{slug(scenario)}*/{NAME}"), reverse=True):
+def campaigns_of(runs_dir: Path, scenario: str, command: str = "*") -> Iterator[tuple[Path, Summary]]:
+    """Yield the stored campaigns of a scenario, the newest first; raises InputError."""
+    for path in sorted(runs_dir.glob(f"*-{command}-{slug(scenario)}*/{NAME}"), reverse=True):
         earlier = Summary.read(path.parent)
-        if (earlier.scenario, earlier.shards, earlier.of_shards) == (slug(scenario), [shard[0]], shard[1]):
-            return path.parent, earlier
+        if earlier.scenario == slug(scenario):
+            yield path.parent, earlier
+
+
+def find_earlier(
+    runs_dir: Path, scenario: str, shard: tuple[int, int], command: str = "search"
+) -> tuple[Path, Summary]:
+    """Return the newest campaign of a command, a scenario and a shard; raises InputError."""
+    for folder, earlier in campaigns_of(runs_dir, scenario, command):
+        if (earlier.command, earlier.shards, earlier.of_shards) == (command, [shard[0]], shard[1]):
+            return folder, earlier
     raise InputError(
-        [f"resume: given, but {runs_dir} has no such search of {scenario}; allowed: a new search"]
+        [f"resume: given, but {runs_dir} has no such {command} of {scenario}; allowed: a new {command}"]
     )
 
 
@@ -46,11 +56,10 @@ def resumed(
     # The checksum of a system covers parts of the testbed, so it differs between releases.
     inputs = {name: value for name, value in fresh.inputs.items() if is_own or name != "system"}
     if changed := differences(inputs, earlier.inputs):
-        raise InputError(
-            [f"resume: the {changed} changed since {earlier.run}; allowed: no change, or a new search"]
-        )
+        allowed = f"no change, or a new {fresh.command}"
+        raise InputError([f"resume: the {changed} changed since {earlier.run}; allowed: {allowed}"])
     min_episodes = min_episodes or earlier.min_episodes or fresh.min_episodes
-    has_work = earlier.ended_early or (is_own and min_episodes != earlier.min_episodes)
+    has_work = earlier.is_grid or earlier.ended_early or (is_own and min_episodes != earlier.min_episodes)
     if (budget_s := budget_s or earlier.budget_s) <= earlier.spent_s and not has_work:
         allowed = f"more than the {duration(round(earlier.spent_s))} that {earlier.run} has used"
         raise InputError([f"budget: given {duration(budget_s)}; allowed: {allowed}"])

@@ -24,10 +24,13 @@ from ..strategy.opening import promised_variants
 from ..strategy.outcome import Outcome, as_failure, finding_name
 from ..strategy.plan_words import plan_words
 from ..strategy.real_times import with_real_times
+from ..strategy.redeploying import redeploys
 from ..strategy.space import Space
 from ..strategy.sweep.traced_states import TracedStates
+from ..strategy.trial import Episode
 from . import compared_runs, journal, resuming, words
 from .activity import activity
+from .cell_certificates import cell_certificates
 from .episode import LabUnusable
 from .labs import Job, Labs
 from .live import Live
@@ -43,6 +46,9 @@ STOPPED = "The search stopped at its first confirmed finding; --resume without -
 class Search:
     """The work of a search. It continues after the episodes in its folder, if there are any."""
 
+    INTERRUPTED = "The search was interrupted; --resume continues it."
+    ENDED_EARLY = "The search ended early."
+
     def __init__(self, space: Space, summary: Summary, folder: Path, live: Live, fail_fast: bool = False):
         self._fail_fast = fail_fast
         self._summary, self._folder, self._live = summary, folder, live
@@ -51,8 +57,8 @@ class Search:
         self._began_s = time.monotonic()
         self._started_s: dict[int, float] = {}
         """When each running episode was handed out, by its number."""
-        self._doing: dict[str, str] = {}
-        """The purpose and the plan of each running episode, by its name."""
+        self._running: dict[str, Episode] = {}
+        """The episodes that the labs have, by their names."""
         self._void_in_a_row = 0
 
     def run(self, labs: Labs, interrupted: Callable[[], bool]) -> None:
@@ -63,21 +69,23 @@ class Search:
         self._begin()
         try:
             labs.carry_out(self, interrupted)
-            summary.ended_early = "The search was interrupted; --resume continues it." * interrupted()
+            summary.ended_early = self.INTERRUPTED if interrupted() else ""
             if self._has_enough:
                 summary.ended_early = STOPPED
         except LabUnusable as error:
-            summary.ended_early = f"The search ended early. {error.reason}"
+            summary.ended_early = f"{self.ENDED_EARLY} {error.reason}"
             summary.early_status = error.status
         self._save()
-        for finding in summary.findings:
+        for finding in (finding for finding in summary.findings if finding.records):
             finding.leads = compared_runs.leads_for(self._folder, finding) or finding.leads
         summary.write(self._folder)
 
     def _save(self) -> None:
         """Write the summary, so that even a search that is killed can be merged."""
         self._summary.spent_s = self._spent_s()
-        self._summary.findings = certificates(self._campaign, self._summary.inherited.findings)
+        self._summary.grid = self._campaign.whole_grid
+        of_cells = cell_certificates(self._campaign, self._summary.grid)
+        self._summary.findings = certificates(self._campaign, self._summary.inherited.findings, of_cells)
         self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
         self._summary.explained_hangs = self._campaign.hangs.explained
         self._summary.suspects = [*self._summary.inherited.suspects, *self._campaign.suspects.listed][
@@ -86,7 +94,6 @@ class Search:
         self._summary.accepted = self._campaign.accepting.listed
         self._summary.timing = self._campaign.space.timing
         self._summary.sweep = self._campaign.sweep.results
-        self._summary.grid = self._campaign.whole_grid
         self._summary.write(self._folder)
 
     def _begin(self) -> None:
@@ -100,18 +107,26 @@ class Search:
         journal.prepare(self._folder)
         # The budget starts now: checking slow hosts can take minutes.
         self._began_s = time.monotonic() - max([summary.inherited.spent_s, *ends_s])
-        summary.variants, summary.notes = space.variants, [*notes_of(space), *words.inherited(summary)]
+        summary.variants, summary.notes = space.variants, [*self._notes(), *words.inherited(summary)]
         summary.totals, summary.not_drawn = self._campaign.totals, not_drawn(space)
         summary.workloads, summary.measured = list(space.subject.workloads), self._campaign.measuring.words
         summary.longest_outage_s = space.subject.longest_outage_s
-        summary.promised = promised_variants(space)
+        summary.promised = [] if summary.is_grid else promised_variants(space)
         summary.runs_commands = space.subject.parsed.workload.runs_commands
+        summary.resets_system = space.profile.resets_system
         self._save()
+        self._live.say("\n".join(self._opening()))
+
+    def _notes(self) -> list[str]:
+        return notes_of(self._campaign.space)
+
+    def _opening(self) -> list[str]:
+        space, summary = self._campaign.space, self._summary
         effect = (
             "This erases the data" if space.profile.resets_system else "It stops if the site does not recover"
         )
         start = f"Searching {summary.scenario} for {took(max(self.left_s(), 0))}. {effect}."
-        self._live.say("\n".join([start, *words.notes(summary), minimum_words(space, summary)]))
+        return [start, *words.notes(summary), minimum_words(space, summary)]
 
     def _spent_s(self) -> float:
         return round(time.monotonic() - self._began_s, 2)
@@ -120,10 +135,13 @@ class Search:
     def _has_enough(self) -> bool:
         return self._fail_fast and any(finding.shrinker for finding in self._campaign.findings)
 
+    @property
+    def _is_hopeless(self) -> bool:
+        return self._void_in_a_row >= HOPELESS and not self._campaign.totals.passed
+
     def left_s(self) -> float:
         """Return what is left of the budget. The controls of accepted failures may exceed it."""
-        is_hopeless = self._void_in_a_row >= HOPELESS and not self._campaign.totals.passed
-        if is_hopeless or self._has_enough:
+        if self._is_hopeless or self._has_enough:
             return 0.0
         left_s = self._summary.budget_s - self._spent_s()
         return max(left_s, 1.0) if self._campaign.accepting.wants_runs else left_s
@@ -132,8 +150,14 @@ class Search:
         """Return the episode that the campaign wants next; after the budget, only one at a time."""
         if running and self._spent_s() >= self._summary.budget_s:
             return None
+        return self._job(running, (len(running) + 1) * self.left_s())
+
+    def _job(self, running: Sequence[Job], left_s: float) -> Job | None:
         campaign = self._campaign
-        episode = campaign.next_episode([job.about for job in running], (len(running) + 1) * self.left_s())
+        self._running = {job.name: job.about for job in running}  # a lab may have been lost with its job
+        episode = campaign.next_episode(list(self._running.values()), left_s)
+        if episode is None:
+            return None
         self._started_s[episode.number] = self._spent_s()
         if all(each.trial.purpose != "measure" for each in (episode, *(job.about for job in running))):
             self._show_measured()
@@ -141,11 +165,20 @@ class Search:
             campaign.totals.passed < PLANT_FIRST or episode.number % PLANT_EVERY == 0
         )
         name = f"{self._summary.scenario}-{episode.number}"
-        chain = draw_length(campaign.space, episode)
-        self._doing[name] = (
-            f"{episode.trial.purpose}: {plan_words(episode.plan, campaign.space) or 'no fault'}"
+        self._running[name] = episode
+        return Job(
+            name,
+            campaign.scenario(episode),
+            episode,
+            plant=plant,
+            chain=draw_length(campaign.space, episode),
+            exploring=campaign.is_exploring(episode),
+            heal_from_s=episode.heal_from_s,
+            runs_alone=episode.runs_alone,
+            runs_playbooks=any(
+                redeploys(campaign.space.choices[fault.variant].variant) for fault in episode.plan.faults
+            ),
         )
-        return Job(name, campaign.scenario(episode), episode, plant, chain, campaign.is_exploring(episode))
 
     def _show_measured(self) -> None:
         if (measured := self._campaign.measuring.words) != self._summary.measured:
@@ -169,7 +202,7 @@ class Search:
                 real = synced_first(real, self._campaign.space)
             episode.trial = episode.trial._replace(plan=real)
         self._campaign.record(episode)
-        self._doing.pop(job.name, None)
+        self._running.pop(job.name, None)
         inherited = self._summary.inherited
         kept = [each.records for each in inherited.findings] + [each.records for each in inherited.hangs]
         journal.store(self._folder, self._campaign, episode, records, kept)
@@ -189,7 +222,14 @@ class Search:
                 name += ", another cause"
             lines.append(f"{name}: {finding.phase}, {counted(len(finding.plan.faults), 'fault')}")
         lines += [f"{counted(len(summary.hangs), 'open hang')}"] * bool(summary.hangs)
-        self._live.show([*lines, *(activity(self._folder, self._doing) if self._live.is_due else ())])
+        self._live.show([*lines, *(activity(self._folder, self._doing()) if self._live.is_due else ())])
+
+    def _doing(self) -> dict[str, str]:
+        """Return the purpose and the plan of each running episode, by its name."""
+        return {
+            name: f"{episode.trial.purpose}: {plan_words(episode.plan, self._campaign.space) or 'no fault'}"
+            for name, episode in self._running.items()
+        }
 
 
 def minimum_words(space: Space, summary: Summary) -> str:

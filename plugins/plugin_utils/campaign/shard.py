@@ -65,7 +65,8 @@ def read_shard(folder: Path) -> Shard:
     summary = Summary.read(folder)
     if len(summary.shards) > 1:
         raise InputError([f"{folder / NAME}: shards: given {quoted(summary.shards)}; allowed: one"])
-    names = [*(each.records for each in summary.findings), *map(void_records_name, summary.totals.void)]
+    shown = [finding.records for finding in summary.findings if finding.records]
+    names = [*shown, *map(void_records_name, summary.totals.void)]
     names += [each.records for each in summary.hangs]
     names += [cell.records for cell in summary.grid.cells if cell.records]
     shard = Shard(folder, summary, {name: [] for name in names}, [])
@@ -75,8 +76,8 @@ def read_shard(folder: Path) -> Shard:
             shard.left_out.append(path)
         elif name in shard.files and _DATA.fullmatch(inside):
             shard.files[name].append(path)
-    for finding in summary.findings:
-        _require_whole(folder / RECORDS / finding.records, shard.files[finding.records])
+    for name in shown:
+        _require_whole(folder / RECORDS / name, shard.files[name])
     return shard
 
 

@@ -10,7 +10,7 @@ import re
 import shlex
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, Any, Literal, NamedTuple
 
 from pydantic import AfterValidator, BaseModel, Field, ValidationError, model_validator
 
@@ -33,7 +33,8 @@ from ..strategy.findings.failure_kind import FailureKind
 from ..strategy.findings.finding import Finding
 from ..strategy.findings.leads import Leads
 from ..strategy.findings.statistics import ALPHA, Tally, chance_of_gap
-from ..strategy.grid.grid_results import CellResult, CellState, GridResults
+from ..strategy.grid.grid_results import CellResult, GridResults
+from ..strategy.grid.selection import Selection
 from ..strategy.hangs import Hang
 from ..strategy.limits import MOST, Amount, Count
 from ..strategy.loads import load_words
@@ -145,7 +146,10 @@ class Certificate(BaseModel):
     rate: Runs
     default_timers: Runs | None
     stretch: Amount
-    records: Slug
+    records: Slug | Literal[""]
+    """The folder with a run that shows it; empty if the resets of a twin have shown it."""
+    cells: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
+    """The cells that show it, if it is a finding of `testbed grid`."""
     leads: Leads | None = None
     file: str = ""
     secrets: list[str] = []
@@ -207,6 +211,7 @@ class Summary(BaseModel):
 
     version: str = format_2.VERSION
     """That of the testbed which judged the episodes in `totals`."""
+    command: Literal["search", "grid"] = "search"
     run: str
     scenario: Slug
     title: str
@@ -229,11 +234,13 @@ class Summary(BaseModel):
     """The `timing` in a sentence."""
     runs_commands: bool = False
     """Whether the load is that of `system.yml`, so that there is no history to check."""
+    resets_system: bool = True
     not_drawn: str = ""
     notes: list[str] = []
     totals: Totals = Totals()
     sweep: SweepResults = SweepResults()
     grid: GridResults = GridResults()
+    selection: Selection = Selection()
     longest_outage_s: Amount | None = None
     promised: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
     """The variants under which a pass must have judged that promise."""
@@ -259,6 +266,11 @@ class Summary(BaseModel):
         return self
 
     @property
+    def is_grid(self) -> bool:
+        """Whether it tries every cell, and nothing else."""
+        return self.command == "grid"
+
+    @property
     def untried(self) -> list[str]:
         """The variants that were in no judged episode."""
         return [name for name in self.variants if not self.totals.proved[name]]
@@ -274,10 +286,12 @@ class Summary(BaseModel):
     @property
     def missing_cells(self) -> list[CellResult]:
         """The cells that a pass still needs. A lowered minimum of episodes needs only as many cells."""
+        if self.is_grid:
+            return self.grid.unanswered
         needed = self.grid.needed
-        untried = [cell for cell in needed if cell.state == CellState.NOT_TRIED]
+        unanswered = [cell for cell in self.grid.unanswered if cell.is_needed]
         spare = len(needed) - variants_needed(self.min_episodes, len(needed))
-        return untried[: max(len(untried) - spare, 0)]
+        return unanswered[: max(len(unanswered) - spare, 0)]
 
     @property
     def unjudged(self) -> list[str]:
@@ -287,7 +301,7 @@ class Summary(BaseModel):
     @property
     def is_short(self) -> bool:
         """Whether it has tried too little for a pass."""
-        is_missing = bool(self.missing_variants or self.missing_cells or self.unjudged)
+        is_missing = bool(self.missing_variants or self.missing_cells or self.unjudged or self.grid.lack)
         return self.totals.passed < max(self.min_episodes, 1) or is_missing
 
     @property
@@ -297,9 +311,12 @@ class Summary(BaseModel):
 
     @property
     def is_mostly_void(self) -> bool:
-        """Whether at least half of its episodes did not pass, apart from those with accepted failures."""
+        """Whether at least half of its episodes did not pass, apart from those with accepted failures.
+
+        A grid needs an answer in every cell instead.
+        """
         searched = self.totals.searched - self.totals.accepted
-        return searched > 0 and self.totals.passed <= searched / 2
+        return not self.is_grid and searched > 0 and self.totals.passed <= searched / 2
 
     @property
     def has_undecided_failure(self) -> bool:
@@ -392,17 +409,21 @@ def _simplest(alike: list[Certificate], is_further: bool) -> Certificate:
         "unexplained": min(sum(finding.unexplained for finding in alike), MOST),
         "first_s": min(finding.first_s for finding in alike),
         "is_further": is_further,
+        "cells": list(dict.fromkeys(cell for finding in alike for cell in finding.cells))[:MOST_ITEMS],
     }
     return best.model_copy(update=together)
 
 
-def certificates(campaign: Campaign, inherited: Iterable[Certificate] = ()) -> list[Certificate]:
-    """Return the findings so far."""
+def certificates(
+    campaign: Campaign, inherited: Iterable[Certificate] = (), of_cells: Iterable[Certificate] = ()
+) -> list[Certificate]:
+    """Return the findings so far, with those of another release and those of a grid's cells."""
     findings = [
         _certificate(finding, failure, campaign.space)
         for failure in campaign.failures.values()
         for finding in failure.reported
     ]
+    findings += of_cells
     seen_again = dict(campaign.inherited.seen_again)
     for finding in inherited:
         findings.append(finding.model_copy(update={"seen": finding.seen + seen_again.pop(finding.kind, 0)}))

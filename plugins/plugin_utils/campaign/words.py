@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.checks.sighting import SOMETIMES
 from ...module_utils.words import counted, listed
@@ -16,6 +16,7 @@ from ..records.detection import Detection
 from ..report.words import caught, took
 from ..strategy.coverage import FREE_EPISODES, MOST_ATTEMPTS, minutes_needed, variants_needed
 from ..strategy.findings.statistics import Tally, rate_ruled_out
+from ..strategy.grid.grid_results import CellResult, CellState
 from ..strategy.outcome import as_failure
 from ..strategy.profile import APPLICATION_GRID_SHARE
 from . import grid_words
@@ -43,6 +44,8 @@ def headline(summary: Summary) -> str:
 
 def progress(summary: Summary) -> list[str]:
     """Return the lines on the episodes, the void ones and the crash points."""
+    if summary.is_grid:
+        return [f"{counted(summary.totals.episodes, 'run')} in {took(summary.spent_s)}."]
     void = f"void: {void_words(summary)}" * bool(summary.totals.void)
     targets = grid_words.progress(summary.grid) or _targets_line(summary)
     return [line for line in (headline(summary), targets, void, summary.sweep.headline) if line]
@@ -64,8 +67,8 @@ def inherited(summary: Summary) -> Iterator[str]:
     """Yield what became of the episodes that another release ran, if there are any."""
     if episodes := summary.inherited.episodes:
         yield (
-            f"Release {summary.inherited.version} ran {counted(episodes, 'episode')} of this search. "
-            "Its findings are kept, but its episodes do not count towards a pass."
+            f"Release {summary.inherited.version} ran {counted(episodes, 'episode')} of this "
+            f"{summary.command}. Its findings are kept, but its episodes do not count towards a pass."
         )
 
 
@@ -88,6 +91,8 @@ def sentence(summary: Summary) -> str:
             kinds = dict.fromkeys(as_failure(finding.kind, finding.name) for finding in summary.findings)
             return f"{counted(len(titles), 'finding')} ({'; '.join(kinds)})."
         return f"{counted(len(titles), 'finding')}: {', '.join(titles)}."
+    if summary.verdict == "pass" and summary.is_grid:
+        return _grid_pass_sentence(summary)
     if summary.verdict == "pass":
         accepted = f"; {totals.accepted:,} more had accepted failures" if totals.accepted else ""
         return f"Nothing was found in {counted(totals.passed, 'episode')}{accepted}."
@@ -97,11 +102,30 @@ def sentence(summary: Summary) -> str:
         return f"The system hung in {counted(len(summary.hangs), 'plan')}, and a second wait decided nothing."
     if summary.has_undecided_failure:
         return "An episode failed, and further runs have neither confirmed nor explained that."
+    if summary.is_grid and summary.missing_cells:
+        return f"No answer in {_cell_names(summary.missing_cells)}."
+    if summary.grid.lack:
+        return summary.grid.lack
     if not totals.searched:
         return "The budget ended before the first episode did."
     if summary.unseen and not (summary.is_mostly_void or summary.is_short):
         return _unseen_sentence(summary)
     return void_sentence(summary) if summary.is_mostly_void else _short_sentence(summary)
+
+
+def _grid_pass_sentence(summary: Summary) -> str:
+    cells = summary.grid.possible
+    which = "" if summary.selection.is_whole else " of the selected"
+    held = sum(cell.state == CellState.HELD for cell in cells)
+    if held < len(cells):
+        return f"{held}{which} cells held, and the failures of {len(cells) - held} are accepted."
+    return f"All {held}{which} cells held."
+
+
+def _cell_names(cells: Sequence[CellResult]) -> str:
+    names = [cell.name for cell in cells[:SHOWN_CELLS]]
+    more = f" and {len(cells) - SHOWN_CELLS} more" if len(cells) > SHOWN_CELLS else ""
+    return f"the cells {', '.join(names)}{more}"
 
 
 def _unseen_sentence(summary: Summary) -> str:
@@ -118,9 +142,7 @@ def void_sentence(summary: Summary) -> str:
 
 def _short_sentence(summary: Summary) -> str:
     if cells := summary.missing_cells:
-        names = [f"{cell.row} {cell.column}" for cell in cells[:SHOWN_CELLS]]
-        more = f" and {len(cells) - SHOWN_CELLS} more" if len(cells) > SHOWN_CELLS else ""
-        return f"Too little was tried: a pass needs the cells {', '.join(names)}{more}."
+        return f"Too little was tried: a pass needs {_cell_names(cells)}."
     if summary.unjudged:
         return f"Too little was tried: longest_outage was not judged under {listed(summary.unjudged)}."
     if summary.grid.needed:
@@ -169,6 +191,10 @@ def remarks(summary: Summary) -> Iterator[str]:
     if summary.findings:
         yield from filter(None, [summary.ended_early])
         return
+    if summary.is_grid:
+        if _has_only_crashes_to_find(summary):
+            yield ONLY_CRASHES
+        return
     if summary.is_short and summary.min_episodes and not (summary.is_mostly_void or summary.hangs):
         yield _budget_advice(summary)
     if summary.explained_hangs:
@@ -215,8 +241,13 @@ def remarks(summary: Summary) -> Iterator[str]:
             yield f"An episode would have caught: {', '.join(shares)}."
         elif not summary.runs_commands:
             yield "No violation could be planted."
-        elif summary.longest_outage_s is None and all(name.startswith(SOMETIMES) for name in totals.seen):
+        elif _has_only_crashes_to_find(summary):
             yield ONLY_CRASHES
+
+
+def _has_only_crashes_to_find(summary: Summary) -> bool:
+    has_no_checks = all(name.startswith(SOMETIMES) for name in summary.totals.seen)
+    return summary.runs_commands and summary.longest_outage_s is None and has_no_checks
 
 
 def rate_words(tally: Tally) -> str:
@@ -246,6 +277,9 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
         without = ", which lack a fault" * (not leads.is_same_plan)
         yield "lead", f'"{leads.lines[0].template}" {leads.words(leads.lines[0])}{without}'
     yield from (("secret", line) for line in finding.secrets)
+    if not finding.records:
+        yield "run it", f"testbed reset {summary.inventory}".strip()
+        return
     file = finding.file or f"{folder}/{RECORDS}/{finding.records}/scenario.yml"
     yield "run it", f"testbed run {shlex.quote(file)} {summary.inventory}".strip()
     yield "read it", f"{folder}/{RECORDS}/{finding.records}/report.html"
@@ -253,6 +287,8 @@ def rows(finding: Certificate, summary: Summary, folder: str) -> Iterator[Row]:
 
 def finding_headline(finding: Certificate) -> str:
     """Return what went wrong, and only those faults that were shown to be needed for it."""
+    if finding.cells:
+        return f"{_what(finding)}."
     if needed := [fault.words for fault in finding.faults if finding.needs(fault)]:
         return f"{_what(finding)}. This needs {listed(needed)}."
     needs = "This needs no fault" if finding.rate.failed and not finding.faults else UNKNOWN_NEEDS
@@ -265,6 +301,9 @@ def _what(finding: Certificate) -> str:
 
 def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
     """Yield how often a finding was seen, what it needs, and how often its plan fails."""
+    if summary.is_grid:
+        yield from _cell_rows(finding, summary)
+        return
     times = "once" if finding.seen == 1 else f"{finding.seen:,} times"
     seen = f"{times}, {'first ' * (finding.seen > 1)}after {took(finding.first_s)}"
     retried = finding.retried
@@ -296,6 +335,26 @@ def proof_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
         what = "its certificate is not complete" if finding.is_shrunk else "its plan may shrink further"
         whose = "let its shard " * (len(summary.shards) > 1)
         yield "not done", f"{what}: {whose}go on with --resume and a larger --budget"
+
+
+def _cell_rows(finding: Certificate, summary: Summary) -> Iterator[Row]:
+    """Yield the cells of a grid's finding, its faults, and how often it came back."""
+    if finding.cells:
+        yield "cells" if len(finding.cells) > 1 else "cell", "; ".join(finding.cells)
+    if not finding.records:
+        yield "seen", f"in {counted(finding.seen, 'reset')}"
+        return
+    yield "fault", plan_words(finding) + ("" if finding.cause or not finding.faults else "; not its cause")
+    fresh = finding.rate if finding.rate.runs else finding.retried
+    runs = f"in {fresh.failed} of {counted(fresh.runs, 'run')}"
+    if summary.resets_system:
+        runs += " from a fresh state"
+    if finding.chained > 1:
+        yield "seen", f"after other cells, and {runs}" if fresh.runs else "once, after other cells"
+    else:
+        yield "seen", runs if fresh.runs else "once"
+    if not finding.is_done:
+        yield "not done", "it has not had its repeats: go on with --resume"
 
 
 def _timer_rows(finding: Certificate) -> Iterator[Row]:

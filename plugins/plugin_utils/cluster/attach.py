@@ -55,6 +55,8 @@ class Attach(Repository):
     """The single points of failure that faults may hit: tiers of one host, and what `outage.exempt` lists.
     For example `[db, lb/haproxy]`.
     """
+    long_faults: bool = False
+    """Lets `testbed grid` [hold a fault](outages.md#repeats) for up to 2 min while the site is down."""
     allow_writes: bool = False
     """Allows the testbed's own [workloads](workloads.md) and Locust. What they write stays."""
 

@@ -43,6 +43,7 @@ class Terms:
     """Where the user runs Ansible."""
     whole_load: str = field(default="", repr=False)
     """The load with its body, headers and secrets, which are not shown."""
+    long_faults: bool = False
 
     @property
     def lines(self) -> list[str]:
@@ -55,6 +56,10 @@ class Terms:
             f"Faults: {DEFAULT_FAULTS}{further}; on {counted(self.hosts_at_once, 'host')} at a time.",
             f"Load: {self.load}.",
         ]
+        if self.long_faults:
+            lines.append(
+                "A fault that takes the site down may be held for up to 2 min, to measure the outage."
+            )
         if self.allow_writes:
             lines.append("The testbed's own workloads may write data, and leave it there.")
         return lines
@@ -106,6 +111,7 @@ def terms_of(cluster: Cluster, attach: Attach, system: System, folder: Path) -> 
         hosts_at_once=len(names) if cluster.allow_outages else cluster.tolerated_nodes,
         load=f"{_load_words(system)}, from {listed(senders)}",
         allow_writes=attach.allow_writes,
+        long_faults=attach.long_faults,
         folder=folder,
         whole_load=repr(system.load and (system.load.request or system.load.arguments)),
     )

@@ -1,19 +1,24 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""End the load of an episode that has clearly broken its `longest_outage`, once requests succeed again.
+"""Cut an episode short once it has shown what it was run for.
 
-The generators' progress is only a hint. The judge decides from the history, and never passes such an episode.
+A fault that is held ends when the site serves again. The load ends when an outage was clearly too long and is
+over; the judge never passes such an episode. The generators' progress is only a hint: the judge measures
+each outage from the history.
 """
 
 from __future__ import annotations
 
 import contextlib
+import math
 import threading
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from itertools import pairwise
 
-from ..judge.abort import Sample, combined, error_rate
+from ...module_utils.load.early_end import NOTICE_S
+from ..judge.abort import Sample, combined, error_rate, window
+from ..records.early_ends import EarlyEnds
 from ..records.plan import Plan
 from ..records.plan_criteria import LONGEST_OUTAGE
 from .following import with_progress
@@ -27,6 +32,8 @@ LOOK_S = 0.25
 CLEARLY_FAILING = 0.9
 """In a clear outage, more than this share of the requests gets no answer."""
 MARGIN_S = 0.5
+SERVING_S = 5.0
+"""A site serves again once it has done so for this long."""
 
 
 def allowed_outage_s(plan: Plan) -> float | None:
@@ -59,16 +66,32 @@ def is_decided(samples: Sequence[Sample], allowed_s: float, healed_s: float) -> 
     return False
 
 
+def serves_again(samples: Sequence[Sample], from_s: float, failing: float, slow_s: float) -> bool:
+    """Return whether the site has had an outage since some time, and has served since then. Pure."""
+
+    def serves(before: Sample, after: Sample) -> bool:
+        answered = after["answered"] - before["answered"]
+        failed_share = error_rate(before, after)
+        # By Little's law, more requests than these are under way only if too many of them are slow.
+        usual_in_flight = 1 + failing * slow_s * answered / (after["t_s"] - before["t_s"])
+        return failed_share is not None and failed_share <= failing and after["in_flight"] <= usual_in_flight
+
+    steps = [(before, after) for before, after in pairwise(samples) if before["t_s"] >= from_s]
+    recent = window(samples, SERVING_S)
+    has_had_outage = not all(serves(*step) for step in steps)
+    return has_had_outage and bool(recent) and all(serves(*step) for step in pairwise(recent))
+
+
 @contextlib.contextmanager
 def ending_once_decided(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
     """Watch the progress that the caller collects while it follows an episode."""
-    allowed_s = allowed_outage_s(run.plan) if run.state.episode else None
-    if allowed_s is None:
+    state = run.state
+    if not state.episode or (allowed_outage_s(run.plan) is None and state.heal_from_s is None):
         yield
         return
     is_over = threading.Event()
     with ThreadPoolExecutor(1) as thread:
-        watched = thread.submit(_watch, run, hosts, user, allowed_s, is_over)
+        watched = thread.submit(_watch, run, hosts, user, is_over)
         try:
             yield
         finally:
@@ -76,16 +99,27 @@ def ending_once_decided(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
     watched.result()
 
 
-def _watch(run: Run, hosts: Hosts, user: User, allowed_s: float, is_over: threading.Event) -> None:
-    healed_s = max(fault.end_s for fault in run.plan.faults)
+def _watch(run: Run, hosts: Hosts, user: User, is_over: threading.Event) -> None:
+    plan = run.plan
+    allowed_s = allowed_outage_s(plan)
+    heal_from_s = run.state.heal_from_s
+    healed_s = max(fault.end_s for fault in plan.faults)
     samples: list[Sample] = []
     while not is_over.wait(LOOK_S):
-        _finished, generators = Progress(run.folder).read(with_progress(run.plan))
+        _finished, generators = Progress(run.folder).read(with_progress(plan))
         sample = combined(generators)
         if samples and sample["t_s"] <= samples[-1]["t_s"]:
             continue
         samples.append(sample)
+        heal_s = float(math.ceil(run.now_s() + NOTICE_S))
+        may_heal = heal_from_s is not None and heal_from_s <= heal_s < healed_s
+        if may_heal and serves_again(
+            samples, plan.last_fault.start_s, plan.outage.failing, plan.outage.slow_s
+        ):
+            run.record_ends(EarlyEnds(faults_s={plan.last_fault.id: heal_s}))
+            end_load(run, hosts, user, heal_s + plan.duration_s - healed_s, is_over.is_set)
+            return
         # A slow request counts from when it was due, so the judge's outage is shorter by `slow_s`.
-        if is_decided(samples, allowed_s + run.plan.outage.slow_s, healed_s):
+        if allowed_s is not None and is_decided(samples, allowed_s + plan.outage.slow_s, healed_s):
             end_load(run, hosts, user, healed_s, is_over.is_set)
             return

@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from ...module_utils.lab.command import LabError
 from ...module_utils.power.switch_baremetal import LOGINS_AHEAD_S
 from ..inputs.printable import printable
-from ..plan.programs import after_outage, as_episode, program_of, provider_faults
+from ..plan.programs import after_outage, as_episode, program_of, provider_faults, with_held_fault
 from ..records.plan import Plan
 from ..records.run_state import Stopped
 from .admission import BEFORE_THE_START
@@ -84,6 +84,8 @@ def stage(run: Run, host: Host) -> Answer:
         program["checks"]["test_commands"] = state.test_commands
     if state.episode:
         program = as_episode(program, run.plan, run.earlier)
+    if state.heal_from_s is not None:
+        program = with_held_fault(program, run.plan)
     if host.name in state.synced_at_reset and not state.test_commands:  # a `first_` one may write files
         program["synced_at_reset"] = True
     return host.ask("stage", {"program": program})

@@ -75,12 +75,17 @@ def is_busy(load: MachineLoad | None) -> bool:
 
 
 def is_starved(load: MachineLoad | None) -> bool:
-    """Return whether the machine cannot carry the lab, by its waiting or else by what others took."""
+    """Return whether others may have slowed the lab down, by its waiting or else by what they took."""
     if load is None:
         return False
     if load.waited is not None:
         return load.waited > MAX_WAITING_SHARE
     return is_busy(load) and load.outside + load.steal > MAX_OUTSIDE_SHARE
+
+
+def cannot_carry(load: MachineLoad) -> bool:
+    """Return whether a lab is starved so much that a campaign can decide little."""
+    return is_starved(load) if load.waited is None else load.waited >= SEVERE_WAITING_SHARE
 
 
 def starvation_words(load: MachineLoad) -> str:

@@ -103,7 +103,9 @@ def longest_outage(evidence: Evidence) -> Measurement:
 
 def _outage_words(outage: Outage) -> str:
     words = f"An outage of {outage.words} began at {outage.from_s:.1f} s"
-    if outage.during:
+    if outage.began_before:
+        words += f", before fault {listed(outage.during)}"
+    elif outage.during:
         words += f", during fault {listed(outage.during)}"
     elif outage.after:
         words += f", after the heal of fault {outage.after}"

@@ -41,7 +41,8 @@ def find_outages(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) ->
     periods = sent
     if plan.closed:
         periods = _joined([*sent, *waited_outages(requests, terms.failing, terms.slow_s, plan.duration_s)])
-    return Outages([_outage(period, sent, plan, faults) for period in periods])
+    before_s = _down_before_faults_s(plan, requests, faults)
+    return Outages([_outage(period, sent, plan, faults, before_s) for period in periods])
 
 
 def cost_of(
@@ -54,8 +55,9 @@ def cost_of(
     failed = _counted(plan, columns, faults) & ~columns.answered
     had_ended = columns.complete_s < _earliest_effect_s(fault, plan)
     due_s = columns.intended_s
+    own = [outage for outage in outages if not outage.began_before]
     return FaultCost(
-        during=longest([outage for outage in outages if fault.id in outage.during]),
+        during=longest([outage for outage in own if fault.id in outage.during]),
         after=longest([outage for outage in outages if fault.id == outage.after]),
         failed=int((failed & ~had_ended & (due_s < to_s)).sum()),
         failed_after=int((failed & (due_s >= to_s) & (due_s < next_s)).sum()),
@@ -79,6 +81,25 @@ def _earliest_effect_s(fault: JudgedFault, plan: Plan) -> float:
         if node.applied_s is not None and node.apply_resolution_ms is not None:
             starts_s.append(max(planned.start_s, node.applied_s - node.apply_resolution_ms / 1000))
     return min(starts_s)
+
+
+def _down_before_faults_s(plan: Plan, requests: Requests, faults: Sequence[JudgedFault]) -> list[float]:
+    """Return the starts of the outages that had shown before any fault could act; none without faults."""
+    if not faults:
+        return []
+    first_s = min(_earliest_effect_s(fault, plan) for fault in faults)
+    was_due = requests.due_s < first_s
+    # A request that was still under way may have been hit by the fault, unless it was already slow.
+    until_then = Requests(
+        requests.due_s[was_due],
+        np.minimum(requests.end_s, first_s)[was_due],
+        (requests.answered | (requests.end_s >= first_s))[was_due],
+        requests.free_s[was_due],
+    )
+    if len(until_then.due_s) < MIN_WINDOW:
+        return []
+    terms = plan.outage
+    return [period.from_s for period in sent_outages(until_then, terms.failing, terms.slow_s, at_rate=False)]
 
 
 def _counted(plan: Plan, columns: Columns, faults: Sequence[JudgedFault]) -> Bools:
@@ -127,17 +148,22 @@ def _joined(periods: Sequence[Period]) -> list[Period]:
     return joined
 
 
-def _outage(period: Period, sent: Sequence[Period], plan: Plan, faults: Sequence[JudgedFault]) -> Outage:
+def _outage(
+    period: Period,
+    sent: Sequence[Period],
+    plan: Plan,
+    faults: Sequence[JudgedFault],
+    before_s: Sequence[float],
+) -> Outage:
     """Describe an outage. Requests that were due just before its real end are answered in time."""
     margin_s = max(plan.outage.slow_s, WINDOW_S) + EDGE_S
     windows = {
         fault.id: fault.window(plan.fault(fault.id)) for fault in faults if fault.applied_s is not None
     }
-    during = [
-        name for name, (from_s, to_s) in windows.items() if period.from_s < to_s and from_s <= period.to_s
-    ]
+    over = [name for name, window in windows.items() if _follows_heal(period, window, plan.fault(name).end_s)]
+    during = [name for name, (from_s, _to_s) in windows.items() if from_s <= period.to_s and name not in over]
     healed = [fault for fault in faults if fault.id in during and _heal_helps(fault, plan)]
-    earlier = [(to_s, name) for name, (_from_s, to_s) in windows.items() if to_s <= period.from_s]
+    earlier = [(windows[name][1], name) for name in over]
     proved = [part.length_s for part in sent if period.from_s <= part.from_s <= period.to_s]
     return Outage(
         from_s=round(period.from_s, 3),
@@ -145,9 +171,20 @@ def _outage(period: Period, sent: Sequence[Period], plan: Plan, faults: Sequence
         proved_s=round(max(proved, default=0.0), 3),
         during=during,
         after=max(earlier)[1] if earlier and not during else "",
+        began_before=bool(during) and any(period.from_s <= from_s <= period.to_s for from_s in before_s),
         until_heal=any(period.to_s + margin_s >= windows[fault.id][1] for fault in healed),
         until_end=period.to_s + margin_s >= plan.duration_s,
     )
+
+
+def _follows_heal(period: Period, window: tuple[float, float], planned_end_s: float) -> bool:
+    """Return whether an outage began with the heal of a fault, or later.
+
+    Failing back starts when the first node is healed, and also hits the requests that are under way then.
+    """
+    from_s, to_s = window
+    heal_s = max(min(to_s, planned_end_s) - EDGE_S, from_s + EDGE_S)
+    return to_s <= period.from_s or (heal_s <= period.from_s and to_s < period.to_s)
 
 
 def _heal_helps(fault: JudgedFault, plan: Plan) -> bool:

@@ -135,6 +135,13 @@ def as_episode(program: Program, plan: Plan, earlier: Sequence[Any] = ()) -> Pro
     }
 
 
+def with_held_fault(program: Program, plan: Plan) -> Program:
+    """Return a host's part in which the controller may end the plan's last fault early."""
+    held = plan.last_fault.id
+    faults = [fault | {"held": True} if fault["id"] == held else fault for fault in program["faults"]]
+    return {**program, "faults": faults}
+
+
 def provider_faults(plan: Plan) -> list[Program]:
     """Return the faults that the provider applies from outside, one for each fault and node."""
     return [

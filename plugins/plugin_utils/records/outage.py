@@ -23,6 +23,8 @@ class Outage(BaseModel):
     """The ids of the faults that were active in it."""
     after: str = ""
     """The id of the fault that had ended last, if none was active."""
+    began_before: bool = False
+    """Whether requests were already failing when the run's first fault came, which is then not the cause."""
     until_heal: bool = False
     until_end: bool = False
 

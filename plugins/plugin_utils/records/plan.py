@@ -116,7 +116,7 @@ class Plan(Strict):
     checks: PlannedChecks = PlannedChecks()
     monitor: PlannedMonitor
 
-    _is_shortened: bool = PrivateAttr(default=False)
+    _lacks_its_tail: bool = PrivateAttr(default=False)
 
     @model_validator(mode="after")
     def _judges_something(self) -> Plan:
@@ -141,16 +141,16 @@ class Plan(Strict):
             raise InputError([f"plan.json cannot be read: {error}."]) from None
 
     def ended(self, ends: EarlyEnds) -> Plan:
-        """Return the plan with earlier ends of its playbooks and of its load."""
+        """Return the plan with earlier ends of its faults and of its load."""
         if ends == EarlyEnds():
             return self
         plan = self.model_copy(deep=True)
-        for fault, _playbook in plan.playbooks:
+        for fault in plan.faults:
             fault.end_s = min(fault.end_s, ends.faults_s.get(fault.id, fault.end_s))
             fault.start_s = min(fault.start_s, fault.end_s)  # it was left out
         if ends.load_s and ends.load_s < plan.duration_s:
             plan.duration_s = ends.load_s
-            plan._is_shortened = True
+            plan._lacks_its_tail = not ends.faults_s
             for part in plan.load:
                 part.duration_s = ends.load_s
                 part.levels = levels_until(part.levels, ends.load_s)
@@ -158,8 +158,13 @@ class Plan(Strict):
 
     @property
     def lacks_its_tail(self) -> bool:
-        """Whether the load after the last fault was cut short; the end of a playbook only moves it."""
-        return self._is_shortened and not self.playbooks
+        """Whether the load after the last fault was cut short; an earlier end of that fault only moves it."""
+        return self._lacks_its_tail
+
+    @property
+    def last_fault(self) -> PlannedFault:
+        """The fault that starts last; raises ValueError if there is none."""
+        return max(self.faults, key=lambda fault: fault.start_s)
 
     @property
     def playbooks(self) -> list[tuple[PlannedFault, PlannedPlaybook]]:

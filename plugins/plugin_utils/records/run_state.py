@@ -65,6 +65,8 @@ class RunState(_Record):
     """Whether the run is one of a campaign: it has no probes and metrics."""
     exploring: bool = False
     """Whether the episode only looks for failures, so that its faults may come late or in another order."""
+    heal_from_s: float | None = None
+    """From this second on, the episode's last fault ends as soon as the site serves again."""
     follows: str = ""
     """The episode before it in its chain; empty if it follows a reset."""
     since_wall_ns: dict[str, int] = {}

@@ -12,6 +12,8 @@ from .trial import Episode
 
 INITIAL_OVERHEAD_S = 3.0
 """The time that an episode is expected to take besides its load, until some have been timed."""
+INITIAL_RESET_S = 20.0
+"""The same for a reset."""
 RECENT_EPISODES = 15
 """The number of episodes from which the overhead is estimated."""
 
@@ -28,6 +30,7 @@ class Budget:
     def __init__(self) -> None:
         self.spent_s = 0.0
         self._overheads_s = deque([INITIAL_OVERHEAD_S], maxlen=RECENT_EPISODES)
+        self._overheads_after_reset_s = deque[float](maxlen=RECENT_EPISODES)
         self._waits_s: dict[str, float] = {}
 
     def record(self, episode: Episode) -> None:
@@ -38,11 +41,20 @@ class Budget:
         if episode.took_s and not episode.outcome.failures:
             overhead_s = episode.took_s - episode.plan.duration_ms / 1000
             self._overheads_s.append(max(overhead_s, 0.0))
+            if not episode.follows and overhead_s > 0:
+                self._overheads_after_reset_s.append(overhead_s)
         self.spent_s += self.took_s(episode)
 
     def cost_s(self, plan: FaultPlan) -> float:
         """Estimate for how long a plan will keep a lab busy."""
         return plan.duration_ms / 1000 + median_low(self._overheads_s)
+
+    @property
+    def reset_s(self) -> float:
+        """How much longer than its `cost_s` an episode takes if it follows a reset."""
+        if not self._overheads_after_reset_s:
+            return INITIAL_RESET_S
+        return max(median_low(self._overheads_after_reset_s) - median_low(self._overheads_s), 0.0)
 
     def overrun_s(self, episode: Episode) -> float:
         """Return how much longer a finished episode took than its plan usually does."""

@@ -23,6 +23,7 @@ from .promised_faults import judges_outage
 from .space import Space
 from .stages.accepting import Accepting
 from .stages.calls import Calls, FirstCalls
+from .stages.cell_findings import CellFindings
 from .stages.findings import WorkOnFindings
 from .stages.grid import Grid
 from .stages.hangs import Hangs
@@ -68,6 +69,7 @@ class Campaign:
         self.hangs = Hangs()
         self.suspects = Suspects(self.space, self.failures.keys())
         self.accepting = Accepting(self.space)
+        self.cell_findings = CellFindings(self.space, self._chains, self.accepting.covers)
         self._work_on_findings = WorkOnFindings(
             self.space, self._budget, self._chains, self.failures, certified, self.accepting.covers
         )
@@ -93,6 +95,7 @@ class Campaign:
             StageName.GRID: self.grid,
             StageName.SERVICE_SURVEY: ServiceSurvey(self.space, self._budget),
             StageName.WORK_ON_FINDINGS: self._work_on_findings,
+            StageName.CELL_FINDINGS: self.cell_findings,
             StageName.HANGS: self.hangs,
             StageName.CALLS: self.calls,
             StageName.SINGLE_FAULTS: single_faults,
@@ -110,20 +113,38 @@ class Campaign:
     def whole_grid(self) -> GridResults:
         """All cells, including those of calls."""
         cells = [*self.grid.results.cells, *self.calls.results]
-        return GridResults(cells=cells[:MAX_CELLS], gap=self.calls.gap)
+        grid = GridResults(cells=cells[:MAX_CELLS], gap=self.calls.gap)
+        if self.space.profile.finishes_grid:
+            grid.lack = grid.gap if self.calls.unlisted else self.space.selection.lack(grid)
+        return grid
 
-    def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode:
-        """Return the episode of the first stage that wants one; the labs have `left_s` together."""
-        self._episode_number += 1
+    def cells_of(self, plan: FaultPlan) -> list[str]:
+        """Return the names of the cells that a plan tries."""
+        return [*self.grid.names_of(plan), *self.calls.names_of(plan)]
+
+    def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode | None:
+        """Return the episode of the first stage that wants one; the labs have `left_s` together.
+
+        Only a campaign that finishes its grid may have none.
+        """
+        episode = self.wanted_episode(running, left_s)
+        if episode:
+            self._episode_number = episode.number
+        return episode
+
+    def wanted_episode(self, running: Sequence[Episode], left_s: float) -> Episode | None:
+        """Return the episode that would come next. For a grid, asking changes nothing."""
+        number = self._episode_number + 1
         slot = Slot(
-            number=self._episode_number,
-            seed=derive_seed(self.space.subject.parsed.seed, f"run/{self._episode_number}"),
+            number=number,
+            seed=derive_seed(self.space.subject.parsed.seed, f"run/{number}"),
             running=Counter(episode.trial for episode in running),
             left_s=left_s,
         )
         answers = (stage.next_episode(slot) for stage in self._stages)
-        episode = next(answer for answer in answers if answer is not None)
-        episode.short_wait_s = self._short_waits.wait_s(episode.trial)
+        episode = next((answer for answer in answers if answer is not None), None)
+        if episode:
+            episode.short_wait_s = self._short_waits.wait_s(episode.trial)
         return episode
 
     def record(self, episode: Episode) -> None:
@@ -132,6 +153,10 @@ class Campaign:
         self._episode_number = max(self._episode_number, episode.number)
         services = self.space.services.having_seen(episode.outcome.connections)
         self.space.services = services.having_holders(episode.outcome.holders, self.space.cluster)
+        was_starved = bool(episode.outcome.starvation)
+        self.space.cold_starts = self.space.cold_starts.having(
+            episode.outcome.cold_start, was_starved, episode.at_s
+        )
         self._chains.record(episode)
         is_accepted = all(self.accepting.covers(kind, episode.plan) for kind in episode.outcome.failures)
         self.totals.count(self._chains.ending_with(episode), self.space, is_accepted)

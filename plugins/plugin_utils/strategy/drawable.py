@@ -26,12 +26,14 @@ CALLS = "call"
 """The name of all variants for calls together."""
 
 
-def build_space(subject: Subject, cluster: ClusterView) -> Space:
+def build_space(subject: Subject, cluster: ClusterView, only_grid: bool = False) -> Space:
     """Return the space of a search. A variant stays only if a plan with one short fault of it can run.
 
     Raises InputError if a fault that was asked for cannot be drawn, or none at all.
     """
-    space = Space(subject, cluster, choose_profile(subject.parsed.system, cluster))
+    space = Space(subject, cluster, choose_profile(subject.parsed.system, cluster, only_grid))
+    if only_grid:
+        _check_for_grid(subject)
     _check_longest_fault(space)
     _add_choices(space)
     if space.profile.tells_units_apart:
@@ -96,6 +98,13 @@ def _add_choices(space: Space) -> None:
         key = "search.calls" if search.calls else ""
         for name, cell in cell_choices(of_calls=True).items():
             space.choices[name] = replace(cell, key=key)
+
+
+def _check_for_grid(subject: Subject) -> None:
+    for key, value in (("faults", subject.search.faults), ("episode", subject.search.episode)):
+        if value:
+            allowed = "none, as the grid has faults and lengths of its own"
+            raise subject.source.refused(Mistake(f"search.{key}", given="for a grid", allowed=allowed))
 
 
 def _check_longest_fault(space: Space) -> None:

@@ -14,6 +14,7 @@ from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
 from ..judge.excuses.starvation import STARVED_MACHINE
 from ..judge.faults import may_not_have_ended
+from ..judge.machine import cannot_carry, starvation_words
 from ..judge.outages import longest
 from ..records.anomaly_kinds import KINDS
 from ..records.detection import Detection
@@ -23,6 +24,7 @@ from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
 from .calls import CountedCall, calls_in
+from .grid.cold_start import ColdStart
 from .real_times import Window, real_times
 from .redeploying import Redeployed
 from .timing import Timing, observe
@@ -71,6 +73,10 @@ class Outcome(BaseModel):
     caught: list[Detection] = []
     busy: float = 0.0
     """The share of the machine's CPU time that was in use."""
+    lab_share: float = 0.0
+    """The share of the machine's CPU time that the episode's own lab has used."""
+    starvation: str = ""
+    """If the machine could not carry the lab, a sentence on that."""
     was_asked_again: bool = False
     """Whether the system hung, and got a second wait while the other labs were idle."""
     remarks: dict[str, str] = {}
@@ -98,7 +104,13 @@ class Outcome(BaseModel):
     """The longest outages and the failed requests of all its faults; None if they were not measured."""
     stayed_down: bool = False
     """Whether a unit had not come back by itself before a heal."""
+    was_still_stopping: bool = False
+    """Whether systemd was still stopping a unit at a heal, so that its outage may come later."""
     redeployed: Redeployed | None = None
+    began_in_outage: bool = False
+    """Whether the site was already down when the first fault came."""
+    cold_start: ColdStart | None = None
+    """The boot of a twin's hosts before the episode, if there was one."""
 
     @property
     def hung(self) -> bool:
@@ -180,9 +192,21 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         cost=_cost(results), stayed_down=any(fault.stayed_down for fault in results.faults),
         redeployed=Redeployed.of(results), suspected=_suspected(results.judgements),
         real_times=real_times(results.faults) if may_stray else {}, separate=sorted(separate),
-        calls=calls_in(results),
+        calls=calls_in(results), began_in_outage=any(outage.began_before for outage in results.outages),
+        lab_share=results.machine.lab if results.machine else 0.0,
+        starvation=_starvation(results), was_still_stopping=_was_still_stopping(results),
         refused=_missed_faults(results),
     )  # fmt: skip
+
+
+def _was_still_stopping(results: Results) -> bool:
+    nodes = (node for fault in results.faults for node in fault.evidence.nodes.values())
+    return any(node.figures.get("stopping") for node in nodes)
+
+
+def _starvation(results: Results) -> str:
+    machine = results.machine
+    return starvation_words(machine) if machine and cannot_carry(machine) else ""
 
 
 def _missed_faults(results: Results) -> list[str]:
@@ -206,10 +230,12 @@ def _cost(results: Results) -> FaultCost | None:
     if results.outages_unknown:
         return None
     costs = [fault.cost for fault in results.faults if fault.cost]
+    own = [outage for outage in results.outages if not outage.began_before]
+    unanswered = results.load.operations - results.load.answered
     return FaultCost(
-        during=longest([outage for outage in results.outages if not outage.after]),
-        after=longest([outage for outage in results.outages if outage.after]),
-        failed=sum(cost.failed for cost in costs),
+        during=longest([outage for outage in own if not outage.after]),
+        after=longest([outage for outage in own if outage.after]),
+        failed=sum(cost.failed for cost in costs) if results.faults else unanswered,
         failed_after=sum(cost.failed_after for cost in costs),
     )
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import math
+from functools import cache
 from typing import NamedTuple
 
 from .timing import Timing
@@ -109,6 +110,7 @@ def _failover_ms(timing: Timing, assumed_ms: int, has_peers: bool) -> int:
     return max(assumed_ms, _rounded_ms(timing.restart_s)) if has_peers else assumed_ms
 
 
+@cache
 def _bands(failover_ms: int, longest_ms: int) -> tuple[Band, ...]:
     """Return the bands within the limit. If the scenario sets that limit, the last band reaches up to it."""
     limit_ms = longest_ms or failover_ms + MAX_BEYOND_FAILOVER_MS
@@ -123,6 +125,7 @@ def _bands(failover_ms: int, longest_ms: int) -> tuple[Band, ...]:
     return tuple(bands)
 
 
+@cache
 def _rounded_ms(seconds: float | None) -> int:
     """Round a time to steps of about 40 %, so that searches with one seed mostly draw the same plans."""
     if not seconds:

@@ -8,6 +8,8 @@ from dataclasses import dataclass, replace
 from enum import Enum, auto
 
 from ...module_utils.cluster_view import ClusterView
+from ...module_utils.mistake import Mistake
+from ..inputs.validation import InputError
 from ..plan.own_tests import is_application
 
 
@@ -22,6 +24,7 @@ class StageName(Enum):
     GRID = auto()
     SERVICE_SURVEY = auto()
     WORK_ON_FINDINGS = auto()
+    CELL_FINDINGS = auto()
     HANGS = auto()
     CALLS = auto()
     SINGLE_FAULTS = auto()
@@ -47,7 +50,8 @@ class Shares:
 class Profile:
     """The stages of a campaign, their shares, and the settings in which campaigns differ.
 
-    A free lab goes to the first of the `stages` that wants it, so the last one must always have an episode.
+    A free lab goes to the first of the `stages` that wants it. Unless the campaign `finishes_grid`, the last
+    one must always have an episode.
     Other code reads the setting that it needs. It never asks which profile it has, or what kind of system.
     """
 
@@ -71,6 +75,10 @@ class Profile:
     """Why crash points are swept only if the scenario asks for that; empty if they are by default."""
     resets_system: bool = True
     """Whether an episode can start from a reset. If not, a campaign ends when the system stays broken."""
+    finishes_grid: bool = False
+    """Whether the campaign measures each cell in full, and ends with the last one instead of a budget."""
+    may_hold_faults: bool = True
+    """Whether such a campaign may hold a fault while the site is down, to measure the whole outage."""
 
 
 _FIRST_STAGES = (StageName.ACCEPTING, StageName.SUSPECTS, StageName.INHERITED_FINDINGS, StageName.MEASURING)
@@ -126,13 +134,42 @@ SITE = replace(
 )
 """For hosts in tiers. Their outages matter most, so the whole grid comes first."""
 
+_STAGES_OF_A_GRID = (
+    StageName.ACCEPTING,
+    StageName.SUSPECTS,
+    StageName.MEASURING,
+    StageName.GRID,
+    StageName.CALLS,
+    StageName.CELL_FINDINGS,
+    StageName.HANGS,
+)
+APPLICATION_GRID = replace(APPLICATION, stages=_STAGES_OF_A_GRID, shares=Shares(), finishes_grid=True)
+"""For `testbed grid`: every cell of an application, and nothing else."""
 
-def choose_profile(system: str, cluster: ClusterView) -> Profile:
-    """Return the profile for a search of a system. Only this function asks what kind of system it is."""
+SITE_GRID = replace(
+    APPLICATION_GRID, tells_units_apart=True, why_no_calls="in the grid of a site only with search.calls"
+)
+"""The same for hosts in tiers."""
+
+
+def choose_profile(system: str, cluster: ClusterView, only_grid: bool = False) -> Profile:
+    """Return the profile for a search of a system, or for its grid; raises InputError if it has no grid.
+
+    Only this function asks what kind of system it is.
+    """
     if system in cluster.tiers:
-        profile = SITE
+        profile = SITE_GRID if only_grid else SITE
     elif is_application(system, cluster):
-        profile = APPLICATION
+        profile = APPLICATION_GRID if only_grid else APPLICATION
+    elif only_grid:
+        raise InputError(
+            Mistake(
+                "system",
+                given=f"{system}, whose servers are all alike",
+                allowed="a Compose application, or a system whose `units` have tiers",
+                advice=f"`testbed search {system}` tests it",
+            )
+        )
     else:
         profile = EQUAL_SERVERS
     if any(cluster.provider[name] == "baremetal" for name in cluster.members(system)):
@@ -142,5 +179,5 @@ def choose_profile(system: str, cluster: ClusterView) -> Profile:
             why_no_sweep=profile.why_no_sweep or "on existing hosts only with search.crash_points",
         )
     if cluster.terms:  # the hosts are attached
-        profile = replace(profile, resets_system=False)
+        profile = replace(profile, resets_system=False, may_hold_faults=cluster.terms.long_faults)
     return profile

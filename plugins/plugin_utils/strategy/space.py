@@ -20,6 +20,8 @@ from ..scenario.search import LONGEST_EPISODE_S
 from .application import Services
 from .choices import Choice, is_of_calls
 from .fault_plan import LEADER, USUAL, DrawnFault, ExtraParameters, FaultPlan, Load
+from .grid.cold_start import ColdStarts
+from .grid.selection import Selection
 from .outage_promise import OutagePromise
 from .pace import AFTER_MS, BEFORE_MS, Pace, fixed_pace, measured_pace
 from .profile import Profile
@@ -56,7 +58,8 @@ class Space:
     The space knows no rule about which faults may overlap on which nodes: it writes a plan as a scenario, and
     asks the compiler.
 
-    A campaign updates `timing` and `services` with what it measures and sees. The `pace` follows from them.
+    A campaign updates `timing`, `services` and `cold_starts` with what it measures and sees. The `pace`
+    follows from them.
     """
 
     def __init__(self, subject: Subject, cluster: ClusterView, profile: Profile):
@@ -81,6 +84,9 @@ class Space:
         self.left_out: dict[str, str] = {}
         self.columns: list[Cell] = []
         self.refused_columns: dict[str, str] = {}
+        self.selection = Selection()
+        """The cells of the grid that are wanted."""
+        self.cold_starts = ColdStarts()
         # Copies of a space share these caches, so neither may depend on what a campaign updates.
         self.refusal = lru_cache(maxsize=4096)(self._compile)
         self.params = cache(self._read_params)

@@ -112,14 +112,19 @@ class Subject:
         return keys | own
 
 
-def read_subject(given: str, cluster: ClusterView, seed: int | None) -> Subject:
-    """Return the subject of a scenario's name or file, or of a system's name; raises InputError."""
+def read_subject(given: str, cluster: ClusterView, seed: int | None, url_rate: int | None = None) -> Subject:
+    """Return the subject of a scenario's name or file, or of a system's name; raises InputError.
+
+    A URL gets `url_rate` requests a second instead of the default, unless the user has set the load's rate.
+    """
     name, data, source, workloads = _written(given, cluster)
     tests = tests_of(short_name(str(data.get("system"))), cluster)
     if "workload" not in data:
         tests.require_load()
     if "workload" not in data and tests.has_load:
         data = {**data, "workload": {"engine": "command"}}
+        if url_rate and tests.load and tests.load.url and "rate" not in tests.load.model_fields_set:
+            data["workload"]["rate"] = url_rate
     if is_open := _leaves_load_open(data.get("workload")):
         data = {**data, "workload": {**data["workload"], "rate": RATE}}
     shared = {

@@ -17,7 +17,7 @@ Purpose = Literal[
     "measure", "cell", "recheck", "single", "sweep", "search", "retry", "repeat", "confirm", "shrink",
     "certify", "timers", "control", "call",
 ]  # fmt: skip
-"""`recheck` runs a broken `cell` or `call` of the grid again.
+"""`recheck` runs a `cell` or `call` of the grid again, after a reset.
 
 `single` tries one common fault alone. `retry` is for another release's finding.
 
@@ -60,6 +60,11 @@ class Episode(BaseModel):
     """The number of the episode before it in its chain; 0 after a reset."""
     short_wait_s: int = 0
     """For how long it waits for the system to come back; 0 for the full wait."""
+    heal_from_s: float | None = None
+    """From this second on, its last fault ends as soon as the site serves again."""
+    needs_reset: bool = False
+    runs_alone: bool = False
+    """Whether all other labs are idle meanwhile."""
     outcome: Outcome = Outcome()
 
     @property

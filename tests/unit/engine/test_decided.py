@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.decided import (
     allowed_outage_s,
     is_decided,
+    serves_again,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import outages
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.early_ends import EarlyEnds
@@ -19,13 +20,14 @@ PROMISE = {"longest_outage": "5s"}
 
 
 def samples_of(seconds):
-    """Return the progress of a load in whose seconds all requests succeed (.) or fail (x)."""
+    """Return the progress of a load in whose seconds all requests succeed (.), are slow (s) or fail (x)."""
     return [
         {
             "t_s": at,
             "sent": 50 * at,
-            "answered": 50 * seconds[:at].count("."),
+            "answered": 50 * (at - seconds[:at].count("x")),
             "unanswered": 50 * seconds[:at].count("x"),
+            "in_flight": 25 if seconds[at - 1 : at] == "s" else 0,
         }
         for at in range(len(seconds) + 1)
     ]
@@ -37,6 +39,22 @@ def test_an_episode_is_decided_after_one_long_outage_its_heal_and_a_second_of_an
         seconds = "".join(rng.choices("xx.", k=rng.randrange(20)))
         expected = "xxxxxx" in seconds and len(seconds) > 10 and seconds.endswith(".")
         assert is_decided(samples_of(seconds), allowed_s=5, healed_s=10) == expected
+
+
+def test_a_held_fault_ends_only_after_an_outage_of_its_own_and_five_seconds_of_service():
+    rng = random.Random(2)
+    for _ in range(300):
+        seconds = "".join(rng.choices("xs......", k=rng.randrange(20)))
+        expected = bool(seconds[2:].strip(".")) and seconds.endswith(".....")
+        assert serves_again(samples_of(seconds), from_s=2, failing=0.1, slow_s=1) == expected
+
+
+@pytest.mark.usefixtures("project")
+def test_a_fault_that_is_healed_early_moves_the_tail_of_the_load_and_does_not_cut_it():
+    plan = plan_for(application(load="http://app/"), success_criteria=PROMISE)
+    heal_s = plan.last_fault.start_s + 0.5
+    ended = plan.ended(EarlyEnds(load_s=plan.duration_s - 1, faults_s={plan.last_fault.id: heal_s}))
+    assert (ended.last_fault.end_s, ended.lacks_its_tail) == (heal_s, False)
 
 
 @pytest.mark.usefixtures("project")

@@ -8,7 +8,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.chain import can_be_chained
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
@@ -18,7 +17,6 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validati
     parse_model,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan, plan_text
-from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
 from ansible_collections.foundation.testbed.plugins.plugin_utils.scenario.scenario import Scenario
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.campaign import Campaign
@@ -44,35 +42,14 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promis
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application, plan_for
-from ansible_collections.foundation.testbed.tests.support.own_files import read_view
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import (
     simulate,
     space_of,
     summary_of,
 )
+from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, LONG, SHORT, site
 
 pytestmark = pytest.mark.usefixtures("project")
-FLOATING = "10.1.0.100"
-HOSTS = ("cache1", "lb1", "lb2", "web1", "web2")
-TWIN = {
-    "inventories": "hosts",
-    "playbooks": "site.yml",
-    "networks": [{"subnet": "10.1.0.0/24"}],
-    "floating_addresses": [FLOATING],
-}
-LONG = FaultCost(during=Outage(from_s=2, to_s=10, proved_s=8, until_heal=True))
-SHORT = FaultCost(
-    during=Outage(from_s=2, to_s=5.3, proved_s=3.3), after=Outage(from_s=11, to_s=12, proved_s=1)
-)
-
-
-def site(**keys):
-    units = {"lb": ["haproxy", "keepalived"], "web": ["nginx"], "cache": ["redis"]}
-    system = {"title": "own", "units": units, "load": f"http://{FLOATING}/", "longest_outage": "5s", **keys}
-    Path("roles/own").mkdir(exist_ok=True)
-    Path("roles/own/system.yml").write_text(yaml.safe_dump(system, sort_keys=False))
-    nodes = [{"name": name, "groups": [name[:-1]]} for name in HOSTS]
-    return read_view(node_count=5, nodes=nodes, partition_tolerance=1, twin=TWIN)
 
 
 def campaign_of(cluster, shard=(1, 1)):
@@ -213,7 +190,8 @@ def test_a_long_outage_that_a_busy_machine_excuses_is_repeated_at_once_and_shown
 
     first, second, third = [one.number for one in simulate(campaign, excused, 40, labs=1) if one.outcome.void]
     assert first + 1 == second < third - 1
-    assert cell(campaign, "cache/redis", "paused").text == "≥ 8.0 s, void"
+    assert cell(campaign, "cache/redis", "paused").text == "≥ 8.0 s ?"
+    assert cell(campaign, "cache/redis", "paused").state == CellState.UNDECIDED
 
 
 def test_a_long_outage_that_the_promise_does_not_cover_is_marked():

@@ -94,6 +94,28 @@ def test_failing_over_and_failing_back_are_shown_apart():
     assert words == "3.3 s, 165 requests failed; after the heal 3.5 s, 175 requests failed"
 
 
+@pytest.mark.parametrize(
+    ("from_s", "how", "began_before"),
+    [(2, REFUSED, True), (2, TIMES_OUT, True), (3.6, TIMES_OUT, False), (4, REFUSED, False)],
+)
+def test_an_outage_that_showed_before_the_fault_fails_the_run_but_is_not_the_cost_of_the_fault(
+    from_s, how, began_before
+):
+    plan = plan_with()
+    columns = at_rate(down((from_s, 12), how=how))
+    assert [outage.began_before for outage in find_outages(plan, columns, applied(plan)).found] == [
+        began_before
+    ]
+    assert cost(plan, columns).startswith("none") == began_before
+    assert judged(plan, columns).verdict == "fail"
+
+
+@pytest.mark.parametrize(("from_s", "verdict"), [(19.8, "pass"), (19.5, "unknown")])
+def test_a_failback_may_hit_requests_that_were_due_just_before_the_heal_but_no_earlier_ones(from_s, verdict):
+    plan = plan_with(fault={**CRASH, "hold": True})
+    assert judged(plan, at_rate(down((from_s, 21.5)))).verdict == verdict
+
+
 @pytest.mark.parametrize(("resolution_ms", "failed"), [(50, 47), (100, 50), (2000, 50), (None, 45)])
 def test_requests_that_fail_while_a_fault_is_applied_are_its_cost_but_no_earlier_ones(resolution_ms, failed):
     plan = plan_with()

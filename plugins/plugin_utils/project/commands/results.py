@@ -25,14 +25,15 @@ from .playing import finish, play
 
 
 @click.command("open", cls=Command, examples={"Open the latest report": "testbed open"})
-@click.argument("name", metavar="[RUN]", default="latest", shell_complete=names_in("runs"))
-def open_report(name: str) -> None:
-    """Open the report of a run in a browser.
+@click.argument("name", metavar="[RUN]", required=False, shell_complete=names_in("runs"))
+def open_report(name: str | None) -> None:
+    """Open the report of a run, a grid or a search in a browser.
 
-    RUN is a name in runs/. The default is the latest run.
+    RUN is a name in runs/. The default is the newest.
     """
-    runs = runs_with(Path(name).name)
+    runs = runs_with(Path(name or "latest").name)
     reports = {path.parent.name: path.resolve() for path in runs.glob("*/report.html")}
+    name = name or max(reports.keys() - {"latest"}, default="latest")
     if Path(name).name not in reports:
         raise click.ClickException(f"RUN: {not_allowed(name, sorted(reports)[-5:])}, the newest in {runs}/")
     click.echo(address := reports[Path(name).name].as_uri())

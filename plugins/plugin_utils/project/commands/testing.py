@@ -25,6 +25,40 @@ from .playing import as_text, finish, needs_ansible, play, with_absolute_paths
 
 
 @click.command(
+    "grid",
+    cls=Command,
+    examples={
+        "Try every cell of the project's system": "testbed grid",
+        "Crash and pause the units of the tier lb": "testbed grid --only lb,crashed,paused",
+        "Check a fix": "testbed grid --only broken",
+    },
+)
+@click.argument("scenario", metavar="[SYSTEM]", required=False, shell_complete=names_in("roles"))
+@click.option(
+    "--only",
+    multiple=True,
+    metavar="NAMES",
+    help="Try only these rows and columns, or with `broken`, the cells that broke the last time.",
+)
+@click.option("--resume", is_flag=True, help="Continue the newest grid of this system.")
+@click.option("--seed", type=click.IntRange(0), metavar="N", help="Replace the seed of the load.")
+@click.option("--shard", metavar="K/N", help="Try part K of a grid that N machines share.")
+@with_labs
+@click.option("--check", is_flag=True, help="Show the cells and how long they take, but try none.")
+@with_yes
+@with_inventory
+@as_playbook
+def grid(only: Sequence[str], **given: Any) -> None:
+    """Measure what each single failure costs.
+
+    It tries each fault on each part of a twin, of attached hosts or of a Compose application, and repeats the
+    cells that break. SYSTEM is needed only if the cluster has several. The grid erases their data, except on
+    attached hosts.
+    """
+    play("grid", only=list(map(as_text, only)), **given)
+
+
+@click.command(
     "run",
     cls=Command,
     examples={

@@ -7,65 +7,136 @@ from __future__ import annotations
 import zlib
 from dataclasses import dataclass, field
 
+from ...records.judgement import OUTAGE
+from ..profile import Profile
 from ..space import Space
 from ..trial import Episode
-from .cell_words import cell_detail, cell_text
-from .grid_results import CellResult, CellState
+from .cell_words import cell_detail, cell_text, was_too_long
+from .grid_results import FAILURES_TO_BREAK, CellResult, CellState
 
 MAX_VOID_RUNS = 3
 
 
 @dataclass
 class CellProgress:
-    """The episodes of one cell: its `answer`, the `recheck` of a failure, and those that were `void`."""
+    """The episodes of one cell: those that were `judged`, and those that were `void`.
 
-    answer: Episode | None = None
-    recheck: Episode | None = None
+    Cells follow each other without a reset, so a first failure may be due to an earlier cell. It is repeated
+    from a reset until it has broken twice, or has held. If the profile finishes the grid, only failures that
+    came straight after a reset count.
+    """
+
+    space: Space
+    judged: list[Episode] = field(default_factory=list)
     void: list[Episode] = field(default_factory=list)
+    suspect: Episode | None = None
+    """A void episode that would have failed, unless one was judged after it."""
+
+    def record(self, episode: Episode) -> None:
+        """Take one of the cell's episodes. An outage that began before its fault says nothing about it."""
+        outcome = episode.outcome
+        own_failures = [kind for kind in outcome.failures if kind != OUTAGE or not outcome.began_in_outage]
+        if own_failures or not (outcome.void or outcome.began_in_outage):
+            self.judged.append(episode)
+            self.suspect = None
+            return
+        self.void.append(episode)
+        if outcome.suspected or was_too_long(episode, self.space):
+            self.suspect = episode
+
+    @property
+    def failed(self) -> list[Episode]:
+        """The episodes that broke a promise."""
+        return [episode for episode in self.judged if episode.outcome.failures]
+
+    @property
+    def _evidence(self) -> list[Episode]:
+        """The episodes from the first failure on that show whether the failure is the cell's own."""
+        if not self.failed:
+            return []
+        since_failure = self.judged[self.judged.index(self.failed[0]) :]
+        return [episode for episode in since_failure if counts_as_fresh(episode, self.space.profile)]
 
     @property
     def state(self) -> CellState:
         """What is known about the cell."""
-        if self.answer is None:
+        if not (self.judged or self.void):
             return CellState.NOT_TRIED
-        if not self.answer.outcome.failures:
-            return CellState.HELD
-        if self.recheck and self.recheck.outcome.failures:
+        if not self.failed:
+            return CellState.HELD if self.judged and self.suspect is None else CellState.UNDECIDED
+        if sum(bool(episode.outcome.failures) for episode in self._evidence) >= FAILURES_TO_BREAK:
             return CellState.BROKEN
         return CellState.BROKE_ONCE
 
     @property
+    def has_held_since(self) -> bool:
+        """Whether a repeat of its failure has held."""
+        return any(not episode.outcome.failures for episode in self._evidence)
+
+    @property
+    def unconfirmed(self) -> Episode | None:
+        """The failure that has to be repeated, if there is one."""
+        is_unconfirmed = self.state == CellState.BROKE_ONCE and not self.has_held_since
+        return self.failed[0] if is_unconfirmed else None
+
+    @property
+    def has_tries_left(self) -> bool:
+        """Whether few enough of its episodes were void."""
+        return len(self.void) < MAX_VOID_RUNS
+
+    @property
     def is_open(self) -> bool:
-        """Whether the cell needs another run: its first, or the recheck."""
-        is_unconfirmed = self.state == CellState.BROKE_ONCE and self.recheck is None
-        return (self.answer is None or is_unconfirmed) and len(self.void) < MAX_VOID_RUNS
+        """Whether the cell needs its first answer, or the repeat of a failure."""
+        return (not self.judged or self.unconfirmed is not None) and self.has_tries_left
 
     @property
     def shown(self) -> Episode | None:
-        """The episode that the grid shows, and links to."""
-        if self.state == CellState.BROKEN:
-            return self.recheck
-        return self.answer or next(iter(self.void), None)
+        """The episode that the grid links to: the worst one, and of equal ones the latest."""
+        if not self.failed and (self.suspect or not self.judged):
+            return self.suspect or next(iter(self.void), None)
+        return max(reversed(self.failed or self.judged), key=_severity)
 
-    def record(self, episode: Episode) -> None:
-        """Take one of the cell's episodes."""
-        if episode.outcome.void and not episode.outcome.failures:
-            self.void.append(episode)
-        elif episode.trial.purpose == "recheck":
-            self.recheck = episode
-        else:
-            self.answer = episode
-
-    def fill_in(self, result: CellResult, space: Space) -> None:
+    def fill_in(self, result: CellResult) -> None:
         """Add the state and the words of the cell to its result."""
         result.state = self.state
-        if episode := self.shown:
-            result.text = cell_text(episode, space)
-            result.detail = cell_detail(episode, self.recheck, space)
-            result.records = cell_records_name(episode)
-            if redeployed := episode.outcome.redeployed:
-                result.changes = redeployed.changes
-                result.changes_again = redeployed.changes_again
+        result.is_open = self.is_open
+        episode = self.shown
+        if episode is None:
+            return
+        result.text = self._text(episode)
+        result.detail = cell_detail(episode, self.space, self._repeat_words())
+        result.records = cell_records_name(episode)
+        if redeployed := episode.outcome.redeployed:
+            result.changes = redeployed.changes
+            result.changes_again = redeployed.changes_again
+
+    def _text(self, shown: Episode) -> str:
+        """Return the cell's words; those of its repeat, if only earlier cells have made it fail."""
+        if self.state == CellState.UNDECIDED:
+            return cell_text(shown, self.space)
+        if self.has_held_since and not counts_as_fresh(shown, self.space.profile):
+            shown = self._evidence[-1]
+        alike = [run for run in self.judged if run.outcome.failures.keys() == shown.outcome.failures.keys()]
+        return cell_text(shown, self.space, alike)
+
+    def _repeat_words(self) -> str:
+        if self.state != CellState.BROKE_ONCE:
+            return ""
+        if not self.has_held_since:
+            return "It was not tried again."
+        return "After a reset, it held." if self.space.profile.resets_system else "The second time, it held."
+
+
+def counts_as_fresh(episode: Episode, profile: Profile) -> bool:
+    """Return whether no earlier cell is suspected of an episode's failure."""
+    return not (episode.follows and profile.finishes_grid and profile.resets_system)
+
+
+def _severity(episode: Episode) -> tuple[bool, float]:
+    """Rank a run after a reset above one in a chain, if both failed; and then the longer outage."""
+    cost = episode.outcome.cost
+    is_confirmed = bool(episode.outcome.failures) and not episode.follows
+    return is_confirmed, cost.longest_s if cost else 0.0
 
 
 def belongs_to(shard: tuple[int, int], name: str) -> bool:

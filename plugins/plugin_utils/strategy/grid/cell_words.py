@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from ...records.judgement import NOT_RESTARTED, OUTAGE, SERVER_DOWN
 from ...records.outage import FaultCost, Outage
 from ..outcome import as_failure
@@ -12,26 +14,34 @@ from ..promised_faults import is_exempt
 from ..space import Space
 from ..trial import Episode
 
+UNDECIDED = "undecided"
 STAYS_DOWN = "stays down"
 SHORT_TITLES = {NOT_RESTARTED: STAYS_DOWN, SERVER_DOWN: "never came back"}
 MAX_TITLE = 36
 
 
-def cell_text(episode: Episode, space: Space) -> str:
-    """Return a few words for a table, such as `3.3 s, then 3.5 s` or `two holders`."""
+def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> str:
+    """Return a few words for a table, such as `3.3 s, then 3.5 s` or `two holders`.
+
+    `alike` are the cell's judged episodes with the same verdict; none if the cell is undecided.
+    """
     outcome = episode.outcome
     kind = next(iter(outcome.failures), "")
-    if outcome.void and not kind:
-        return f"{_seconds(outcome.cost)}, void" if outcome.cost and was_too_long(episode, space) else "void"
+    if not alike:
+        is_suspected = outcome.cost and was_too_long(episode, space)
+        return f"{_seconds(outcome.cost)} ?" if outcome.cost and is_suspected else UNDECIDED
     if outcome.redeployed and outcome.redeployed.has_failed_before:
         return "broke before it"
     if kind and kind != OUTAGE:
         title = SHORT_TITLES.get(kind, as_failure(kind))
         return title if len(title) <= MAX_TITLE else f"{title[: MAX_TITLE - 1]}…"
     cost = outcome.redeployed.cost if outcome.redeployed else outcome.cost
-    parts = [_seconds(cost) if cost else "held"]
+    costs = [] if outcome.redeployed else [run.outcome.cost for run in alike if run.outcome.cost]
+    parts = [_seconds(cost, costs) if cost else "held"]
     if outcome.redeployed and outcome.redeployed.changes:
         parts.append(f"{len(outcome.redeployed.changes)} changed")
+    if outcome.was_still_stopping:
+        parts.append("still stopping")
     if outcome.stayed_down and not outcome.redeployed:
         parts.append(STAYS_DOWN)
     if any(is_exempt(fault, space) for fault in episode.plan.faults):
@@ -47,7 +57,7 @@ def was_too_long(episode: Episode, space: Space) -> bool:
     return bool(space.promise and cost and 1000 * cost.longest_s > space.promise.allowed_ms)
 
 
-def cell_detail(episode: Episode, recheck: Episode | None, space: Space) -> str:
+def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
     """Return the plan of an episode, its cost, and why it failed or was void."""
     outcome = episode.outcome
     plan = plan_words(episode.plan, space) or "no fault"
@@ -55,19 +65,28 @@ def cell_detail(episode: Episode, recheck: Episode | None, space: Space) -> str:
     if outcome.cost:
         sentences.append(f"Longest outage: {outcome.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]
-    if outcome.failures and recheck is None:
-        sentences.append("It was not tried again.")
-    elif recheck and not recheck.outcome.failures:
-        sentences.append(
-            "After a reset, it held." if space.profile.resets_system else "The second time, it held."
-        )
-    return " ".join(filter(None, sentences))
+    if outcome.began_in_outage:
+        sentences.append("The site was already down when the fault came.")
+    return " ".join(filter(None, [*sentences, repeat_words]))
 
 
-def _seconds(cost: FaultCost) -> str:
-    during = _length(cost.during) if cost.during else "0 s"
-    return f"{during}, then {_length(cost.after)}" if cost.after else during
+def _seconds(cost: FaultCost, repeats: Sequence[FaultCost] = ()) -> str:
+    """Return the outages during a fault and after it. Only a fault that failed no request gets 0 s."""
+    costs = [cost, *repeats]
+    after = _lengths([run.after for run in costs if run.after])
+    failed = max(run.failed if after else run.failed + run.failed_after for run in costs)
+    during = _lengths([run.during for run in costs if run.during]) or (
+        f"{failed} failed" if failed else "0 s"
+    )
+    return f"{during}, then {after}" if after else during
 
 
-def _length(outage: Outage) -> str:
-    return outage.length_words("≥")
+def _lengths(outages: Sequence[Outage]) -> str:
+    """Return the longest of some outages; as a range if others have ended by themselves much sooner."""
+    if not outages:
+        return ""
+    longest = max(outages, key=lambda outage: outage.length_s)
+    shortest_s = min((outage.proved_s for outage in outages if not outage.is_cut_short), default=None)
+    if longest.is_cut_short or shortest_s is None:
+        return longest.length_words("≥")
+    return longest.model_copy(update={"proved_s": shortest_s}).length_words("≥")

@@ -9,6 +9,7 @@ service: the holder of a floating address if the service has one, and else any.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import combinations
 from typing import NamedTuple
 
 from ....module_utils.fault_variant import BOOTS, COLD, ISOLATES, ROUND, Cell
@@ -60,6 +61,11 @@ class GridCell(NamedTuple):
     hits: tuple[CellFault, ...]
     overlaps: bool = False
 
+    @property
+    def name(self) -> str:
+        """Its row and its column, as the user reads them."""
+        return f"{self.row} {self.column}"
+
 
 class _CellOrder(NamedTuple):
     """The order in which cells are first tried; the lowest comes first."""
@@ -85,21 +91,41 @@ def cells_of(space: Space) -> list[GridCell]:
         cells += _playbook_row(column, space) if redeploys(column) else _single_faults(column, space)
     for service in space.services.targets(is_pair=False):
         cells += _combined_faults(service, space)
+    cells = [cell for cell in cells if not cell.hits or space.selection.has(cell.row, cell.column)]
     return sorted(cells, key=lambda cell: _CellOrder(is_optional=not cell.is_needed, place=cell.place))
+
+
+def possible_rows(space: Space) -> list[str]:
+    """Return the rows that the grid may have, before it is known which services talk to each other."""
+    services = space.services
+    pairs = (services.name(pair) for pair in combinations(services.names, 2))
+    return list(dict.fromkeys([*(cell.row for cell in cells_of(space)), *pairs]))
+
+
+def possible_columns(space: Space) -> list[str]:
+    """Return the columns that the grid may have."""
+    titles = (column.title for column in space.columns if column.title)
+    return list(dict.fromkeys([*(cell.column for cell in cells_of(space)), *titles]))
+
+
+def is_cold_start(cell: GridCell, space: Space) -> bool:
+    """Return whether a cell starts all hosts at once."""
+    return [hit.variant for hit in cell.hits] == [_by_part(space).get(COLD)]
 
 
 def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
     """Return the plan of a cell, whose variants must be among the choices; `stretch` makes it longer."""
-    band = space.pace.beyond_failover
+    pace = space.pace
+    band = pace.beyond_failover
     for_ms = max(MIN_FAULT_MS, (band.min_ms + band.max_ms) // 2)
-    after_ms = max(MIN_AFTER_MS, space.pace.after_ms + space.pace.restart_ms)
+    after_ms = max(MIN_AFTER_MS, pace.after_ms + pace.restart_ms)
     if space.promise:
         for_ms = space.promise.fault_ms
         after_ms = max(after_ms, space.promise.after_ms)
     if [hit.variant for hit in cell.hits] == [_by_part(space).get(ISOLATES)]:
         for_ms = max(for_ms, MIN_ISOLATED_MS)
     faults: list[DrawnFault] = []
-    at_ms = max(BEFORE_MS, space.pace.before_ms)
+    at_ms = max(BEFORE_MS, pace.before_ms)
     for number, hit in enumerate(cell.hits, 1):
         if faults and redeploys(space.choices[hit.variant].variant):
             at_ms = max(at_ms, faults[-1].end_ms + round(1000 * UNSETTLED_S))
@@ -131,6 +157,8 @@ def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
         aimed = services.aimed(nodes)
         if column.is_pair:
             yield cell("connections", name, aimed)
+        elif BOOTS in column.part and space.cold_starts.host in services.hosts(name):
+            yield cell("hosts", name, [space.cold_starts.host])  # it may fail to boot even alone
         elif not column.hits_unit:
             yield cell("hosts", name, aimed)
         elif not space.profile.tells_units_apart:

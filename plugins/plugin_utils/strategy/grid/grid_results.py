@@ -15,6 +15,8 @@ from ..limits import Amount, Count
 
 Table = Literal["units", "hosts", "connections", "site", "playbook", "calls"]
 MAX_CELLS = 5000
+FAILURES_TO_BREAK = 2
+"""A cell is broken once it has failed so often."""
 
 
 class CellState(StrEnum):
@@ -22,9 +24,13 @@ class CellState(StrEnum):
 
     NOT_TRIED = "not tried"
     NOT_POSSIBLE = "not possible"
+    UNDECIDED = "undecided"
     HELD = "held"
     BROKE_ONCE = "broke once"
     BROKEN = "broken"
+
+
+UNANSWERED = (CellState.NOT_TRIED, CellState.UNDECIDED)
 
 
 class CellResult(BaseModel):
@@ -40,11 +46,18 @@ class CellResult(BaseModel):
     detail: str = ""
     takes_s: Amount = 0.0
     """For how long it keeps one lab busy."""
+    is_open: bool = False
+    """Whether it still waits for a run, or a repeat."""
     records: Annotated[str, Field(pattern=r"^([a-z0-9][a-z0-9_-]{0,99})?$")] = ""
     changes: dict[str, list[str]] | None = None
     """If its playbooks have succeeded, the hosts that each task has changed."""
     changes_again: dict[str, list[str]] | None = None
     """The same for their second run, if the cell has one."""
+
+    @property
+    def name(self) -> str:
+        """Its row and its column, as the user reads them."""
+        return f"{self.row} {self.column}"
 
     @property
     def has_failed(self) -> bool:
@@ -58,6 +71,8 @@ class GridResults(BaseModel):
     cells: Annotated[list[CellResult], Field(max_length=MAX_CELLS)] = []
     gap: str = ""
     """A sentence on the calls that have no row."""
+    lack: str = ""
+    """A sentence on the cells that `testbed grid` was asked for, but does not have."""
 
     @property
     def possible(self) -> list[CellResult]:
@@ -66,8 +81,13 @@ class GridResults(BaseModel):
 
     @property
     def untried(self) -> list[CellResult]:
-        """The cells that could be tried, but have no answer."""
+        """The cells that could be tried, but were not."""
         return [cell for cell in self.cells if cell.state == CellState.NOT_TRIED]
+
+    @property
+    def unanswered(self) -> list[CellResult]:
+        """The cells that could be tried, but have no answer."""
+        return [cell for cell in self.cells if cell.state in UNANSWERED]
 
     @property
     def needed(self) -> list[CellResult]:
@@ -83,4 +103,5 @@ class GridResults(BaseModel):
             if list(CellState).index(cell.state) > list(CellState).index(known.state):
                 best[cell.table, cell.row, cell.column] = cell
         gap = next((shard.gap for shard in shards if shard.gap), "")
-        return cls(cells=list(best.values())[:MAX_CELLS], gap=gap)
+        lack = next((shard.lack for shard in shards if shard.lack), "")
+        return cls(cells=list(best.values())[:MAX_CELLS], gap=gap, lack=lack)

@@ -14,6 +14,7 @@ from ...records.judgement import Doubt
 from ...scenario.search import SWEEPING
 from ..budget import Budget
 from ..call_plans import MAX_ROWS, Call, CallCell, CallPlans
+from ..fault_plan import FaultPlan
 from ..grid.cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
 from ..grid.grid_results import CellResult, CellState
 from ..space import Space
@@ -54,11 +55,11 @@ class Calls:
         self._budget = budget
         self._shard = shard
         self._plans = CallPlans(space)
-        self._share = space.subject.search.calls or SWEEPING
+        self._share = 1.0 if space.profile.finishes_grid else space.subject.search.calls or SWEEPING
         self._spent_s = 0.0
         self._listed: set[str] = set()
         self._listing_runs = Counter[tuple[str, ...]]()
-        self._progress = defaultdict[CallCell, CellProgress](CellProgress)
+        self._progress = defaultdict[CallCell, CellProgress](lambda: CellProgress(space))
         self._alone: set[CallCell] = set()
         self._confirmed_kinds: set[str] = set()
 
@@ -116,22 +117,41 @@ class Calls:
         return [self._result(cell) for cell in self._cells()]
 
     @property
+    def unlisted(self) -> list[str]:
+        """The nodes whose calls are wanted, but not known."""
+        return [node for node in self._space.members if self._is_on and node not in self._listed]
+
+    @property
     def gap(self) -> str:
         """A sentence on what the table lacks; empty if it is complete."""
-        unlisted = [node for node in self._space.members if node not in self._listed]
-        if self._plans.is_on and unlisted:
+        if unlisted := self.unlisted:
             return f"The calls of {listed(unlisted)} were not listed: no episode that traced them has passed."
         return f"Only {MAX_ROWS} calls are listed." if len(self._plans.calls) >= MAX_ROWS else ""
+
+    @property
+    def _is_on(self) -> bool:
+        """Whether the system's calls can be broken, and the selection may have any."""
+        selection = self._space.selection
+        titles = {column.title for column in self._plans.columns.values()}
+        named = [*selection.columns, *(column for _row, column in selection.cells)]
+        return self._plans.is_on and not selection.rows and (not named or not titles.isdisjoint(named))
+
+    def names_of(self, plan: FaultPlan) -> list[str]:
+        """Return the names of the cells that a plan tries."""
+        cells = [self._plans.cell_of(fault) for fault in plan.faults if fault.variant in self._plans.columns]
+        return [f"{cell.call.words} {self._plans.columns[cell.variant].title}" for cell in cells]
 
     def _cells(self) -> list[CallCell]:
         """Return the writes first, and the calls between two services in the order in which they came."""
         cells = []
         for call in sorted(self._plans.calls, key=_row_rank):
-            cells += [CallCell(call, variant) for variant in self._plans.columns]
+            for variant, column in self._plans.columns.items():
+                if self._space.selection.has(call.words, column.title):
+                    cells.append(CallCell(call, variant))
         return cells
 
     def _wanted(self, slot: Slot, only_urgent: bool) -> Iterator[Trial]:
-        if not self._plans.is_on or slot.is_measuring:
+        if not self._is_on or slot.is_measuring:
             return
         running = [trial.plan for trial in slot.running if self._space.has_calls(trial.plan)]
         for plan in self._plans.listings():
@@ -150,8 +170,8 @@ class Calls:
         cells = [cell for cell in self._cells() if cell not in taken and self._is_open(cell)]
         cells = sorted(filter(self._is_urgent, cells) if only_urgent else cells, key=self._rank)
         for cell in cells:
-            if answer := self._progress[cell].answer:
-                yield Trial("recheck", answer.plan)
+            if failure := self._progress[cell].unconfirmed:
+                yield Trial("recheck", failure.plan)
             else:
                 batch = [other for other in cells if self._may_share_episode(cell, other)]
                 yield Trial("call", self._plans.plan(batch[:MAX_BATCH] or [cell]))
@@ -164,15 +184,15 @@ class Calls:
     def _is_urgent(self, cell: CallCell) -> bool:
         """Return whether a cell has shown a new kind of failure, or is a write of the first column."""
         progress = self._progress[cell]
-        if progress.answer:
-            return not self._confirmed_kinds.issuperset(progress.answer.outcome.failures)
+        if failure := progress.unconfirmed:
+            return not self._confirmed_kinds.issuperset(failure.outcome.failures)
         is_first_column = cell.variant == next(iter(self._plans.columns))
         return is_first_column and may_write(cell.call.name) and len(progress.void) < MAX_VOID_RUNS - 1
 
     def _rank(self, cell: CallCell) -> _CellRank:
         progress = self._progress[cell]
         return _CellRank(
-            is_unanswered=not progress.answer,
+            is_unanswered=not progress.judged,
             only_reads=not may_write(cell.call.name),
             void_runs=len(progress.void),
             place=self._plans.columns[cell.variant].place,
@@ -196,7 +216,8 @@ class Calls:
             result.detail = obstacle
             return result
         progress = self._progress[cell]
-        progress.fill_in(result, self._space)
+        progress.fill_in(result)
+        result.is_open = self._is_open(cell)
         result.takes_s = round(self._budget.cost_s(self._plans.plan([cell])), 1)
         if result.state == CellState.HELD:  # an outage may be that of another call in the episode
             result.text = CellState.HELD.value

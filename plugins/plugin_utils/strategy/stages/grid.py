@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections import defaultdict
+from collections.abc import Collection
 from typing import NamedTuple
 
-from ...records.judgement import Doubt
 from ..budget import Budget
-from ..grid.cell_progress import CellProgress, belongs_to
-from ..grid.cell_words import was_too_long
-from ..grid.grid import CellKey, GridCell, cells_of, key_of, plan_of
+from ..fault_plan import FaultPlan
+from ..grid.cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
+from ..grid.grid import CellKey, GridCell, cells_of, is_cold_start, key_of, plan_of
 from ..grid.grid_results import MAX_CELLS, CellResult, CellState, GridResults
+from ..grid.repeats import CellRun, next_run
 from ..space import Space
 from ..trial import Episode, Trial
 from .stage import Slot
@@ -21,17 +22,20 @@ from .stage import Slot
 class _CellRank(NamedTuple):
     """A cell's place in the queue; the lowest rank runs first."""
 
+    stops_other_labs: bool
     can_wait: bool
     is_optional: bool
+    is_short: bool
     void_runs: int
 
 
 class Grid:
     """Tries each cell once, and each broken one again from a reset. It goes before the work on findings.
 
-    Cells may follow each other without a reset, so only the second run shows that a failure is the cell's
-    own. A void cell is tried again later, and for longer if that may decide it. The cells are known only
-    after a first episode, which shows the connections and the holders of floating addresses.
+    A void cell is tried again later, and for longer if that may decide it. If a starved machine has excused
+    its failure, that run comes last, from a reset and with the other labs idle. Only one cell at a time runs
+    the playbooks, which fill the machine. The cells are known only after a first episode, which shows the
+    connections and the holders of floating addresses.
 
     Shards divide the cells among themselves, except for the one without a fault.
     """
@@ -40,22 +44,33 @@ class Grid:
         self._space = space
         self._budget = budget
         self._shard = shard
-        self._progress: dict[CellKey, CellProgress] = {}
+        self._progress = defaultdict[CellKey, CellProgress](lambda: CellProgress(space))
         self._seen_kinds = seen_kinds
         self._spent_s = 0.0
         self._calls_s = 0.0
 
     def next_episode(self, slot: Slot) -> Episode | None:
-        """Return the second run of a broken cell, or else the first of the next cell."""
-        if not self._space.columns or slot.is_measuring or not self._budget.spent_s:
+        """Return the repeat of a broken cell, or else the first run of the next cell."""
+        if not self._space.columns or slot.is_measuring or not self._may_begin(slot):
             return None
         if self._has_had_its_share(slot):
             return None
         running = [*slot.running_plans("cell"), *slot.running_plans("recheck")]
         taken = {key_of(plan.faults, self._space) for plan in running}
-        for trial in self._wanted():
-            if key_of(trial.plan.faults, self._space) not in taken:
-                return slot.fill(trial)
+        is_redeploying = any(cell.table == "playbook" and self._key(cell) in taken for cell in self._cells())
+        # A failure is a fault's own only once it is known what the system does without any.
+        knows_no_fault = not self._progress[()].is_open
+        for cell in sorted(self._cells(), key=self._rank):
+            if self._key(cell) in taken or (is_redeploying and cell.table == "playbook"):
+                continue
+            if self._progress_of(cell).failed and cell.hits and not knows_no_fault:
+                continue
+            if run := self._next_run(cell):
+                episode = slot.fill(run.trial)
+                episode.needs_reset = run.needs_reset
+                episode.runs_alone = run.runs_alone
+                episode.heal_from_s = run.heal_from_s
+                return episode
         return None
 
     def record(self, episode: Episode) -> None:
@@ -66,7 +81,7 @@ class Grid:
             self._calls_s += self._budget.took_s(episode)
             return
         self._spent_s += self._budget.took_s(episode)
-        self._progress.setdefault(key_of(episode.plan.faults, self._space), CellProgress()).record(episode)
+        self._progress[key_of(episode.plan.faults, self._space)].record(episode)
 
     @property
     def shown(self) -> list[Episode]:
@@ -76,9 +91,19 @@ class Grid:
     @property
     def results(self) -> GridResults:
         """All cells, with what is known about each."""
-        if not self._space.columns:
-            return GridResults()
-        return GridResults(cells=[self._result(cell) for cell in cells_of(self._space)][:MAX_CELLS])
+        return GridResults(cells=[self._result(cell) for cell in self._cells()][:MAX_CELLS])
+
+    def names_of(self, plan: FaultPlan) -> list[str]:
+        """Return the name of the cell that a plan tries, if there is one."""
+        key = key_of(plan.faults, self._space)
+        return [cell.name for cell in self._cells() if self._key(cell) == key]
+
+    def _cells(self) -> list[GridCell]:
+        return cells_of(self._space) if self._space.columns else []
+
+    def _may_begin(self, slot: Slot) -> bool:
+        """Return whether a first episode has ended; a grid without a measurement begins with a cell."""
+        return bool(self._budget.spent_s) or (self._space.profile.finishes_grid and not slot.running)
 
     def _has_had_its_share(self, slot: Slot) -> bool:
         share = self._space.profile.shares.grid
@@ -88,36 +113,48 @@ class Grid:
         spent_s = self._spent_s + (self._calls_s if self._seen_kinds else 0.0)
         return spent_s >= share * self._budget.total_s(slot.left_s)
 
-    def _wanted(self) -> Iterator[Trial]:
-        # A failure is a fault's own only once it is known what the system does without any.
-        without_fault = self._progress.get((), CellProgress())
-        for cell in sorted(cells_of(self._space), key=self._rank):
-            progress = self._progress_of(cell)
-            if not progress.is_open:
-                continue
-            if progress.answer:
-                if not (cell.hits and without_fault.is_open):
-                    yield Trial("recheck", progress.answer.plan)
-            elif self._is_own(cell) and not self._obstacle(cell):
-                too_short = [episode for episode in progress.void if self._was_too_short(episode)]
-                yield Trial("cell", plan_of(cell, self._space, stretch=1 + len(too_short)))
+    def _next_run(self, cell: GridCell) -> CellRun | None:
+        progress = self._progress_of(cell)
+        has_run = progress.state != CellState.NOT_TRIED
+        if not self._is_own(cell) or (not has_run and self._obstacle(cell)):
+            return None
+        run = next_run(cell, progress, self._space)
+        if run is None and not cell.hits and self._wants_a_reset(progress):
+            return CellRun(Trial("recheck", plan_of(cell, self._space)), needs_reset=True)
+        return run
+
+    def _wants_a_reset(self, without_fault: CellProgress) -> bool:
+        """Return whether the cell of the cold start waits for a second reset, which any cell can bring."""
+        has_tries_left = len(without_fault.judged) + len(without_fault.void) <= MAX_VOID_RUNS
+        if not (
+            self._space.profile.finishes_grid and self._space.cold_starts.needs_another and has_tries_left
+        ):
+            return False
+        return any(is_cold_start(cell, self._space) for cell in self._cells())
 
     def _rank(self, cell: GridCell) -> _CellRank:
-        """Put a new failure first, even an excused one. Other void runs wait, as their cause may pass."""
+        """Put a new failure first. Void runs wait, as their cause may pass.
+
+        A grid that will be finished takes the longer cells of each group first, so that none is left alone.
+        """
         progress = self._progress_of(cell)
-        has_just_broken = progress.answer and not any(run.trial.purpose == "recheck" for run in progress.void)
-        if not progress.answer and len(progress.void) == 1:
-            has_just_broken = was_too_long(progress.void[0], self._space)
+        is_suspected = progress.suspect is not None
+        is_repeat_void = any(run.trial.purpose == "recheck" for run in progress.void)
+        has_just_failed = not is_repeat_void if progress.failed else is_suspected and len(progress.void) == 1
+        is_long = len(cell.hits) != 1 or cell.table in ("playbook", "site")
         return _CellRank(
-            can_wait=not has_just_broken, is_optional=not cell.is_needed, void_runs=len(progress.void)
+            stops_other_labs=is_suspected and self._space.profile.finishes_grid,
+            can_wait=not has_just_failed,
+            is_short=self._space.profile.finishes_grid and not is_long,
+            is_optional=not cell.is_needed,
+            void_runs=len(progress.void),
         )
 
-    def _was_too_short(self, episode: Episode) -> bool:
-        """Return whether more time may decide a void episode; not if its outage was already too long."""
-        return episode.outcome.void == Doubt.UNDECIDED and not was_too_long(episode, self._space)
+    def _key(self, cell: GridCell) -> CellKey:
+        return key_of(cell.hits, self._space)
 
     def _progress_of(self, cell: GridCell) -> CellProgress:
-        return self._progress.get(key_of(cell.hits, self._space), CellProgress())
+        return self._progress[self._key(cell)]
 
     def _is_own(self, cell: GridCell) -> bool:
         return not cell.hits or belongs_to(self._shard, f"{cell.table} {cell.row} {cell.column}")
@@ -136,7 +173,17 @@ class Grid:
         if obstacle := self._obstacle(cell):
             result.state = CellState.NOT_POSSIBLE
             result.detail = obstacle
-            return result
-        self._progress_of(cell).fill_in(result, self._space)
-        result.takes_s = round(self._budget.cost_s(plan_of(cell, self._space)), 1)
+        else:
+            self._progress_of(cell).fill_in(result)
+            run = self._next_run(cell)
+            result.is_open = run is not None
+            result.takes_s = round(self._takes_s(cell, run), 1)
+        if self._space.profile.finishes_grid and is_cold_start(cell, self._space):
+            self._space.cold_starts.fill_in(result)
         return result
+
+    def _takes_s(self, cell: GridCell, run: CellRun | None) -> float:
+        """Estimate a cell's next run, or else its first. The playbooks always follow a reset."""
+        plan = run.trial.plan if run else plan_of(cell, self._space)
+        needs_reset = cell.table == "playbook" or (run is not None and run.needs_reset)
+        return self._budget.cost_s(plan) + (self._budget.reset_s if needs_reset else 0.0)

@@ -18,7 +18,7 @@ MAX_VOID_REPEATS = 2
 
 
 class Suspects:
-    """Repeats the plan of an excused failure before anything else, until one run is judged.
+    """Repeats the plan of an excused failure before anything else and alone, until one run is judged.
 
     If that run fails, its kind joins `seen_kinds` and becomes a finding. Otherwise the failure stays listed.
     Each kind has one suspect at a time, so a machine that stays starved costs only a few runs. The grid
@@ -43,7 +43,9 @@ class Suspects:
         for suspect in self.listed:
             trial = Trial("repeat", self._by_kind[suspect.kind][0])
             if not suspect.passed and suspect.void < MAX_VOID_REPEATS and not slot.running[trial]:
-                return slot.fill(trial)
+                episode = slot.fill(trial)
+                episode.runs_alone = True
+                return episode
         return None
 
     def record(self, episode: Episode) -> None:

@@ -1,0 +1,55 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The base of the action plugins that run a `Campaign`: `search` and `grid`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from ..campaign import beginning
+from ..campaign.search import Search
+from ..campaign.summary import Summary
+from ..packing.agent_archive import role_checksums
+from ..strategy.episode_scenario import scenario_of
+from ..strategy.fault_plan import FaultPlan
+from ..strategy.space import Space
+from ..system.systems import read_system
+from .campaign_action import CampaignAction
+from .loaded_cluster import loaded_cluster
+
+SEARCHING_ARGUMENTS = {
+    "seed": {"type": "str"},
+    "shard": {"type": "str", "default": "1/1"},
+    "resume": {"type": "bool", "default": False},
+}
+
+
+class SearchingAction(CampaignAction):
+    """Starts the summary of a campaign, runs its work in the labs, and publishes the results."""
+
+    def new_summary(self, space: Space, shard: tuple[int, int], budget_s: float | None) -> Summary:
+        """Return the summary of a campaign without episodes."""
+        deployed = [
+            role_checksums(self.cluster.workloads, loaded_cluster().systems),
+            read_system(space.system).model_dump(exclude_defaults=True, warnings=False),
+            [self.variables["hostvars"][name]["testbed_checksums"]["variables"] for name in space.members],
+        ]
+        return beginning.new_summary(space, shard, budget_s, deployed)
+
+    def run_campaign(
+        self, space: Space, summary: Summary, folder: Path | None, work_in: Callable[[Path], Search]
+    ) -> dict[str, Any]:
+        """Run a campaign in its `folder`, or in a new one; returns the task's result."""
+        self.confirm_erasing()
+        shard = f"-{summary.shards[0]}-of-{summary.of_shards}" if summary.of_shards > 1 else ""
+        folder = folder or self.new_folder(f"{summary.command}-{summary.scenario}{shard}")
+        summary.run = folder.name
+        summary.inventory = self.inventory_option
+        with self.labs(folder, scenario_of(FaultPlan(space.short_ms), 1, space)) as labs:
+            work_in(folder).run(labs, self.interrupted)
+        from ..campaign import publish  # a large import would slow down every fork
+
+        publish.report_episodes(folder, summary)
+        return publish.publish(summary, folder, Path(self.options["findings_dir"]), self.live.say)

@@ -1,0 +1,83 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The findings of `testbed grid`, in the form of those of a search. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..strategy.campaign import Campaign
+from ..strategy.findings.cause import cause_of
+from ..strategy.findings.statistics import Tally
+from ..strategy.grid.cell_progress import cell_records_name
+from ..strategy.grid.cold_start import COLD_START
+from ..strategy.grid.grid_results import GridResults
+from ..strategy.plan_words import fault_words, has_length
+from ..strategy.stages.cell_findings import CellFinding
+from .summary import Certificate, CertifiedFault
+
+
+def cell_certificates(campaign: Campaign, grid: GridResults) -> Iterator[Certificate]:
+    """Yield a finding for each kind of failure in each cell of a campaign's `grid`."""
+    for finding in campaign.cell_findings.findings:
+        yield _of_cell(finding, campaign, grid)
+    cold_starts = campaign.space.cold_starts
+    for cell in (
+        cell for cell in grid.cells if cell.has_failed and not cell.records
+    ):  # only resets showed it
+        yield Certificate(
+            kind=COLD_START,
+            sentence=cold_starts.sentence,
+            headline=cold_starts.sentence,
+            first_s=cold_starts.first_s,
+            seen=cold_starts.failed,
+            cause=(),
+            cells=[cell.name],
+            retried=Tally(),
+            rate=Tally(),
+            drawn_faults=0,
+            faults=[],
+            is_shrunk=True,
+            is_complete=True,
+            duration_s=1.0,
+            default_timers=None,
+            stretch=1.0,
+            records="",
+        )
+
+
+def _of_cell(finding: CellFinding, campaign: Campaign, grid: GridResults) -> Certificate:
+    space = campaign.space
+    plan = finding.episode.plan
+    faults = [
+        CertifiedFault(
+            id=fault.id,
+            words=fault_words(fault, space),
+            at_s=fault.at_ms / 1000,
+            for_s=fault.for_ms / 1000,
+            has_length=has_length(fault, space),
+            without=Tally(),
+        )
+        for fault in plan.faults
+    ]
+    names = campaign.cells_of(plan)
+    cells = [cell for cell in grid.cells if cell.name in names]
+    return Certificate(
+        kind=finding.kind,
+        **finding.episode.outcome.describe(finding.kind)._asdict(),
+        first_s=finding.first.at_s,
+        seen=finding.seen,
+        cause=tuple(sorted(cause_of(plan, space))) if finding.needs_faults else (),
+        cells=[f"{cell.name} ({cell.text})" for cell in cells],
+        retried=Tally() if finding.is_confirmed else finding.fresh,
+        rate=finding.fresh if finding.is_confirmed else Tally(),
+        chained=finding.chained,
+        drawn_faults=len(faults),
+        faults=faults,
+        is_shrunk=True,
+        is_complete=not any(cell.is_open for cell in cells),
+        duration_s=plan.duration_ms / 1000,
+        default_timers=None,
+        stretch=1.0,
+        records=cell_records_name(finding.episode),
+    )

@@ -1,0 +1,73 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A twin of `examples/site`, as the README makes it, for the tests and the benchmark of the grid."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
+
+ROOT = Path(__file__).resolve().parents[2]
+FOUR_MISTAKES = {
+    ("outage", "process", "lb"),
+    ("outage", "partition", "lb"),
+    ("server down", "power", "cache"),
+    ("not restarted", "process", "web"),
+}
+
+
+def write_twin(folder, name, subnet, has_mistakes):
+    """Copy the example into a new folder, and describe its twin; returns the folder."""
+    shutil.copytree(ROOT / "examples/site", folder)
+    new = [
+        sys.executable,
+        "-m",
+        command.__name__,
+        "new",
+        name,
+        "-i",
+        "inventories/staging",
+        "--playbook",
+        "site.yml",
+    ]
+    subprocess.run(
+        [*new, *(["--", "-e", "@mistakes.yml"] if has_mistakes else [])],
+        cwd=folder,
+        env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")},
+        stdout=subprocess.DEVNULL,
+        check=True,
+    )
+    file = folder / "inventories" / name / "cluster.yml"
+    lab = {"testbed_id": name, "subnet": subnet}
+    file.write_text(
+        re.sub(r"(?m)^(testbed_id|subnet):.*", lambda key: f"{key[1]}: {lab[key[1]]}", file.read_text())
+    )
+    with (folder / "roles" / name / "system.yml").open("a") as system:
+        system.write("restarts: true\n")
+    return folder
+
+
+def causes_in(summary):
+    """Return the kind, the fault type and the tier of each finding that has failed repeatedly."""
+    repeated = [finding for finding in summary.findings if finding.cause and finding.rate.failed]
+    return {(finding.kind, *finding.cause[0]) for finding in repeated}
+
+
+@contextlib.contextmanager
+def busy_loops(count):
+    """Keep some processes spinning; they die with this one."""
+    loop = ["setpriv", "--pdeathsig=KILL", "sh", "-c", "while :; do :; done"]
+    loops = [subprocess.Popen(loop) for _ in range(count)]
+    try:
+        yield
+    finally:
+        for process in loops:
+            process.kill()
+            process.wait()

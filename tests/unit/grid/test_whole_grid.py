@@ -1,0 +1,407 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`testbed grid` on a simulated site: it measures each cell in full, and ends with the last one."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import replace
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.choosing_cells import read_selection
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE, GridRun
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
+from ansible_collections.foundation.testbed.plugins.plugin_utils.plan.compiler import compile_plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.outage import FaultCost, Outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.plan import Plan
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.drawable import build_space
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.cold_start import (
+    ColdStart,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import CellState
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import plan_words
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promised_faults import judges_outage
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
+from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
+from ansible_collections.foundation.testbed.tests.support.applications import application
+from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
+from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, site
+
+pytestmark = pytest.mark.usefixtures("project")
+FOREVER_S = 1000.0
+PAUSED = ["lb/haproxy", "paused"]
+
+
+def space_of(cluster=None, only=()):
+    cluster = cluster or site()
+    space = build_space(read_subject("own", cluster, None), cluster, only_grid=True)
+    space.selection = read_selection(only, space, Path("runs"))
+    return space
+
+
+class Simulation:
+    """Stands in for the labs. `outage_s` gives what a job's last fault costs, from its plan in words."""
+
+    def __init__(self, space, outage_s=lambda _words, _job: 0.0, changed=lambda _words, _job: {}, **settings):
+        self.space = space
+        self.outage_s = outage_s
+        self.changed = changed
+        self.labs = settings.get("labs", 3)
+        self.stop_after = settings.get("stop_after")
+        self.dice = random.Random(settings.get("seed", 0))
+        self.jobs = []
+        shard = settings.get("shard", (1, 1))
+        own = {"command": "grid", "selection": space.selection, "budget_s": 0.0, "min_episodes": 1}
+        self.summary = new_summary(space, shard, None, "").model_copy(update=own)
+        self.folder = Path(f"runs/1-grid-own-{shard[0]}")
+        self.folder.mkdir(parents=True, exist_ok=True)
+        self.live = mock.Mock(redraws=False)
+        GridRun(space, self.summary, self.folder, self.live, self.labs).run(self, self.is_interrupted)
+
+    def is_interrupted(self):
+        return len(self.jobs) == self.stop_after
+
+    def check(self, _samples):
+        return {}
+
+    def carry_out(self, work, interrupted):
+        running = []
+        while work.left_s() > 0 and not interrupted():
+            while len(running) < self.labs and (job := work.next_job(running)):
+                running.append(job)
+            job = running.pop(self.dice.randrange(len(running)))
+            self.jobs.append(job)
+            work.record(job, self.outcome(job), None)
+
+    def outcome(self, job):
+        plan = job.about.plan
+        said = plan_words(plan, self.space)
+        cost = FaultCost()
+        if plan.faults and (outage_s := self.outage_s(said, job)):
+            last = plan.faults[-1]
+            length_s = min(outage_s, last.for_ms / 1000)
+            cost.during = Outage(
+                from_s=2,
+                to_s=2 + length_s,
+                proved_s=length_s,
+                during=[last.id],
+                until_heal=length_s < outage_s,
+            )
+        is_too_long = cost.longest_s > 5 and judges_outage(plan, self.space)
+        outcome = Outcome(
+            failures={"outage": "It was too long."} if is_too_long else {},
+            timing=Timing(restart_s=0.3),
+            connections=[("lb2", "web1")],
+            holders={FLOATING: "lb2"},
+            cost=cost,
+            follows=f"own-{self.jobs[-2].about.number}" if job.chain > 1 and len(self.jobs) > 1 else "",
+        )
+        return outcome.model_copy(update=self.changed(said, job))
+
+    def cell(self, row, column):
+        return next(cell for cell in self.summary.grid.cells if (cell.row, cell.column) == (row, column))
+
+    def runs(self, said):
+        return [job for job in self.jobs if said in plan_words(job.about.plan, self.space)]
+
+
+def when_paused(value, otherwise=0.0):
+    return lambda said, _job: value if "haproxy on the holder of 10.1.0.100 paused" in said else otherwise
+
+
+def test_a_correct_site_gets_each_cell_once_and_passes():
+    grid = Simulation(space_of(site({"allow_outages": True})))
+    cells = grid.summary.grid.possible
+    assert {cell.text for cell in cells} == {"0 s"}
+    assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
+    assert [job.about.trial.purpose for job in grid.jobs] == ["measure"] + ["cell"] * len(cells)
+    assert (grid.summary.verdict, words.sentence(grid.summary)) == ("pass", f"All {len(cells)} cells held.")
+    assert "That should take about" in grid.live.say.call_args_list[0].args[0]
+    assert Summary.read(grid.folder) == grid.summary
+
+
+def test_a_slow_failover_is_held_until_the_site_serves_and_is_a_finished_finding():
+    grid = Simulation(space_of(only=PAUSED), when_paused(35.0))
+    first, held, again = grid.runs("paused")
+    assert [job.about.plan.faults[0].for_ms for job in (first, held, again)] == [8000, 120_000, 16_500]
+    assert [job.heal_from_s for job in (first, held, again)] == [None, 16.5, None]
+    assert (held.chain, again.chain) == (1, 1)
+    assert grid_words.cell_words(grid.cell(*PAUSED)) == "35.0 s ✗"
+    (finding,) = grid.summary.findings
+    assert (finding.is_done, finding.rate.failed, finding.faults[0].for_s) == (True, 2, 16.5)
+    assert finding.cells == ["lb/haproxy paused (35.0 s)"]
+
+
+def test_a_site_that_never_fails_over_shows_the_longest_hold():
+    assert Simulation(space_of(only=PAUSED), when_paused(FOREVER_S)).cell(*PAUSED).text == "≥ 120.0 s"
+
+
+def test_a_cell_that_broke_from_a_reset_needs_only_one_repeat():
+    grid = Simulation(space_of(only=PAUSED), when_paused(6.0), lambda _said, _job: {"follows": ""})
+    assert len(grid.runs("paused")) == 2
+    assert grid.cell(*PAUSED).state == CellState.BROKEN
+
+
+def test_an_outage_that_begins_just_before_the_heal_is_measured_by_holding_the_fault():
+    def begins_late(said, job):
+        if "paused" not in said or job.heal_from_s:
+            return {}
+        outage = Outage(from_s=8, to_s=9.5, proved_s=1.5, during=["paused-1"], until_heal=True)
+        return {"void": "undecided", "failures": {}, "cost": FaultCost(during=outage)}
+
+    grid = Simulation(space_of(only=PAUSED), when_paused(23.0), begins_late)
+    assert grid_words.cell_words(grid.cell(*PAUSED)) == "23.0 s ✗"
+    assert grid.summary.verdict == "fail"
+
+
+def test_a_unit_that_is_slow_to_stop_is_measured_by_holding_the_fault():
+    def slow(said, job):
+        return {"was_still_stopping": "stopped" in said and not job.heal_from_s}
+
+    space = space_of(only=["lb/haproxy", "stopped"])
+    grid = Simulation(space, lambda _said, job: 2.0 if job.heal_from_s else 0.0, slow)
+    assert grid.cell("lb/haproxy", "stopped").text == "2.0 s"
+
+
+@pytest.mark.parametrize("how", ["exempt", "attached"])
+def test_no_fault_is_held_on_a_known_single_point_or_without_consent(how):
+    space = space_of(site(outage={"exempt": ["lb/haproxy"] if how == "exempt" else []}), PAUSED)
+    space.profile = replace(space.profile, may_hold_faults=how != "attached")
+    grid = Simulation(space, when_paused(FOREVER_S))
+    assert {job.about.plan.faults[0].for_ms for job in grid.runs("paused")} == {8000}
+    assert grid.cell(*PAUSED).text.startswith("≥ 8.0 s")
+
+
+def test_a_cell_near_its_limit_is_repeated_at_other_moments_and_shows_the_range():
+    lengths_s = iter([3.0, 4.2, 3.4])
+    grid = Simulation(space_of(only=PAUSED), lambda said, _job: next(lengths_s) if "paused" in said else 0)
+    assert [job.about.plan.faults[0].at_ms for job in grid.runs("paused")] == [1500, 2500, 4300]
+    assert (grid.cell(*PAUSED).text, grid.summary.verdict) == ("3.0 to 4.2 s", "pass")
+
+
+def test_a_cell_far_from_its_limit_runs_once():
+    assert len(Simulation(space_of(only=PAUSED), when_paused(2.4)).runs("paused")) == 1
+
+
+def test_a_cell_that_breaks_only_at_another_moment_is_confirmed_at_that_moment():
+    def outage_s(said, job):
+        return when_paused(4.5 if job.about.plan.faults[0].at_ms == 1500 else 6.0)(said, job)
+
+    grid = Simulation(space_of(only=PAUSED), outage_s)
+    assert grid.cell(*PAUSED).state == CellState.BROKEN
+    assert grid.summary.findings[0].faults[0].at_s == 3
+
+
+@pytest.mark.parametrize(
+    ("cost", "text"),
+    [
+        (FaultCost(), "0 s"),
+        (FaultCost(failed=40), "40 failed"),
+        (FaultCost(failed_after=2), "2 failed"),
+        (FaultCost(failed=1, after=Outage(from_s=11, to_s=12, proved_s=1)), "1 failed, then 1.0 s"),
+    ],
+)
+def test_a_cell_says_0_s_only_if_no_request_failed(cost, text):
+    assert (
+        Simulation(space_of(only=PAUSED), changed=lambda _said, _job: {"cost": cost}).cell(*PAUSED).text
+        == text
+    )
+
+
+def test_a_failure_after_other_cells_is_a_finding_but_the_cell_shows_its_own_outage():
+    grid = Simulation(
+        space_of(only=PAUSED), lambda said, job: when_paused(7.0 if job.chain > 1 else 1.0)(said, job)
+    )
+    assert grid_words.cell_words(grid.cell(*PAUSED)) == "1.0 s ✗?"
+    (finding,) = grid.summary.findings
+    assert (finding.rate.runs, finding.retried.runs, finding.retried.failed) == (0, 1, 0)
+    assert "after other cells" in words.terminal_text(grid.summary, "runs/r")
+
+
+def test_an_outage_that_began_before_the_fault_fails_the_grid_but_not_the_cell():
+    def down_before(said, job):
+        is_first = "paused" in said and job.chain > 1
+        return {"began_in_outage": True, "failures": {"outage": "It was down."}} if is_first else {}
+
+    grid = Simulation(space_of(only=PAUSED), changed=down_before)
+    assert (grid.cell(*PAUSED).state, grid.runs("paused")[-1].chain) == (CellState.HELD, 1)
+    assert [finding.cause for finding in grid.summary.findings] == [()]
+
+
+def starved(said, _job):
+    return {"void": "undecided", "failures": {}, "suspected": {"outage": "Slow."}} if "paused" in said else {}
+
+
+def test_a_failure_on_a_starved_machine_is_repeated_last_alone_and_from_a_reset():
+    grid = Simulation(space_of(only=["lb/haproxy"]), changed=starved, labs=1)
+    assert [(job.runs_alone, job.chain == 1) for job in grid.runs("paused")] == [
+        (False, False),
+        *[(True, True)] * 2,
+    ]
+    assert grid.jobs[-2:] == grid.runs("paused")[1:]
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.UNDECIDED, "unknown")
+    assert "1 undecided" in grid_words.terminal_text(grid.summary)
+    assert 'class="undecided"' in publish.page(grid.summary, grid.folder)
+
+
+def test_a_short_outage_that_waiting_may_explain_is_decided_by_a_longer_fault_beside_the_other_labs():
+    def starved_if_short(said, job):
+        return starved(said, job) if "for 8.00 s" in said else {}
+
+    grid = Simulation(space_of(only=PAUSED), when_paused(FOREVER_S), starved_if_short)
+    assert grid.cell(*PAUSED).state == CellState.BROKEN
+    assert not any(job.runs_alone for job in grid.jobs)
+
+
+def test_a_cell_that_held_is_undecided_if_its_repeats_fail_on_a_starved_machine():
+    def starved_later(said, job):
+        return starved(said, job) if "at 1.50 s" not in said else {}
+
+    grid = Simulation(space_of(only=PAUSED), when_paused(4.0), starved_later)
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.UNDECIDED, "unknown")
+
+
+@pytest.mark.parametrize("only", ["disk full", "cache and lb"])
+def test_a_grid_that_lacks_the_selected_cells_does_not_pass(only):
+    summary = Simulation(space_of(only=[only])).summary
+    assert summary.verdict == "unknown"
+    assert only in words.sentence(summary)
+
+
+def test_a_failure_without_any_fault_is_one_finding():
+    grid = Simulation(
+        space_of(only=["crashed"]), changed=lambda _said, _job: {"failures": {"two holders": "Two."}}
+    )
+    assert [finding.faults for finding in grid.summary.findings] == [[]]
+
+
+def test_an_accepted_failure_is_shown_and_is_no_finding():
+    accepted = [{"failure": "outage", "fault": "process", "reason": "It is known."}]
+    grid = Simulation(space_of(site(accepted_failures=accepted), PAUSED), when_paused(6.0))
+    assert (grid.cell(*PAUSED).state, grid.summary.verdict) == (CellState.BROKEN, "pass")
+
+
+@pytest.mark.parametrize(
+    ("boots", "status"),
+    [("xx", 10), ("x...", 0), (".x.x..", 0), ("x.", 11), ("ss", 11)],
+    ids=["fail", "one is slow", "two are slow", "half fail", "starved"],
+)
+def test_the_cold_start_is_broken_if_most_resets_fail_and_the_host_is_then_rebooted_alone(boots, status):
+    failure = ColdStart(problem="nginx does not run on web1", host="web1")
+    fields = {
+        ".": {"cold_start": ColdStart()},
+        "x": {"cold_start": failure},
+        "s": {"cold_start": failure, "starvation": "It waited."},
+    }
+    left = iter(boots)
+    space = space_of(site({"allow_outages": True}), ["rebooted", "cold start"])
+    grid = Simulation(space, changed=lambda _said, _job: fields.get(next(left, ""), {}), labs=1)
+    assert grid.runs("web1 rebooted")
+    assert [finding.kind for finding in grid.summary.findings] == (["cold start"] if status == 10 else [])
+    assert publish.publish(grid.summary, grid.folder, Path("findings"), print)["testbed_exit"] == status
+
+
+def test_a_first_reset_that_fails_is_repeated_even_if_no_cell_needs_one():
+    def never_comes_back(_said, job):
+        is_reset = job.chain == 1 or job.about.number == 1
+        return {"cold_start": ColdStart(problem="its load fails")} if is_reset else {}
+
+    grid = Simulation(space_of(only=["cold start"]), changed=never_comes_back, labs=1)
+    assert grid.cell("all hosts", "cold start").state == CellState.BROKEN
+
+
+def test_only_one_cell_at_a_time_runs_the_playbooks():
+    class Watching(Simulation):
+        def carry_out(self, work, _interrupted):
+            job = work.next_job([])
+            work.record(job, self.outcome(job), None)
+            while job := work.next_job(self.jobs):
+                self.jobs.append(job)
+
+    assert len(Watching(space_of(only=["site.yml", "cache"])).runs("the playbooks run again")) == 1
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_an_interrupted_grid_resumes_to_the_same_cells_and_findings(seed):
+    only = ["lb/haproxy", "web/nginx", "paused", "stopped"]
+    whole = Simulation(space_of(only=only), when_paused(35.0, 3.0), seed=seed, shard=(1, 1))
+    (whole.folder / "episodes.jsonl").unlink()
+    first = Simulation(space_of(only=only), when_paused(35.0, 3.0), seed=seed, stop_after=2 + 3 * seed)
+    assert first.summary.ended_early
+    rest = Simulation(space_of(only=only), when_paused(35.0, 3.0), seed=seed)
+    assert len(first.jobs) + len(rest.jobs) == len(whole.jobs)
+    assert grid_words.terminal_text(rest.summary) == grid_words.terminal_text(whole.summary)
+    assert [finding.cells for finding in rest.summary.findings] == [whole.summary.findings[0].cells]
+
+
+def test_shards_divide_the_cells_and_only_their_merge_passes():
+    shards = [Simulation(space_of(only=["crashed", "paused"]), shard=(number, 2)) for number in (1, 2)]
+    assert {shard.summary.verdict for shard in shards} == {"unknown"}
+    assert merged({shard.folder: shard.summary for shard in shards}).verdict == "pass"
+
+
+def cells_for(*only):
+    grid = Simulation(space_of(only=only))
+    return {f"{cell.row} {cell.column}" for cell in grid.summary.grid.cells} - {"all hosts no fault"}
+
+
+@pytest.mark.parametrize(
+    ("only", "cells"),
+    [
+        (["lb, Paused"], {"lb/haproxy paused", "lb/keepalived paused"}),
+        (["nginx.service", "oom-kill", "crashed,"], {"web/nginx crashed", "web/nginx OOM kill"}),
+        (["cut"], {"lb and web cut"}),
+        (["lb and web"], {"lb and web cut"}),
+    ],
+)
+def test_only_takes_rows_and_columns_as_people_type_them(only, cells):
+    assert cells_for(*only) == cells
+
+
+def test_only_broken_takes_the_cells_that_failed_the_last_time():
+    with pytest.raises(InputError, match="only: given broken, but runs has no grid of own"):
+        space_of(only=["broken"])
+    earlier = Simulation(space_of(only=["paused"]), when_paused(6.0))
+    assert space_of(only=["broken"]).selection.cells == [tuple(PAUSED)]
+    (earlier.folder / "episodes.jsonl").unlink()
+    assert cells_for("broken") == {"lb/haproxy paused"}
+    with pytest.raises(InputError, match="no cell is broken"):
+        space_of(only=["broken"])
+
+
+@pytest.mark.parametrize(
+    ("only", "message"),
+    [
+        (["pasued"], "did you mean 'paused'"),
+        (["lb/haproxy", "rebooted"], "a cell in common"),
+        ([","], "rows, columns"),
+    ],
+)
+def test_names_that_select_nothing_are_refused(only, message):
+    with pytest.raises(InputError, match=message):
+        space_of(only=only)
+
+
+def test_a_compose_application_gets_all_its_cells_and_the_list_of_its_calls():
+    grid = Simulation(space_of(application()))
+    assert grid.summary.grid.unanswered == []
+    assert "call" in {job.about.trial.purpose for job in grid.jobs}
+
+
+@pytest.mark.parametrize(("keys", "rate"), [({}, 20), ({"rate": 50}, 50), ({"rate": 200}, 200)])
+def test_a_url_gets_fewer_requests_only_if_the_user_has_set_no_rate(keys, rate):
+    cluster = site(load={"url": f"http://{FLOATING}/", **keys})
+    subject = read_subject("own", cluster, None, URL_RATE)
+    assert Plan.model_validate(compile_plan("own", subject.parsed, cluster)).load[0].peak == rate
+
+
+def test_equal_servers_have_no_grid():
+    with pytest.raises(InputError, match="`testbed search etcd` tests it"):
+        build_space(read_subject("etcd", cluster_of(3), None), cluster_of(3), only_grid=True)
