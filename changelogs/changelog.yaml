@@ -1582,3 +1582,75 @@ releases:
     fragments:
       - layout.yml
     release_date: '2027-01-01'
+  0.24.0:
+    changes:
+      bugfixes:
+        - A ``process`` fault with ``restart``, or ``terminate`` and ``hold``, is
+          proved while systemd is still stopping the service. The run waits up to
+          95 s for the stop, and a note says when the service ran again.
+        - A busy host no longer misses a rare connection to another node.
+        - A cell says ``0 s`` only if no request failed, and an outage that began
+          before its fault is no longer its cost.
+        - A copy of a lab that cannot be reset is replaced, and one that cannot be
+          removed no longer ends in a traceback.
+        - A failback that hits a request from the last 0.3 s before a heal no longer
+          counts as an outage that the heal has cut short.
+        - An episode of a twin starts only from a site that serves.
+        - The copies of a lab together stay within the kernel's limits on inotify
+          instances and neighbours.
+      major_changes:
+        - The copies of a twin boot from its deployed disks instead of running the
+          playbooks, and there are as many as the machine carries.
+        - '``testbed grid`` tries every cell of a twin, of attached hosts or of a
+          Compose application, and stops. It holds a fault until the site serves again,
+          repeats a cell near its limit at other moments, and takes ``--only`` and
+          ``--resume``.'
+      minor_changes:
+        - A failure that a starved machine has excused is repeated with the other
+          labs idle. A campaign warns if the machine starves a single lab.
+        - A starved machine no longer excuses a unit that nothing will start. It now
+          excuses one that systemd has timed out.
+        - A twin's reset replaces only the files that have changed, waits longer if
+          ``longest_outage`` is long, and no longer follows each move of a floating
+          address.
+        - After a failed or interrupted ``testbed up`` of a twin, the next one warns
+          that Ansible has forgotten its pending handlers, and names them.
+        - If a unit of a twin fails because of this machine's limit on open files,
+          locked memory or processes, or because it writes to ``/sys``, ``testbed
+          up`` says so.
+        - The agents, a URL load and the controller take less CPU time during an episode,
+          after a boot and in an idle lab.
+        - Undecided cells are counted apart from untried ones, and have a colour of
+          their own.
+        - When a twin's playbooks fail, ``testbed up`` shows the last log lines of
+          the failed and restarting units on the failed hosts.
+        - With containers, a failure is ``unknown`` only if the lab waited long enough
+          for a CPU or the disk during that failure. Other work on the machine no
+          longer excuses it by itself. ``results.json`` has the share of waiting as
+          ``machine.waited``. Earlier runs keep their verdicts.
+        - '``attach.long_faults`` lets the grid hold a fault on attached hosts for
+          up to two minutes.'
+        - '``testbed down --keep`` keeps a twin''s deployed state, and ``testbed up
+          --kept`` starts from it.'
+        - '``testbed new`` writes ``allow_outages: true`` for a twin, which allows
+          full disks and cold starts.'
+        - '``testbed open`` without a name opens the newest report, also that of a
+          grid or a search.'
+      release_summary: '``testbed grid`` tries every fault of a site and stops, in
+        copies that boot from the deployed disks.'
+    fragments:
+      - autobase.yml
+      - cpu.yml
+      - grid.yml
+      - starve.yml
+      - summary.yml
+    modules:
+      - description: Measure what each single failure of a site or an application
+          costs
+        name: grid
+        namespace: ''
+      - description: Keep the deployed state of a twin beyond its lab, or start from
+          it (internal)
+        name: twin_kept
+        namespace: ''
+    release_date: '2027-01-01'
