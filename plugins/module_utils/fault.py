@@ -115,6 +115,8 @@ class Fault:
     whole_jitter: ClassVar[bool] = False
     # Whether it changes the node's clock, so that the times in its logs cannot be trusted.
     sets_clock: ClassVar[bool] = False
+    # Whether it makes its node wait for a CPU or the disk, and may keep the disk of the whole machine busy.
+    slows_node: ClassVar[bool] = False
     # Whether it is proved without an effect if another fault can explain that the system refused it.
     may_be_refused: ClassVar[bool] = False
 

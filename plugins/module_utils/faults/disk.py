@@ -36,6 +36,7 @@ class Disk(Fault):
         "the machine that runs them.",
     )
     on_node: ClassVar[bool] = False
+    slows_node: ClassVar[bool] = True
     parameters: ClassVar[Mapping[str, Parameter]] = {
         "action": Parameter(
             choice("slow", "fail"), "Whether the disk is slow or returns errors.", required=True, phrase="{}"

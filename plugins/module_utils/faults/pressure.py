@@ -113,6 +113,7 @@ class Pressure(Fault):
     }
     probe_needs: ClassVar[str] = UNIT
     disables: ClassVar[Collection[str]] = (UNIT,)
+    slows_node: ClassVar[bool] = True
     variants: ClassVar[Sequence[Variant]] = (
         Variant(
             "cpu", "{target} % of the CPU time of {nodes} used", levels("target", 50, 100, resource="cpu"),

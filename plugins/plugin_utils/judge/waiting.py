@@ -26,8 +26,6 @@ from .outage_periods import Period
 
 DISK_STALL_SHARE = 0.5
 """Waiting for the disk counts only if it fills this share of a span, as every database waits for its own."""
-SLOWING_FAULTS = ("pressure", "disk")
-"""The fault types that make their targets wait, and may keep the disk of the whole machine busy."""
 LARGEST_COUNTER = 1e15
 
 
@@ -159,7 +157,7 @@ def _counter(reading: Entry, key: str) -> float:
 def _delays(host: str, spans: Sequence[Span], uses: Sequence[_Use], plan: Plan) -> list[Delay]:
     lab_used_s = np.sum([use.during(spans) for use in uses], axis=0)
     usual_disk_share = median(min(span.disk_wait_s / span.length_s, 1.0) for span in spans)
-    slowing = [fault for fault in plan.faults if fault.type in SLOWING_FAULTS]
+    slowing = [fault for fault in plan.faults if fault.kind.slows_node]
     delays = []
     for span, lab_s in zip(spans, lab_used_s, strict=True):
         active = [fault for fault in slowing if fault.start_s < span.to_s and span.from_s < fault.end_s]
