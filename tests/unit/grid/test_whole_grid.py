@@ -151,7 +151,7 @@ def test_a_cell_that_broke_from_a_reset_needs_only_one_repeat():
 
 def test_an_outage_that_begins_just_before_the_heal_is_measured_by_holding_the_fault():
     def begins_late(said, job):
-        if "paused" not in said or job.heal_from_s:
+        if "paused" not in said or job.about.plan.faults[-1].for_ms > 8000:
             return {}
         outage = Outage(from_s=8, to_s=9.5, proved_s=1.5, during=["paused-1"], until_heal=True)
         return {"void": "undecided", "failures": {}, "cost": FaultCost(during=outage)}
