@@ -23,9 +23,9 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summar
 from ansible_collections.foundation.testbed.plugins.plugin_utils.project import command
 from ansible_collections.foundation.testbed.plugins.plugin_utils.report.words import took
 from ansible_collections.foundation.testbed.tests.bench.overhead import ROOT, check_out_earlier
+from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from ansible_collections.foundation.testbed.tests.support.example_site import (
     FOUR_MISTAKES,
-    busy_loops,
     causes_in,
     write_twin,
 )

@@ -1,31 +1,15 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Busy loops that only fill this machine, and those that starve one lab."""
+"""Busy loops that starve one lab."""
 
 from __future__ import annotations
 
 import contextlib
 import os
-import subprocess
-import sys
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.module_utils.lab import cgroup
-
-SPIN = [sys.executable, "-c", "while True: pass"]
-
-
-@contextlib.contextmanager
-def busy_loops():
-    """Fill every processor at the lowest priority; yields the ids of the processes."""
-    with contextlib.ExitStack() as stack:
-        pids = []
-        for cpu in os.sched_getaffinity(0):
-            loop = stack.enter_context(subprocess.Popen(["nice", "-n", "19", *SPIN]))
-            stack.callback(loop.kill)
-            os.sched_setaffinity(loop.pid, {cpu})
-            pids.append(loop.pid)
-        yield pids
+from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 
 
 @contextlib.contextmanager

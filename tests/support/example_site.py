@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import shutil
@@ -58,16 +57,3 @@ def causes_in(summary):
     """Return the kind, the fault type and the tier of each finding that has failed repeatedly."""
     repeated = [finding for finding in summary.findings if finding.cause and finding.rate.failed]
     return {(finding.kind, *finding.cause[0]) for finding in repeated}
-
-
-@contextlib.contextmanager
-def busy_loops(count):
-    """Keep some processes spinning; they die with this one."""
-    loop = ["setpriv", "--pdeathsig=KILL", "sh", "-c", "while :; do :; done"]
-    loops = [subprocess.Popen(loop) for _ in range(count)]
-    try:
-        yield
-    finally:
-        for process in loops:
-            process.kill()
-            process.wait()

@@ -23,8 +23,8 @@ STAYING = (AGENT.parent, RUNS, ENROLMENT.with_name("lock.json"))
 
 The record of the deployment and the undo journal describe the disk, so they go back with it.
 """
-APT_CACHES = (Path("var/cache/apt/pkgcache.bin"), Path("var/cache/apt/srcpkgcache.bin"))
-"""They are half of a small server's copy, and apt builds them again when it needs them."""
+APT_CACHE = Path("var/cache/apt/pkgcache.bin")
+"""A quarter of a small server's copy; apt rebuilds it in a moment from the `srcpkgcache.bin` beside it."""
 # A command that outlived a killed testbed would disturb the next one.
 _TIED = ("setpriv", "--pdeathsig", "KILL")
 # It keeps holes and hard links. Only `--preserve` makes the loss of an extended attribute an error.
@@ -61,9 +61,8 @@ class DeployedDisk:
     def keep(self) -> None:
         """Copy the files of a node that is frozen and has no copy; raises LabError or OSError."""
         _copy(self._paths.upper, self._scratch)
-        for cache in APT_CACHES:
-            if _is_plain(self._scratch, cache):
-                _remove(self._scratch / cache)
+        if _is_plain(self._scratch, APT_CACHE):
+            _remove(self._scratch / APT_CACHE)
         self._scratch.rename(self._copy)
 
     def share_with(self, other: NodePaths) -> None:

@@ -52,12 +52,12 @@ class GridRun(Search):
             return 0.0
         return max(work_s(self._summary.grid), 1.0)
 
-    def next_job(self, running: Sequence[Job]) -> Job | None:
+    def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
         """Return the next run of a cell, if there is one beside those that are running."""
         names = [job.name for job in running]
         if names == self._has_nothing_beside:
             return None
-        job = self._job(running, UNLIMITED_S)
+        job = self._job(running, UNLIMITED_S, needs_reset)
         self._has_nothing_beside = None if job else names
         return job
 

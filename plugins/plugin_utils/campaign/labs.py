@@ -54,8 +54,8 @@ class Work(Protocol):
     def left_s(self) -> float:
         """Return for how long the work may go on; 0 or less ends it."""
 
-    def next_job(self, running: Sequence[Job]) -> Job | None:
-        """Return a job beside those that are running."""
+    def next_job(self, running: Sequence[Job], needs_reset: bool) -> Job | None:
+        """Return a job beside those that are running. `needs_reset` says that its lab is reset anyway."""
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Take the outcome of a job; its records are gone afterwards."""
@@ -75,6 +75,8 @@ class _Slot:
     is_asking: bool = False
     has_company: bool = False
     """Whether another lab has been busy during its job."""
+    needs_reset: bool = True
+    """Whether its next job will probably follow a reset anyway. The lab itself decides that."""
 
     @property
     def is_quiet(self) -> bool:
@@ -180,11 +182,11 @@ class Labs:
 
     def _hand_out(self, work: Work, working: Sequence[_Slot]) -> None:
         """Give jobs to idle labs. As soon as all are quiet, ask a hung system again, or run a job alone."""
-        for slot in working:
+        for slot in sorted(working, key=lambda slot: slot.needs_reset):
             if (
                 slot.job is None
                 and self._may_start_job(len(working))
-                and (job := work.next_job(self._running()))
+                and (job := work.next_job(self._running(), slot.needs_reset))
             ):
                 if job.runs_alone:
                     self._waiting = job
@@ -248,6 +250,7 @@ class Labs:
             (outcome, records), slot = result, self._slots[number]
             work.record(job, outcome, records)
             self._room.note(outcome)
+            slot.needs_reset = job.chain == 1 or job.runs_playbooks or bool(outcome.failures or outcome.void)
             if REDEPLOYED in outcome.remarks:
                 self._warn_once(REDEPLOYED, f" in lab {number}, as {outcome.remarks[REDEPLOYED]}")
             if outcome.starvation and not slot.has_company:  # else fewer labs may be enough

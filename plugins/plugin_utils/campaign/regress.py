@@ -114,7 +114,7 @@ class Regressions:
             if each.is_open and version.is_open
         )
 
-    def next_job(self, running: Sequence[Job]) -> Job | None:
+    def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
         """Return a run, with the next seed, of the first finding that needs one."""
         for each in self._all:
             if each.is_open and (version := each.next_version([job.about[1] for job in running])):

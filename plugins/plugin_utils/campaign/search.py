@@ -146,16 +146,16 @@ class Search:
         left_s = self._summary.budget_s - self._spent_s()
         return max(left_s, 1.0) if self._campaign.accepting.wants_runs else left_s
 
-    def next_job(self, running: Sequence[Job]) -> Job | None:
+    def next_job(self, running: Sequence[Job], needs_reset: bool = False) -> Job | None:
         """Return the episode that the campaign wants next; after the budget, only one at a time."""
         if running and self._spent_s() >= self._summary.budget_s:
             return None
-        return self._job(running, (len(running) + 1) * self.left_s())
+        return self._job(running, (len(running) + 1) * self.left_s(), needs_reset)
 
-    def _job(self, running: Sequence[Job], left_s: float) -> Job | None:
+    def _job(self, running: Sequence[Job], left_s: float, needs_reset: bool) -> Job | None:
         campaign = self._campaign
         self._running = {job.name: job.about for job in running}  # a lab may have been lost with its job
-        episode = campaign.next_episode(list(self._running.values()), left_s)
+        episode = campaign.next_episode(list(self._running.values()), left_s, needs_reset)
         if episode is None:
             return None
         self._started_s[episode.number] = self._spent_s()

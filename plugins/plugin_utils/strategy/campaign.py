@@ -122,17 +122,21 @@ class Campaign:
         """Return the names of the cells that a plan tries."""
         return [*self.grid.names_of(plan), *self.calls.names_of(plan)]
 
-    def next_episode(self, running: Sequence[Episode], left_s: float) -> Episode | None:
+    def next_episode(
+        self, running: Sequence[Episode], left_s: float, needs_reset: bool = False
+    ) -> Episode | None:
         """Return the episode of the first stage that wants one; the labs have `left_s` together.
 
         Only a campaign that finishes its grid may have none.
         """
-        episode = self.wanted_episode(running, left_s)
+        episode = self.wanted_episode(running, left_s, needs_reset)
         if episode:
             self._episode_number = episode.number
         return episode
 
-    def wanted_episode(self, running: Sequence[Episode], left_s: float) -> Episode | None:
+    def wanted_episode(
+        self, running: Sequence[Episode], left_s: float, needs_reset: bool = False
+    ) -> Episode | None:
         """Return the episode that would come next. For a grid, asking changes nothing."""
         number = self._episode_number + 1
         slot = Slot(
@@ -140,6 +144,7 @@ class Campaign:
             seed=derive_seed(self.space.subject.parsed.seed, f"run/{number}"),
             running=Counter(episode.trial for episode in running),
             left_s=left_s,
+            needs_reset=needs_reset,
         )
         answers = (stage.next_episode(slot) for stage in self._stages)
         episode = next((answer for answer in answers if answer is not None), None)

@@ -82,6 +82,18 @@ def test_the_grid_of_the_correct_site_holds_with_reboots_on_request(site):
     assert held >= {("lb/haproxy", "paused"), ("web", "round"), ("lb", "rebooted")}
 
 
+def test_the_grid_command_measures_a_failover_and_holds_faults_only_after_new_consent(site):
+    change(site / CLUSTER, lambda cluster: cluster["attach"].update(long_faults=True))
+    call(site, "grid", status=2)
+    call(site, "up", "--yes")
+    call(site, "grid", "--only", "lb/haproxy,crashed,paused")
+    summary = Summary.read(max(site.glob("runs/*-grid-*")))
+    assert {cell.column: cell.state for cell in summary.grid.cells} == dict.fromkeys(
+        ["no fault", "crashed", "paused"], "held"
+    )
+    assert not summary.resets_system
+
+
 def test_a_named_playbook_runs_under_load_and_the_users_tests_judge_the_recovery(site):
     verify = {"paths": ["tests/"], "arguments": ["--force-ansible", "-k", "visits"]}
     change(site / SYSTEM, lambda system: system.update(verify=verify))

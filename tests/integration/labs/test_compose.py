@@ -11,6 +11,7 @@ import subprocess
 import pytest
 import yaml
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.tests.support.oci_images import (
     debian_folders,
     debian_layers,
@@ -156,6 +157,25 @@ def test_a_service_in_a_crash_loop_stops_the_run_and_shows_its_output(tmp_path):
         assert "no queue" in call(tmp_path, "ssh", "worker", "--", *inside)
         replace(tmp_path / "compose.yaml", "infinity", "1")
         assert "Its last output: no queue" in call(tmp_path, "run", scenario.stem, status=2)
+
+
+def test_the_grid_finds_the_service_that_has_no_restart_policy(tmp_path):
+    write_image(tmp_path / "image.tar", debian_layers())
+    server = {"image": "docker-archive:image.tar", "command": "python3 -m http.server 80"}
+    services = {"app": {**server, "restart": "always", "ports": ["8080:80"]}, "worker": server}
+    (tmp_path / "compose.yaml").write_text(yaml.safe_dump({"services": services}))
+    call(tmp_path, "new", "pair", "--compose", "compose.yaml")
+    system = {"title": "pair", "compose": "compose.yaml", "load": "http://app/", "restarts": True}
+    written = yaml.safe_load((tmp_path / "roles/pair/system.yml").read_text())
+    (tmp_path / "roles/pair/system.yml").write_text(yaml.safe_dump(system | {"compose": written["compose"]}))
+    with cluster(tmp_path, "pair"):
+        call(tmp_path, "grid", "--only", "crashed", status=10)
+    cells = Summary.read(max(tmp_path.glob("runs/*-grid-*"))).grid.cells
+    assert {cell.row: cell.state for cell in cells} == {
+        "all hosts": "held",
+        "app": "held",
+        "worker": "broken",
+    }
 
 
 def test_up_warns_of_secrets_once_and_refuses_an_image_past_the_limit(tmp_path, monkeypatch):

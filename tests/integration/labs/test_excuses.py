@@ -8,8 +8,10 @@ import shutil
 
 import pytest
 import yaml
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from own_project import call, cluster
-from starving import busy_loops, starved_lab
+from starving import starved_lab
 from support import HERE, record
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
@@ -98,9 +100,15 @@ def search(project, defects, status):
 
 
 def test_beside_busy_loops_a_second_wait_explains_a_stall_and_a_permanent_hang_is_found(project):
-    with busy_loops():
+    with busy_loops(nice=19):
         assert "answered while the other labs were idle" in search(project, "stalls", 0)
         assert "no-answer" in search(project, "large_reads_hang", 10)
+
+
+def test_on_a_starved_lab_a_permanent_hang_stays_open_and_prevents_a_pass(project):
+    with starved_lab(OWN["testbed_id"]):
+        search(project, "large_reads_hang", 11)
+    assert Summary.read(max(project.glob("runs/*-search-*"))).hangs
 
 
 def excuses(project):
@@ -113,7 +121,7 @@ def test_busy_loops_at_the_lowest_priority_do_not_excuse_the_errors_of_a_pause(p
     workload = {"type": "set", "rate": 20, "clients": [{"to": "n1"}], "operation_timeout": "300ms"}
     pause = process("pause", "n1", **{"for": "5s"})
     keys = {"workload": workload, "success_criteria": {"error_rate": 0.01}, "excuse_starvation": True}
-    with busy_loops():
+    with busy_loops(nice=19):
         run(project, None, [pause], 10, duration="10s", **keys)
     assert excuses(project) == {"criteria": None}
 

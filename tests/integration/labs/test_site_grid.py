@@ -8,9 +8,9 @@ import re
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
+from ansible_collections.foundation.testbed.tests.support.busy_loops import busy_loops
 from ansible_collections.foundation.testbed.tests.support.example_site import (
     FOUR_MISTAKES,
-    busy_loops,
     causes_in,
     write_twin,
 )

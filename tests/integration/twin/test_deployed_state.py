@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 
@@ -63,7 +64,7 @@ PLAYBOOK = """
         cd /etc/systemd/system
         unit() { printf '%s\\n' '[Service]' "$2" "$3" '[Install]' WantedBy=multi-user.target > $1.service; }
         unit app 'ExecStart=python3 -m http.server -d /srv/www 8080' Restart=always
-        unit worker@ 'ExecStart=sleep infinity' Restart=always
+        unit worker@ 'ExecStart=sleep infinity' "$(printf 'Restart=always\\nExecStop=sleep {{ stop_s }}')"
         unit spare 'ExecStart=sleep infinity'
         unit rules 'ExecStart=touch /run/rules' "$(printf 'Type=oneshot\\nRemainAfterExit=yes')"
         systemctl daemon-reload
@@ -83,8 +84,8 @@ DAMAGE = (
 )
 
 
-def set_variables(folder, page="/srv/page"):
-    (folder / "group_vars/all.yml").write_text(yaml.safe_dump({"page": page}))
+def set_variables(folder, page="/srv/page", stop_s=0):
+    (folder / "group_vars/all.yml").write_text(yaml.safe_dump({"page": page, "stop_s": stop_s}))
 
 
 @pytest.fixture(scope="module")
@@ -204,6 +205,23 @@ def test_a_search_finds_a_server_that_is_not_enabled_and_regress_shows_it_again(
     assert "app.service" in output
     assert "playbooks ran again" not in output
     call(site, "regress", status=10)
+
+
+def test_an_interrupted_grid_resumes_and_measures_a_unit_that_is_slow_to_stop(site):
+    set_variables(site, stop_s=20)
+    call(site, "up")
+    first = subprocess.Popen(
+        [sys.executable, "-m", command.__name__, "grid", "--only", "web/worker@main,stopped", "--labs", "1"],
+        cwd=site, env={**os.environ, "PYTHONPATH": str(ROOT / ".collections")}, stdin=subprocess.DEVNULL,
+    )  # fmt: skip
+    wait_until(lambda: list(site.glob("runs/*-grid-*/records/cell-*")), "the first cell", 300)
+    first.send_signal(signal.SIGINT)
+    assert first.wait(120) == 11
+    (folder,) = site.glob("runs/*-grid-*")
+    assert Summary.read(folder).grid.untried
+    call(site, "grid", "--resume", timeout_s=600)
+    states = {cell.column: cell.state for cell in Summary.read(folder).grid.cells}
+    assert states == {"no fault": "held", "stopped": "held"}
 
 
 def test_a_site_with_state_in_memory_gets_the_playbooks_again_and_the_user_is_told(site):

@@ -78,7 +78,7 @@ class Script:
     def left_s(self):
         return len(self.causes) < self.count or not self.is_done(self)
 
-    def next_job(self, _running):
+    def next_job(self, _running, _needs_reset):
         return Job(self.names.pop(0) if self.names else "passes", {}, None)
 
     def record(self, _job, outcome, lab):
@@ -106,7 +106,7 @@ def test_no_lab_works_while_a_hung_system_is_asked_again(tmp_path, monkeypatch):
     spans = []
     names = itertools.cycle(["is timed", "is timed", "hangs"])
     script.is_done = lambda _script: len(spans) >= 12
-    script.next_job = lambda _running: Job(next(names), {}, None)
+    script.next_job = lambda *_: Job(next(names), {}, None)
     script.record = lambda _job, one, _lab: spans.append(
         (*map(float, one.reason.split()), one.was_asked_again)
     )
@@ -224,7 +224,7 @@ def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
     spans = []
     alone = itertools.cycle([False, False, False, True])
     script.is_done = lambda _script: len(spans) >= 12
-    script.next_job = lambda _running: Job("is timed", {}, None, runs_alone=next(alone))
+    script.next_job = lambda *_: Job("is timed", {}, None, runs_alone=next(alone))
     script.record = lambda job, one, _lab: spans.append((*map(float, one.reason.split()), job.runs_alone))
     script.run(3)
     assert sum(span[2] for span in spans) >= 2
@@ -237,7 +237,7 @@ def test_two_labs_rest_while_a_job_runs_playbooks(tmp_path, monkeypatch):
         wait_until((tmp_path / "released").exists, 60)
         return Outcome()
 
-    def next_job(running):
+    def next_job(running, _needs_reset):
         if not running:
             return Job("plays", {}, None, runs_playbooks=True)
         beside.append(len(running))
@@ -251,6 +251,20 @@ def test_two_labs_rest_while_a_job_runs_playbooks(tmp_path, monkeypatch):
     script.next_job = next_job
     script.run(5)
     assert max(beside[:30]) <= 2
+
+
+def test_the_work_learns_that_a_lab_needs_a_reset_at_first_and_after_a_failure(tmp_path, monkeypatch):
+    def next_job(_running, needs_reset):
+        asked.append(needs_reset)
+        return Job(next(names, "passes"), {}, None, chain=9)
+
+    monkeypatch.setitem(EPISODES, "fails", lambda: Outcome(failures={"outage": "It was too long."}))
+    asked = []
+    names = iter(["passes", "fails"])
+    script = Script(tmp_path, is_done=lambda _script: len(asked) >= 4)
+    script.next_job = next_job
+    script.run()
+    assert asked == [True, False, True, False]
 
 
 def test_a_machine_that_starves_a_single_lab_gets_one_warning(tmp_path, monkeypatch):

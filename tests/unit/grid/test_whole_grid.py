@@ -317,6 +317,23 @@ def test_a_first_reset_that_fails_is_repeated_even_if_no_cell_needs_one():
     assert grid.cell("all hosts", "cold start").state == CellState.BROKEN
 
 
+def test_a_lab_that_is_reset_anyway_gets_the_playbooks_and_the_repeats_and_another_lab_goes_on_without():
+    class TwoLabs(Simulation):
+        def carry_out(self, work, _interrupted):
+            while not self.runs("paused"):
+                self.jobs.append(work.next_job([], needs_reset=False))
+                work.record(self.jobs[-1], self.outcome(self.jobs[-1]), None)
+            self.jobs.clear()
+            for needs_reset in (False, True, True):
+                self.jobs.append(work.next_job(self.jobs, needs_reset))
+
+    goes_on, first, second = TwoLabs(space_of(), when_paused(35.0)).jobs
+    assert goes_on.chain > 1
+    assert not goes_on.runs_playbooks
+    assert first.runs_playbooks
+    assert second.about.trial.purpose == "recheck"
+
+
 def test_only_one_cell_at_a_time_runs_the_playbooks():
     class Watching(Simulation):
         def carry_out(self, work, _interrupted):

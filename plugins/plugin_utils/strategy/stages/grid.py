@@ -23,6 +23,8 @@ class _CellRank(NamedTuple):
     """A cell's place in the queue; the lowest rank runs first."""
 
     stops_other_labs: bool
+    suits_another_lab: bool
+    is_without_playbooks: bool
     can_wait: bool
     is_optional: bool
     is_short: bool
@@ -60,7 +62,7 @@ class Grid:
         is_redeploying = any(cell.table == "playbook" and self._key(cell) in taken for cell in self._cells())
         # A failure is a fault's own only once it is known what the system does without any.
         knows_no_fault = not self._progress[()].is_open
-        for cell in sorted(self._cells(), key=self._rank):
+        for cell in sorted(self._cells(), key=lambda cell: self._rank(cell, slot)):
             if self._key(cell) in taken or (is_redeploying and cell.table == "playbook"):
                 continue
             if self._progress_of(cell).failed and cell.hits and not knows_no_fault:
@@ -132,20 +134,26 @@ class Grid:
             return False
         return any(is_cold_start(cell, self._space) for cell in self._cells())
 
-    def _rank(self, cell: GridCell) -> _CellRank:
+    def _rank(self, cell: GridCell, slot: Slot) -> _CellRank:
         """Put a new failure first. Void runs wait, as their cause may pass.
 
-        A grid that will be finished takes the longer cells of each group first, so that none is left alone.
+        A grid that will be finished is planned for the shortest time. A lab that is reset anyway gets the
+        runs that need a reset, and the other labs go on without one. The playbook cells begin early, as they
+        run one at a time. The longer cells of each group go first, so that none is left alone at the end.
         """
+        finishes_grid = self._space.profile.finishes_grid
+        saves_resets = finishes_grid and self._space.profile.resets_system
         progress = self._progress_of(cell)
         is_suspected = progress.suspect is not None
         is_repeat_void = any(run.trial.purpose == "recheck" for run in progress.void)
         has_just_failed = not is_repeat_void if progress.failed else is_suspected and len(progress.void) == 1
         is_long = len(cell.hits) != 1 or cell.table in ("playbook", "site")
         return _CellRank(
-            stops_other_labs=is_suspected and self._space.profile.finishes_grid,
+            stops_other_labs=is_suspected and finishes_grid,
+            suits_another_lab=saves_resets and _needs_reset(cell, self._next_run(cell)) != slot.needs_reset,
+            is_without_playbooks=saves_resets and cell.table != "playbook",
             can_wait=not has_just_failed,
-            is_short=self._space.profile.finishes_grid and not is_long,
+            is_short=finishes_grid and not is_long,
             is_optional=not cell.is_needed,
             void_runs=len(progress.void),
         )
@@ -183,7 +191,11 @@ class Grid:
         return result
 
     def _takes_s(self, cell: GridCell, run: CellRun | None) -> float:
-        """Estimate a cell's next run, or else its first. The playbooks always follow a reset."""
+        """Estimate a cell's next run, or else its first."""
         plan = run.trial.plan if run else plan_of(cell, self._space)
-        needs_reset = cell.table == "playbook" or (run is not None and run.needs_reset)
-        return self._budget.cost_s(plan) + (self._budget.reset_s if needs_reset else 0.0)
+        return self._budget.cost_s(plan) + (self._budget.reset_s if _needs_reset(cell, run) else 0.0)
+
+
+def _needs_reset(cell: GridCell, run: CellRun | None) -> bool:
+    """Return whether a cell's next run must follow a reset, as the playbooks always do."""
+    return cell.table == "playbook" or (run is not None and run.needs_reset)

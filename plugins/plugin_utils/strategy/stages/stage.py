@@ -24,6 +24,8 @@ class Slot:
     seed: int
     running: Counter[Trial]
     left_s: float
+    needs_reset: bool = False
+    """Whether the lab is reset before its next episode, whichever that is."""
 
     def fill(self, trial: Trial) -> Episode:
         """Return the episode that runs a trial in this slot."""

@@ -67,7 +67,7 @@ class FixedWork:
     def left_s(self) -> float:
         return self._until_s - time.monotonic()
 
-    def next_job(self, _running: object) -> Job:
+    def next_job(self, _running: object, _needs_reset: bool = False) -> Job:
         number, plan = next(self._plans)
         chain = {"chain": self._chains.randint(1, LONGEST_CHAIN)} if hasattr(Job, "chain") else {}
         return Job(f"plan-{number}", plan, number, plant=number % PLANT_EVERY == 0, **chain)

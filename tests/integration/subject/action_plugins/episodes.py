@@ -23,7 +23,7 @@ class Script:
     def left_s(self):
         return len(self.jobs)
 
-    def next_job(self, _running):
+    def next_job(self, _running, _needs_reset):
         if self.jobs[0].about:
             subprocess.run(self.jobs[0].about, stdin=subprocess.DEVNULL, check=True)
         return self.jobs[0]
