@@ -16,8 +16,8 @@ from ..plugin_utils.ansible_adapter.twin_action import TwinAction
 from ..plugin_utils.system.systems import all_systems
 from ..plugin_utils.system.tiers import tier_places
 from ..plugin_utils.twin import units_key
-from ..plugin_utils.twin.running import survey_hosts
-from ..plugin_utils.twin.tier_proposal import propose_tiers
+from ..plugin_utils.twin.running import Survey, survey_hosts
+from ..plugin_utils.twin.tier_proposal import propose_managed, propose_tiers, with_managed
 
 
 class ActionModule(TwinAction):
@@ -29,6 +29,9 @@ class ActionModule(TwinAction):
         cluster = self.lab.cluster
         with connected(self, self.variables, [node.name for node in cluster.nodes]) as hosts:
             surveys = survey_hosts(hosts.by_name.values())
+            candidates = sorted({unit for survey in surveys.values() for unit in survey.disabled_services})
+            if candidates:  # systemd lists no unit that is disabled and stopped
+                surveys = survey_hosts(hosts.by_name.values(), candidates)
             listed_units = {name: list(host.settings.units) for name, host in hosts.by_name.items()}
         has_changed = False
         for system in cluster.system_names():
@@ -36,9 +39,8 @@ class ActionModule(TwinAction):
             if not units_key.is_untouched(file.read_bytes()):
                 continue
             members = cluster.members(system)
-            tiers = self._fill_in(
-                file, {host: surveys[host].unlisted(listed_units[host]) for host in members}
-            )
+            services = {host: surveys[host].unlisted(listed_units[host]) for host in members}
+            tiers = self._fill_in(file, services, surveys)
             for tier, units in tiers.items():
                 has_changed = True
                 for host in tier_places(members, cluster.node_groups())[tier]:
@@ -47,16 +49,24 @@ class ActionModule(TwinAction):
             Display().display(f"units     {sentence}")
         return {"changed": has_changed}
 
-    def _fill_in(self, file: Path, services: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    def _fill_in(
+        self, file: Path, services: Mapping[str, list[str]], surveys: Mapping[str, Survey]
+    ) -> dict[str, list[str]]:
         """Write the proposal into a system's file; returns the tiers that it then has."""
-        tiers = propose_tiers(services, self.lab.cluster.node_groups())
+        groups = self.lab.cluster.node_groups()
+        managed = propose_managed(services, groups, {host: surveys[host].disabled for host in services})
+        programs = {host: surveys[host].programs for host in services}
+        tiers = propose_tiers(with_managed(services, managed), groups, programs)
         name = os.path.relpath(file)
         if not tiers:
             Display().display(f"units     The playbooks have left no service running, so {name} lists none.")
             return {}
-        lines = "".join(f"\n            {line}" for line in units_key.tier_lines(tiers))
+        lines = "".join(
+            f"\n            {line}"
+            for line in (*units_key.tier_lines(tiers), *units_key.managed_lines(list(managed)))
+        )
         try:
-            units_key.replace_content(file, units_key.with_tiers(file.read_bytes(), tiers))
+            units_key.replace_content(file, units_key.with_tiers(file.read_bytes(), tiers, list(managed)))
         except OSError as error:
             Display().display(f"units     {name} cannot be changed ({error.strerror}). Give it these:{lines}")
             return {}

@@ -12,7 +12,7 @@ from typing import Any, Optional
 from .mistake import Mistake
 from .oci.planned import PlannedContainer
 from .paths import CONTAINER
-from .services import Layout, Service
+from .services import ACTIVE, STANDBY, Layout, PeerGroup, Service
 
 HOLDER = "holder"
 
@@ -51,6 +51,7 @@ class ClusterView:
     - `further_addresses`: by node, those of its other interfaces; `floating_addresses` belong to no node.
     - `site_interfaces`: by node of a twin, the names of its interfaces.
     - `holders`: by floating address, the node that has it now, as far as that is known.
+    - `roles`: the same by the names in `role_names`.
     - `terms`: the `Terms` on which the hosts are attached; None if they are the testbed's own.
     - `ansible_folder`: where the user runs Ansible for a twin or attached hosts; None for other clusters.
     """
@@ -106,6 +107,7 @@ class ClusterView:
     terms: Any = None
     has_metrics: bool = True
     ansible_folder: Optional[str] = None
+    roles: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def jobs(self) -> set[str]:
@@ -142,17 +144,33 @@ class ClusterView:
         """Return the floating address whose holder each name stands for; `holder` is that of the first."""
         names = {HOLDER: self.floating_addresses[0]} if self.floating_addresses else {}
         names.update({f"{HOLDER}-{address}": address for address in self.floating_addresses})
-        taken = {*self.nodes, *self.observers, *self.service_nodes(), *self.node_groups}
+        taken = self._own_names()
         return {name: address for name, address in names.items() if name not in taken}
 
+    def role_names(self) -> dict[str, tuple[PeerGroup, str]]:
+        """Return the group and the role that each name such as `active-db-patroni` stands for."""
+        groups = (group for system in self.workloads for group in self.layout(system).peer_groups)
+        names = {
+            group.role_name(role): (group, role)
+            for group in groups
+            for role in (ACTIVE, STANDBY)
+            if len(group.nodes) > 1
+        }
+        taken = self._own_names()
+        return {name: meaning for name, meaning in names.items() if name not in taken}
+
+    def _own_names(self) -> set[str]:
+        return {*self.nodes, *self.observers, *self.service_nodes(), *self.node_groups}
+
     def nodes_by_name(self) -> dict[str, Sequence[str]]:
-        """Return the nodes that each node, group, service or holder stands for; of two, the first counts."""
+        """Return the nodes that a node, group, service, holder or role stands for; the first one counts."""
         holders = {
             name: [self.holders[address]]
             for name, address in self.holder_names().items()
             if address in self.holders
         }
-        shared = {**holders, **self.service_nodes(), **self.node_groups}
+        roles = {name: [node] for name, node in self.roles.items()}
+        shared = {**roles, **holders, **self.service_nodes(), **self.node_groups}
         by_name = {name: nodes for name, nodes in shared.items() if name not in self.observers}
         return by_name | {node: [node] for node in self.nodes}
 

@@ -317,8 +317,11 @@ class Fault:
         raise NotImplementedError
 
     @staticmethod
-    def revert(undo: dict[str, Any]) -> None:
-        """Revert one fault; does nothing if there is nothing to revert. Raises if it cannot."""
+    def revert(undo: dict[str, Any]) -> Optional[list[str]]:
+        """Revert one fault; does nothing if there is nothing to revert. Raises if it cannot.
+
+        It may return the units that only went down with the fault's own, and that it had to start.
+        """
         raise NotImplementedError
 
     @staticmethod

@@ -8,6 +8,7 @@ is a service of its own.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Optional
@@ -17,15 +18,32 @@ from .values import not_among
 
 EVERY_NODE = "all"
 """The tier that has all nodes of a system."""
+ACTIVE = "active"
+STANDBY = "standby"
 
 
 @dataclass(frozen=True)
 class Service:
-    """Nodes that run the same units for the same purpose."""
+    """Nodes that run the same units for the same purpose. A cluster manager starts the `managed` ones."""
 
     name: str
     nodes: Sequence[str]
     units: Sequence[str]
+    managed: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class PeerGroup:
+    """The nodes on which one unit does the same job, named `TIER/UNIT`. One may take over from another."""
+
+    name: str
+    unit: str
+    nodes: Sequence[str]
+    is_managed: bool = False
+
+    def role_name(self, role: str) -> str:
+        """Return the name by which a scenario aims at its `ACTIVE` or `STANDBY` node."""
+        return re.sub(r"[^A-Za-z0-9._-]", "-", f"{role}-{self.name}")
 
 
 @dataclass(frozen=True)
@@ -60,6 +78,23 @@ class Layout:
             container = self.containers.get(node, PlannedContainer())
             replicas.setdefault(container.service or node, []).append(node)
         return [Service(name, nodes, self.units) for name, nodes in replicas.items()]
+
+    @property
+    def peer_groups(self) -> list[PeerGroup]:
+        """Each unit of each service. Tiers share a group if they overlap, or have the same units."""
+        if self.tiers is None:
+            return [PeerGroup(one.name, unit, one.nodes) for one in self.services for unit in one.units]
+        groups = []
+        for unit in dict.fromkeys(unit for tier in self.tiers for unit in tier.units):
+            for tiers in _related([tier for tier in self.tiers if unit in tier.units]):
+                name = f"{'+'.join(tier.name for tier in tiers)}/{short_name(unit)}"
+                nodes = [node for node in self.members if any(node in tier.nodes for tier in tiers)]
+                groups.append(PeerGroup(name, unit, nodes, is_managed=unit in tiers[0].managed))
+        return groups
+
+    def managed_on(self, node: str) -> list[str]:
+        """Return the units of a member that a cluster manager starts."""
+        return sorted({unit for tier in self.tiers or () if node in tier.nodes for unit in tier.managed})
 
     def units_on(self, node: str) -> list[str]:
         """Return the units of a member."""
@@ -105,6 +140,20 @@ class Layout:
                 chosen = [units[short_name(given)]] if has_unit else units.values()
                 by_node[node] = sorted({*by_node.get(node, ()), *chosen})
         return by_node
+
+
+def _related(tiers: Sequence[Service]) -> list[list[Service]]:
+    """Return the tiers in sets whose nodes can stand in for each other."""
+    sets: list[list[Service]] = []
+    for tier in tiers:
+        joined = [own for own in sets if any(_are_related(tier, other) for other in own)]
+        sets = [own for own in sets if own not in joined]
+        sets.append([*(other for own in joined for other in own), tier])
+    return sets
+
+
+def _are_related(tier: Service, other: Service) -> bool:
+    return set(tier.units) == set(other.units) or not set(tier.nodes).isdisjoint(other.nodes)
 
 
 def short_name(unit: str) -> str:

@@ -43,6 +43,11 @@ options:
       - 'Instead of C(unit): hits the processes whose command lines match. Not with C(restart) or
         C(hold).'
     type: str
+  program:
+    description:
+      - Hits only those processes of the units that have this name, such as a server under its manager.
+        Not with C(pattern), C(restart) or C(hold).
+    type: str
   hold:
     description:
       - 'Only for C(kill) and C(terminate): keeps the service down until the end.'

@@ -20,7 +20,6 @@ from ..checks.floating import HOLDS, floating_among
 from ..checks.lost_assertions import lost_assertions
 from ..checks.receipts import acknowledged_among, history_values
 from ..checks.sighting import EVENT, EVENTUALLY, FOUND, UNABLE, Sighting
-from ..checks.traffic import Traffic
 from ..linux.files import sync
 from ..oci.installed import ASSERTIONS, WITHOUT_SDK
 from ..packets.addresses import AddressChanges, announced_addresses
@@ -80,12 +79,11 @@ class Over(threading.Event):
 
 
 async def watch(part: Part, ledger: Ledger, end_of_load: Awaitable[object]) -> None:
-    """Ask the checks, and note assertions, connections and floating addresses, until the load ends."""
+    """Ask the checks, and note assertions and floating addresses, until the load ends."""
     notes, over = Notes(ledger), Over()
     loop, checks = asyncio.get_running_loop(), [each for each in part["asked"] if each["rule"] != EVENTUALLY]
     await ledger.clock.until(0)
     work = [loop.run_in_executor(None, _keep_asking, each, part, notes, over) for each in checks]
-    work.append(loop.run_in_executor(None, _note_connections, part, ledger, over))
     if part["assertions"]:
         work.append(loop.run_in_executor(None, _note_assertions, notes, over))
     if ledger.node in part["nodes"].values():
@@ -131,19 +129,6 @@ def _note_assertions(notes: Notes, over: Over) -> None:
     while not over.wait(LOOK_S):
         for output in outputs:
             notes.add(output.read())
-
-
-def _note_connections(part: Part, ledger: Ledger, over: Over) -> None:
-    known = {ledger.node}
-    with contextlib.closing(Traffic(part["nodes"])) as traffic:
-        traffic.ignore(known)
-        while not (over.wait(LOOK_S) or over.wait_or_readable(traffic.fileno())):
-            peers = traffic.receivers() - known
-            for peer in sorted(peers):
-                ledger.write("connection", to=peer)
-            if peers:
-                known |= peers
-                traffic.ignore(known)
 
 
 def _note_floating_addresses(part: Part, ledger: Ledger, over: Over) -> None:

@@ -18,8 +18,10 @@ STOPPED_EARLY = "the agent was told to stop before the plan's end"
 ASKED_AGAIN = "asked_again"
 # The key of the CPU reading at the end of the wait that follows the load.
 AFTER_LOAD = "after_load"
-# The events after which nothing of a fault is left to do.
 BEFORE_HEAL = "before_heal"
+# The key of a `revert` with the dependents that had stayed down, and that the heal has started.
+LEFT_DOWN = "left_down"
+# The events after which nothing of a fault is left to do.
 OVER = ("gone", "idle", "error")
 
 

@@ -19,7 +19,7 @@ from ..load.early_end import until_early_heal
 from ..packets.probe import watch_edge
 from ..run_clock import RunClock
 from . import states
-from .ledger import BEFORE_HEAL, Ledger
+from .ledger import BEFORE_HEAL, LEFT_DOWN, Ledger
 from .undo import UndoJournal
 
 # Seconds to probe before and after an edge, which is the start or end of an effect.
@@ -229,14 +229,14 @@ class FaultRun:
             end_wall_ns=self.clock.wall_ns(self.end_s),
         )
 
-    async def _act(self, event: str, act: Callable[..., None], *arguments: Any) -> None:
+    async def _act(self, event: str, act: Callable[..., object], *arguments: Any) -> None:
         """Call `act` and record when it took effect, by the run's clock: it may change the wall clock."""
         began_s = self.clock.now_s()
-        await in_thread(act, *arguments)
+        left_down = await in_thread(act, *arguments)
         ended_s = self.clock.now_s()
-        self.write(
-            event, felt_ns=self.clock.wall_ns(ended_s), resolution_ms=round((ended_s - began_s) * 1e3, 3)
-        )
+        fields: dict[str, Any] = {LEFT_DOWN: left_down} if isinstance(left_down, list) and left_down else {}
+        resolution_ms = round((ended_s - began_s) * 1e3, 3)
+        self.write(event, felt_ns=self.clock.wall_ns(ended_s), resolution_ms=resolution_ms, **fields)
 
     async def _edge(self, fault: Fault, event: str, at_s: float, wanted: bool) -> bool:
         """Detect and record when an effect starts or ends by itself; returns False if that was missed."""
@@ -328,7 +328,7 @@ class FaultRun:
         down = []
         starting = []
         for name, state in zip(units, service_units.show(units)):
-            if state.active in ("failed", "inactive") and not state.job:
+            if (state.active in ("failed", "inactive") or service_units.is_emptied(state)) and not state.job:
                 down.append(name)
             elif not state.up:
                 starting.append(name)

@@ -5,24 +5,31 @@
 from __future__ import annotations
 
 import asyncio
+import secrets
+import time
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, Optional
 
 from ..checks import system
 from ..checks.executing import execute
 from ..checks.http_request import Request, request_error
+from ..linux.managed_units import managed_units
 from ..linux.service_units import systemctl
 from ..paths import CHECKSUM
 from .site_survey import Properties, addresses, listening_ports, show
 
 LOAD_S = 10.0
+PERIOD_S = 0.02
+"""The least time between two requests that are sent for the map."""
 
 
 def start_units(wanted: Sequence[str], unwanted: Sequence[str]) -> list[str]:
     """Start and stop units without waiting; returns the wanted ones that are not active yet.
 
     A unit that has failed is started again, as it may have needed another host.
+    A cluster manager's units are left to it.
     """
+    wanted = [unit for unit in wanted if unit not in managed_units()]
     if unwanted:
         systemctl("stop", "--no-block", "--", *unwanted)
     waiting = {name: unit for name, unit in zip(wanted, show(wanted)) if not _is_done(unit)}
@@ -66,6 +73,24 @@ def load_error(name: str, command: Sequence[str], variables: Mapping[str, str], 
 def url_error(request: Request) -> str:
     """Send the request of a URL load once, and return how it has failed."""
     return asyncio.run(request_error(request, LOAD_S))
+
+
+def send_load(load: Optional[Mapping[str, Any]], seconds: float) -> int:
+    """Spend some seconds on a system's load, one request at a time; returns how many have succeeded."""
+    deadline_s = time.monotonic() + seconds
+    succeeded = 0
+    while load and (left_s := deadline_s - time.monotonic()) > 0:
+        due_s = time.monotonic() + max(PERIOD_S, load["period_s"])
+        if load["request"]:
+            has_failed = bool(asyncio.run(request_error(load["request"], left_s)))
+        else:
+            variables = {**load["variables"], "TESTBED_ID": f"{secrets.token_hex(4)}-0"}
+            has_failed = execute(load["name"], load["command"], variables, LOAD_S).status != 0
+        if not has_failed:
+            succeeded += 1
+        time.sleep(max(min(due_s, deadline_s) - time.monotonic(), 0.0))
+    time.sleep(max(deadline_s - time.monotonic(), 0.0))
+    return succeeded
 
 
 def _is_current(agent: str) -> bool:

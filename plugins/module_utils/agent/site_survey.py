@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ..linux.processes import of_units
 from ..linux.service_units import systemctl
 from ..paths import ENROLMENT
 
@@ -38,11 +39,13 @@ def survey(named: Sequence[str]) -> dict[str, Any]:
         raise RuntimeError(f"systemctl list-units: {listing.stderr.strip()}")
     loaded = [unit["unit"] for unit in json.loads(listing.stdout) if unit["load"] == "loaded"]
     enrolled_s = ENROLMENT.stat().st_mtime
+    existing = {name: unit for name, unit in zip(named, show(named)) if unit["LoadState"] != "not-found"}
     return {
         "units": [_facts(unit, enrolled_s) for unit in sorted(show(loaded), key=_started_s)],
-        "real_names": {
-            name: unit["Id"] for name, unit in zip(named, show(named)) if unit["LoadState"] != "not-found"
-        },
+        "real_names": {name: unit["Id"] for name, unit in existing.items()},
+        "disabled_names": [
+            name for name, unit in existing.items() if unit.get("UnitFileState") == "disabled"
+        ],
         "ports": listening_ports(),
         "addresses": addresses(),
     }
@@ -77,6 +80,7 @@ def _facts(unit: Properties, enrolled_s: float) -> dict[str, Any]:
         "is_transient": unit.get("Transient") == "yes",
         "file_state": unit.get("UnitFileState", ""),
         "is_triggered": bool(unit.get("TriggeredBy")),
+        "programs": sorted({process.name for process in of_units([unit["Id"]])}) if is_running else [],
         "is_touched": was_started or (is_running and _has_newer_file(_places(unit), enrolled_s)),
     }
 

@@ -10,6 +10,7 @@ import json
 import sys
 import tempfile
 import time
+from functools import partial
 from pathlib import Path
 from typing import Any, Callable, Optional
 
@@ -26,7 +27,7 @@ from ..paths import ENROLMENT, packed_run, run_dir
 from ..run_clock import iso
 from ..values import parse_run_name, parse_testbed_id
 from . import deployment as deployed
-from . import format_1, lock, monitoring, records, resetting, site_start, site_survey, staging
+from . import format_1, lock, monitoring, records, resetting, site_look, site_start, site_survey, staging
 from . import heal as healing
 from . import preflight as checks
 from .ad_hoc import fault, ledger
@@ -217,6 +218,20 @@ def try_load(
     if request:
         return {"error": site_start.url_error(request)}
     return {"error": site_start.load_error(name, command, variables, agent)}
+
+
+def look(
+    check: bool, units: list[str], seconds: float, counts: bool, load: Optional[dict[str, Any]] = None
+) -> Answer:
+    """Watch this host's sockets for the map, and send a `load` meanwhile unless a run is active."""
+    if load and (refusal := checks.missing_consent(load["consent"])):
+        raise TaskFailed(refusal)
+    if load and (lock.read_lock() or healing.active_units()):
+        load = None
+    try:
+        return site_look.look(units, seconds, counts, partial(site_start.send_load, load))
+    except OSError as error:
+        raise TaskFailed(str(error)) from None
 
 
 def mark_second_wait(check: bool, run: str, is_start: bool) -> Answer:
@@ -429,7 +444,7 @@ def collected(check: bool, run: str) -> Answer:
 
 AD_HOC = (fault, fault_info, ledger)
 OF_A_CAMPAIGN = (objection, vacant, reset, sync_if_stopped, mark_second_wait, resume_load)
-OF_A_TWIN = (addresses, survey, start_site, try_load)
+OF_A_TWIN = (addresses, survey, start_site, try_load, look)
 OF_A_RUN = (
     keep_variables, preflight, update, stage, arm, progress, end_load, ask_state, acknowledged, ask_checks,
     recovery_steps, collect, fetch, collected,

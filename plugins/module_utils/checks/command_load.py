@@ -307,7 +307,7 @@ class CommandLoad:
 
     async def _watch(self) -> None:
         """Note when this host sends anything to the system, and report the progress once a second."""
-        with contextlib.closing(Traffic(self._checks["nodes"])) as traffic:
+        with contextlib.closing(Traffic()) as traffic:
             for look in itertools.count(1):
                 await self._clock.until(look * LOOK_S)
                 self._heed_early_end()

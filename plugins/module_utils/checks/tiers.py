@@ -11,10 +11,11 @@ from ..linux.files import read_json, write_json
 from ..paths import TIERS
 
 
-class OwnPart(TypedDict):
-    """The units that this node has, and whether the system's client talks to it."""
+class OwnPart(TypedDict, total=False):
+    """The units that must run on this node, its `managed` ones, and whether the client talks to it."""
 
     units: list[str]
+    managed: list[str]
     serves: bool
 
 

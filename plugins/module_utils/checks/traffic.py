@@ -1,15 +1,12 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Notice to which nodes this host sends requests or answers. A packet socket leaves nothing behind."""
+"""Notice where a command that is the load sends its requests. A packet socket leaves nothing behind."""
 
 from __future__ import annotations
 
 import contextlib
 import socket
 import struct
-from collections.abc import Collection, Mapping
-from ipaddress import IPv4Address
-from typing import Optional
 
 from ..packets import socket_filter as bpf
 from ..packets.probe import DISCARD
@@ -23,7 +20,6 @@ SYN_OR_PUSH = 0x0A
 HEAD_BYTES, MOST_PACKETS = 80, 400
 # Offsets in the headers of IPv4, and of TCP and UDP.
 PROTOCOL_AT = 9
-DESTINATION_AT = 16
 PORTS_AT = (0, 2)
 TCP_FLAGS_AT = 13
 
@@ -37,8 +33,8 @@ def receiver(packet: bytes) -> str:
     return socket.inet_ntoa(packet[16:20]) if has_data or packet[9] == socket.IPPROTO_UDP else ""
 
 
-def packet_filter(destinations: Optional[Collection[str]] = None) -> list[bpf.Instruction]:
-    """Return a filter for outgoing packets that have a `receiver`: any, or one of `destinations`. Pure."""
+def packet_filter() -> list[bpf.Instruction]:
+    """Return a filter for outgoing packets that have a `receiver`. Pure."""
     program = [bpf.Instruction(bpf.LOAD_WORD, bpf.DIRECTION), *bpf.drop_unless(socket.PACKET_OUTGOING)]
     program += [bpf.Instruction(bpf.LOAD_WORD, bpf.LINK_PROTOCOL), *bpf.drop_unless(IPV4)]
     program.append(bpf.Instruction(bpf.FIND_PAYLOAD))
@@ -50,39 +46,17 @@ def packet_filter(destinations: Optional[Collection[str]] = None) -> list[bpf.In
     tcp += bpf.drop_unless(SYN_OR_PUSH, bpf.JUMP_IF_ANY_BIT)
     program.append(bpf.Instruction(bpf.LOAD_BYTE, PROTOCOL_AT))
     program += [bpf.Instruction(bpf.JUMP_IF_EQUAL, socket.IPPROTO_UDP, if_true=len(tcp)), *tcp]
-    accept = bpf.Instruction(bpf.RETURN, HEAD_BYTES)
-    if destinations is None:
-        return [*program, accept]
-    program.append(bpf.Instruction(bpf.LOAD_WORD, DESTINATION_AT))
-    for address in destinations:
-        program += [bpf.Instruction(bpf.JUMP_IF_EQUAL, int(IPv4Address(address)), if_false=1), accept]
-    return [*program, bpf.DROP]
+    return [*program, bpf.Instruction(bpf.RETURN, HEAD_BYTES)]
 
 
 class Traffic:
-    """Watches for packets to `nodes`, by their addresses, except on the ports of the testbed itself."""
+    """Watches for the packets that this host sends, except on the ports of the testbed itself."""
 
-    def __init__(self, nodes: Mapping[str, str]):
-        self._nodes = nodes
+    def __init__(self) -> None:
         kind = socket.SOCK_DGRAM | socket.SOCK_NONBLOCK
         self._socket = socket.socket(socket.AF_PACKET, kind, socket.htons(ALL_PROTOCOLS))
-        self._filter(None)
-
-    def fileno(self) -> int:
-        """Return a descriptor that is readable when there are packets to look at."""
-        return self._socket.fileno()
-
-    def ignore(self, known: Collection[str]) -> None:
-        """Watch only for packets to the other nodes from now on."""
-        self._filter([address for address, node in self._nodes.items() if node not in known])
-
-    def _filter(self, destinations: Optional[Collection[str]]) -> None:
         with contextlib.suppress(OSError, ValueError):  # a filter only saves work
-            bpf.attach(self._socket, packet_filter(destinations))
-
-    def receivers(self) -> set[str]:
-        """Return the nodes that this host has sent to since the last call."""
-        return {self._nodes[address] for address in self.destinations() & self._nodes.keys()}
+            bpf.attach(self._socket, packet_filter())
 
     def destinations(self) -> set[str]:
         """Return all addresses that this host has sent to since the last call."""

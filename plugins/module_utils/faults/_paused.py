@@ -19,7 +19,7 @@ def targets_of(undo: Mapping[str, Any]) -> list[Process]:
     """Return the processes that a fault acts on, from its undo record."""
     if undo["pattern"] is not None:
         return processes.matching(undo["pattern"])
-    return processes.of_units(undo["units"])
+    return processes.of_units(undo["units"], undo.get("program"))
 
 
 def stopped(processes: Iterable[Process]) -> set[Key]:

@@ -158,6 +158,8 @@ class OomPress(Press):
         if undo["was_wanted"] and not state.wanted:
             service_units.systemctl("reset-failed", undo["unit"])
             service_units.start([undo["unit"]])
+        elif undo["was_wanted"] and service_units.is_emptied(state):
+            service_units.start([undo["unit"]], "restart")
 
 
 def group_of(unit: str) -> Optional[Path]:

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..linux import service_units
+from ..linux.managed_units import managed_units
+from ..linux.processes import PROTECTED_UNITS
 from ..linux.service_units import UnitState
 
 Undo = Mapping[str, Any]
@@ -24,15 +26,59 @@ def being_stopped(before: Mapping[str, UnitState], now: Mapping[str, UnitState])
     return [name for name, state in now.items() if state.stopping and state.job and not before[name].stopping]
 
 
+def surroundings(states: Sequence[UnitState]) -> dict[str, list[str]]:
+    """Return what else a heal looks after, for the undo record of a fault on these units."""
+    own = {state.name for state in states}
+    dependents: list[str] = []
+    newest = states
+    while further := sorted({name for state in newest for name in state.dependents} - own - set(dependents)):
+        newest = [state for state in service_units.show(further) if state.wanted and _may_start(state.name)]
+        own.update(further)
+        dependents += [state.name for state in newest]
+    sockets = [name for state in states for name in state.triggers if name.endswith(".socket")]
+    return {
+        "dependents": dependents,
+        "sockets": [state.name for state in service_units.show(sockets) if state.wanted],
+        "with_processes": [state.name for state in states if not service_units.is_emptied(state)],
+    }
+
+
+def _may_start(unit: str) -> bool:
+    return unit.endswith((".service", ".socket")) and not PROTECTED_UNITS.fullmatch(unit)
+
+
+def _left_alone(others: Iterable[Undo]) -> set[str]:
+    """Return the units that other faults keep down, with their dependents, and those of a cluster manager."""
+    holding = [other for other in others if other["hold"]]
+    kept = {name for other in holding for name in (*other["units"], *other.get("dependents", ()))}
+    return kept | managed_units()
+
+
 def must_run(undo: Undo, others: Iterable[Undo]) -> list[str]:
-    """Return the units that ran before a fault, except those that another fault keeps down."""
-    kept = {name for other in others if other["hold"] for name in other["units"]}
+    """Return the units that ran before a fault, except those that another fault or a manager decides on."""
+    kept = {name for other in others if other["hold"] for name in other["units"]} | managed_units()
     return [name for name, ran in undo["units"].items() if ran and name not in kept]
 
 
-def start_again(undo: Undo, others: Iterable[Undo]) -> None:
-    """Start the units that must run, even if systemd has given up on them."""
-    down = [state.name for state in service_units.show(must_run(undo, others)) if not state.up]
-    if down:  # also resets the count of starts, of which systemd allows only five in ten seconds by default
-        service_units.systemctl("reset-failed", "--", *down)
-    service_units.start(down)
+def start_again(undo: Undo, others: Sequence[Undo]) -> list[str]:
+    """Start the units that must run, even if systemd has given up on them, and then their dependents.
+
+    Returns the dependents that would have stayed down.
+    """
+    states = service_units.show(must_run(undo, others))
+    down = [state.name for state in states if not state.up]
+    if down:  # a socket fails if it cannot start its service, and must come up before that does
+        down += [state.name for state in service_units.show(undo.get("sockets", ())) if not state.up]
+    _start(down)
+    had_processes = [state for state in states if state.name in undo.get("with_processes", ())]
+    service_units.start([state.name for state in had_processes if service_units.is_emptied(state)], "restart")
+    wanted = [name for name in undo.get("dependents", ()) if name not in _left_alone(others)]
+    stopped = [state for state in service_units.show(wanted if states else ()) if not state.wanted]
+    _start([state.name for state in stopped])
+    return [state.name for state in stopped if not (state.job or state.is_upheld or state.triggers)]
+
+
+def _start(names: Sequence[str]) -> None:
+    if names:  # also resets the count of starts, of which systemd allows only five in ten seconds by default
+        service_units.systemctl("reset-failed", "--", *names)
+    service_units.start(names)

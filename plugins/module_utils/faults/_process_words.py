@@ -8,7 +8,7 @@ import re
 
 from ..linux.processes import PROTECTED_UNITS
 from ..mistake import Mistake
-from ..values import described, parse_duration, quoted
+from ..values import described, parse_duration, quoted, text
 
 SHORTEST_INTERVAL_S = 0.1
 # A name with another dot, such as php8.2-fpm, is short for a service.
@@ -16,6 +16,8 @@ UNIT_TYPES = (
     ".service", ".socket", ".timer", ".target", ".mount", ".automount", ".swap", ".path", ".device", ".slice",
     ".scope",
 )  # fmt: skip
+PROGRAM_NAME = r"[A-Za-z0-9_][A-Za-z0-9_.:@+-]{0,14}"
+program_name = text(PROGRAM_NAME, "the name of a process as `ps -e` shows it, of at most 15 characters")
 
 
 @described({"title": "systemd service"})

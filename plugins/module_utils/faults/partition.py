@@ -17,7 +17,7 @@ from typing import Any, ClassVar, Optional
 
 from ..cluster_view import ClusterView
 from ..fault import NETWORK, POWER, Context, Fault, Row, Targets
-from ..fault_variant import FAILOVER, ISOLATES, OFTEN, ROUND, SOMETIMES, Cell, Variant
+from ..fault_variant import FAILOVER, FROM_PEERS, ISOLATES, OFTEN, ROUND, SOMETIMES, Cell, Variant
 from ..mistake import Mistake
 from ..packets import nfqueue as _nfqueue
 from ..packets import nft as _nft
@@ -38,6 +38,13 @@ TIMEOUT_MARGIN_S = 0.5
 # Seconds after the end within which every peer must answer again.
 RECOVERY_S = 5.0
 _FAMILIES = (_cut_rules.FAMILY, _cut_frames.FAMILY)
+
+
+def _consent_for_cuts_from_peers(cluster: ClusterView, _node: str) -> str:
+    """Return what attached hosts lack for a cut in which clients may write to the side that loses."""
+    if cluster.terms and "cut-from-peers" not in cluster.terms.also_faults:
+        return "it may lose data, so it needs cut-from-peers in attach.also_faults"
+    return ""
 
 
 class Partition(Fault):
@@ -119,6 +126,11 @@ class Partition(Fault):
             "cut-off", "{nodes} cut off, also from clients", [{"shape": "alone", "clients": "cut"}],
             fewest_members=2, is_promised=True, title="cut off", place=10, is_needed=True,
             is_mild=True, part=[ROUND, ISOLATES],
+        ),
+        Cell(
+            "cut-from-peers", "{nodes} cut off from its peers", [{}], fewest_members=2,
+            aim=lambda one, rest: {"nodes": one, "peers": rest}, needs=_consent_for_cuts_from_peers,
+            title="cut from peers", place=6, is_needed=True, part=[FROM_PEERS],
         ),
         Cell(
             "cut-apart", "{nodes} cut off from each other", [{}], fewest_members=2, count=lambda _members: 2,

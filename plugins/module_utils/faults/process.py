@@ -19,6 +19,7 @@ from typing import Any, Callable, ClassVar, Optional
 from ..fault import UNIT, Context, Fault, Row, Targets
 from ..fault_variant import FAILOVER, OFTEN, RESTART, Cell, Variant
 from ..linux import processes, service_units, unit_exits
+from ..linux.managed_units import managed_units
 from ..linux.processes import Process
 from ..mistake import Mistake
 from ..oci import inside
@@ -26,7 +27,7 @@ from ..values import Parameter, choice, flag, many, not_allowed
 from . import _paused, _process_units, _start_ban
 from ._process_hits import Hits
 from ._process_markers import ACTIVE, Keeper, held, marker_name
-from ._process_words import interval, pattern, unit
+from ._process_words import interval, pattern, program_name, unit
 
 HAPPENED = {
     "kill": "killed",
@@ -61,7 +62,7 @@ def own_unit(process: Process) -> bool:
 class ProcessFault(Fault):
     """What is done to processes of this node.
 
-    `program` holds `action`, `units` or `pattern`, and `hold` or `interval_s` if the action has it.
+    `program` holds `action`, `units` or `pattern`, and `hold`, `interval_s` or `program` if it has them.
 
     Excuses: An exit of the units that it is aimed at; with a `pattern`, of any unit.
     """
@@ -88,6 +89,12 @@ class ProcessFault(Fault):
             pattern,
             "Instead of `unit`: hits the processes whose command lines match. Not with `restart` or `hold`.",
             phrase="{}",
+        ),
+        "program": Parameter(
+            program_name,
+            "Hits only those processes of the units that have this name, such as a server under its manager. "
+            "Not with `pattern`, `restart` or `hold`.",
+            phrase="only {}",
         ),
         "hold": Parameter(
             flag, "Only for `kill` and `terminate`: keeps the service down until the end.", False
@@ -170,8 +177,9 @@ class ProcessFault(Fault):
         self.action: str = self.program["action"]
         self.pattern: Optional[str] = self.program.get("pattern")
         self.hold = bool(self.program.get("hold", False))
+        self.is_managed = "units" in self.program and managed_units().issuperset(self.program["units"])
         for_s = round((context.end_wall_ns - context.start_wall_ns) / 1e9, 3)
-        self.bans = for_s >= SHORTEST_BAN_S and not context.in_episode
+        self.bans = for_s >= SHORTEST_BAN_S and not (context.in_episode or self.is_managed)
         self.name = marker_name(context.run, context.fault_id)
         self.marker = ACTIVE.path(self.name)
         self.before: dict[str, service_units.UnitState] = {}
@@ -190,11 +198,13 @@ class ProcessFault(Fault):
         for key, actions in ONLY_FOR.items():
             if params.get(key) and action not in actions:
                 yield Mistake(key, given=f"for {action}", allowed=f"for {' and '.join(actions)}")
-        if "pattern" in params and (action == "restart" or params["hold"]):
-            word = "restart" if action == "restart" else "hold"
-            yield Mistake(
-                "pattern", given=f"with {word}", allowed="unit, as only a unit can be kept down or restarted"
-            )
+        if "program" in params and "pattern" in params:
+            yield Mistake("program", given="together with pattern", allowed="one of them")
+        for key in ("pattern", "program"):
+            if key in params and (action == "restart" or params["hold"]):
+                word = "restart" if action == "restart" else "hold"
+                allowed = "unit, as only a unit can be kept down or restarted"
+                yield Mistake(key, given=f"with {word}", allowed=allowed)
 
     @staticmethod
     def takes_down(params: Mapping[str, Any]) -> bool:
@@ -234,6 +244,8 @@ class ProcessFault(Fault):
             common["hold"] = True
         if params["action"] == "crash_loop":
             common["interval_s"] = params.get("interval", DEFAULT_INTERVAL_S)
+        if "program" in params:
+            common["program"] = params["program"]
         if "pattern" in params:
             return {name: {**common, "pattern": params["pattern"]} for name in targets.chosen}
         cluster, programs = targets.cluster, {}
@@ -258,6 +270,10 @@ class ProcessFault(Fault):
                 "allowed: a regular expression that matches one (those of ssh, systemd and the testbed do "
                 "not count)"
             ]
+        if "program" in program and not processes.of_units(program["units"], program["program"]):
+            names = sorted({process.name for process in processes.of_units(program["units"])})
+            if names:  # else the unit is unknown, or a fault has taken it down
+                return [f"program: {not_allowed(program['program'], names)}"]
         if program["action"] == "terminate" and inside.ignores_sigterm(program["units"]):
             return ["the container's first process has no handler for SIGTERM; give it `init: true`"]
         if set(program["units"]) <= set(unit_exits.invocations()):  # they are running
@@ -298,7 +314,9 @@ class ProcessFault(Fault):
             "action": self.action,
             "hold": self.hold,
             "pattern": self.pattern,
+            "program": self.program.get("program"),
             "units": _process_units.ran_before(states, others),
+            **({} if self.action == "pause" else _process_units.surroundings(states)),
             "stopped_before": sorted(_paused.stopped(targets) - _paused.stopped_by(others)),
         }
 
@@ -306,7 +324,7 @@ class ProcessFault(Fault):
         """Return the processes that the fault acts on right now."""
         if self.pattern is not None:
             return processes.matching(self.pattern)
-        return processes.of_units(self.before or self.program["units"])
+        return processes.of_units(self.before or self.program["units"], self.program.get("program"))
 
     def _still_at_work(self) -> list[Process]:
         """Return the targets, except for the `ExecStopPost` commands that clean up after a dead server."""
@@ -408,6 +426,9 @@ class ProcessFault(Fault):
 
     def _held_down(self, now: Mapping[str, service_units.UnitState]) -> dict[str, Any]:
         guarded = _start_ban.is_banned(self.name, now)
+        if self.is_managed:  # its manager may start it again at any time
+            has_ended = not self.hits.alive() or bool(self._being_stopped(now))
+            return {"present": True, "effective": self.hits.count > 0 and has_ended, "guarded": guarded}
         at_work = {process.unit for process in self._still_at_work()}
         dead = not at_work  # a busy systemd may not have begun the job that stops a unit
         down = all(not state.wanted or (state.job and dead) for state in now.values())
@@ -442,7 +463,7 @@ class ProcessFault(Fault):
         return {"present": under_way, "effective": unfinished.issubset(self._being_stopped(now))}
 
     @staticmethod
-    def revert(undo: dict[str, Any]) -> None:
+    def revert(undo: dict[str, Any]) -> list[str]:
         """Resume stopped processes, allow the units to start, and start those that ran before."""
         marker = ACTIVE.path(undo["name"])
         with ACTIVE.alone():  # or another fault could take what is still down for the state before it
@@ -451,8 +472,9 @@ class ProcessFault(Fault):
             rest = ACTIVE.records(undo["name"])
             if undo["action"] == "pause":
                 _paused.let_go_on(undo, rest)
-            _process_units.start_again(undo, rest)
+            left_down = _process_units.start_again(undo, rest)
         _start_ban.lift(undo["name"])
+        return left_down
 
     @staticmethod
     def leftovers() -> list[dict[str, Any]]:

@@ -159,11 +159,15 @@ def session_of(pid: int) -> Optional[int]:
         return None
 
 
-def of_units(units: Iterable[str]) -> list[Process]:
-    """Return the processes in these units."""
+def of_units(units: Iterable[str], program: Optional[str] = None) -> list[Process]:
+    """Return the processes in these units, or only those with the name of a `program`."""
     wanted = set(units)
     processes = (read_process(pid) for pid in UnitGroups(wanted).pids())
-    return [process for process in processes if process is not None and process.unit in wanted]
+    return [
+        process
+        for process in processes
+        if process and process.unit in wanted and program in (None, process.name)
+    ]
 
 
 def matching(pattern: str) -> list[Process]:

@@ -12,14 +12,17 @@ import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from . import systemd_bus
+from . import processes, systemd_bus
+from .managed_units import managed_units
 
 PROPERTIES = (
     "Id,LoadState,ActiveState,SubState,MainPID,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,Job,"
-    "Result,TriggeredBy"
+    "Result,TriggeredBy,UpheldBy,RequiredBy,BoundBy,ConsistsOf"
 )
 # Attempts to query systemd when a signal ends the command.
 ASK_AGAIN = 5
+DEPENDENTS = ("RequiredBy", "BoundBy", "ConsistsOf")
+"""The properties with the units that systemd stops together with a unit."""
 STARTING = ("active", "activating", "reloading")
 
 
@@ -37,8 +40,11 @@ class UnitState:
     active_at_s: float
     job: bool
     result: str = ""
-    has_trigger: bool = False
-    """Whether a socket, a timer or a path starts it."""
+    triggers: tuple[str, ...] = ()
+    """The sockets, timers and paths that start it."""
+    dependents: tuple[str, ...] = ()
+    is_upheld: bool = False
+    """Whether another unit keeps starting it."""
 
     @property
     def up(self) -> bool:
@@ -60,7 +66,7 @@ class UnitState:
         """Whether it is down and will stay so, however long one waits, and not because it was too slow."""
         if self.job or self.has_timed_out or self.load == "not-found":
             return False
-        return self.active == "failed" or (self.active == "inactive" and not self.has_trigger)
+        return self.active == "failed" or (self.active == "inactive" and not self.triggers)
 
     @property
     def stopping(self) -> bool:
@@ -87,7 +93,9 @@ def _state(lines: Sequence[str]) -> UnitState:
         active_at_s=int(properties.get("ActiveEnterTimestampMonotonic") or 0) / 1e6,
         job=bool(properties.get("Job")),
         result=properties.get("Result", ""),
-        has_trigger=bool(properties.get("TriggeredBy")),
+        triggers=tuple(sorted(properties.get("TriggeredBy", "").split())),
+        dependents=tuple(sorted(unit for name in DEPENDENTS for unit in properties.get(name, "").split())),
+        is_upheld=bool(properties.get("UpheldBy")),
     )
 
 
@@ -111,7 +119,9 @@ def state_in(message: bytes) -> UnitState:
         active_at_s=number("ActiveEnterTimestampMonotonic", "t", "Q") / 1e6,
         job=number("Job", "(uo)", "I") != 0,
         result=text("Result") if systemd_bus.value(message, "Result", "s", "I") else "",  # a target has none
-        has_trigger=number("TriggeredBy", "as", "I") != 0,
+        triggers=tuple(sorted(systemd_bus.strings(message, "TriggeredBy"))),
+        dependents=tuple(sorted(unit for name in DEPENDENTS for unit in systemd_bus.strings(message, name))),
+        is_upheld=bool(systemd_bus.strings(message, "UpheldBy")),
     )
 
 
@@ -146,13 +156,19 @@ def stopping() -> bool:
     return done.stdout.strip() == "stopping"
 
 
-def start(names: Sequence[str]) -> None:
-    """Start units without waiting for them; raises RuntimeError if systemd refuses."""
+def is_emptied(state: UnitState) -> bool:
+    """Return whether a unit counts as active without any process, as one from an init script does."""
+    return state.sub == "exited" and not processes.of_units([state.name])
+
+
+def start(names: Sequence[str], verb: str = "start") -> None:
+    """Start or restart units without waiting, except a cluster manager's; raises RuntimeError."""
+    names = [name for name in names if name not in managed_units()]
     if not names:
         return
-    done = systemctl("start", "--no-block", "--", *names)
+    done = systemctl(verb, "--no-block", "--", *names)
     if done.returncode != 0 and not stopping():
-        raise RuntimeError(f"systemctl start {' '.join(names)}: {done.stderr.strip()}")
+        raise RuntimeError(f"systemctl {verb} {' '.join(names)}: {done.stderr.strip()}")
 
 
 def systemctl(*arguments: str) -> subprocess.CompletedProcess[str]:

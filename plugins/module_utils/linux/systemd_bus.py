@@ -103,6 +103,17 @@ def content(message: bytes, name: str, signature: str = "s") -> bytes:
     return message[offset + 4 : offset + 4 + length]
 
 
+def strings(message: bytes, name: str) -> tuple[str, ...]:
+    """Return a property that is an array of strings; none if it is missing. Raises struct.error. Pure."""
+    rest = b"" if _find(message, name, "as") is None else content(message, name, "as")
+    found = []
+    while rest:
+        (length,) = struct.unpack_from("=I", rest)
+        found.append(rest[4 : 4 + length].decode(errors="replace"))
+        rest = rest[_aligned(4 + length + 1, 4) :]
+    return tuple(found)
+
+
 def _find(message: bytes, name: str, signature: str) -> Optional[int]:
     """Return where a property's key ends. A server's status text cannot forge one: it has no zero bytes."""
     key = _string(name.encode()) + f"{chr(len(signature))}{signature}\0".encode()

@@ -31,7 +31,7 @@ from ..records.run_records import write_json, write_text
 from ..records.run_state import RunState
 from ..report.timeline import overview, timeline
 from ..system.client_values import require_client_values
-from ..twin.holders import with_present_holders
+from ..twin.aiming import UnknownRole, aimed_cluster, needs_aiming
 from ..version import VERSION
 from .loaded_cluster import loaded_cluster
 
@@ -54,16 +54,21 @@ def create_run(
 ) -> Path | None:
     """Return the folder of a new run; without `runs_dir`, only show its timeline. Raises InputError.
 
-    It needs to `connect` to the nodes only if the scenario names the holder of a floating address.
+    It needs to `connect` to the nodes only if the scenario names a holder or a role.
     """
     began_wall_ns = time.time_ns()
     cluster = loaded_cluster().view(task_vars)
     path = find_runnable(scenario, cluster)
     read = compiled(path, cluster, how)
-    if read.plan.holders and runs_dir:
-        with connect(cluster.nodes) as hosts:
-            cluster = with_present_holders(cluster, hosts, read.plan.holders)
+    if needs_aiming(read.plan) and runs_dir:
+        with connect(read.plan.hosts) as hosts:
+            try:
+                cluster = aimed_cluster(cluster, hosts, read.plan)
+            except UnknownRole as error:
+                raise InputError([f"{path.name}: {error}"]) from None
         read = compiled(path, cluster, how)
+    elif read.plan.site.roles:
+        output.warning("This plan assumes which hosts are active; a run asks the hosts.")
     elif read.plan.holders:
         output.warning("This plan assumes who holds each floating address; a run asks the hosts.")
     plan, hostvars = read.plan, task_vars["hostvars"]

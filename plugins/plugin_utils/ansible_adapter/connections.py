@@ -25,6 +25,8 @@ from ..engine.logins import Logins
 from ..engine.session import GREET
 from ..engine.session_host import SessionHost
 from ..packing.agent_archive import agent_archive
+from ..records.site_map import SiteMap
+from ..twin.deployed_state import DeployedState
 from ..users_ansible.playbooks import UsersPlaybooks
 from ..users_tests.running import UsersTests
 from . import main_process
@@ -32,6 +34,7 @@ from .launchers import choose_launcher
 from .loaded_cluster import loaded_cluster
 from .node_command import prepared_sudo, terminal_choices
 from .provider import InventoryProvider
+from .provider_faults import lab_of
 from .task_host import TaskHost
 
 SERVE = f"{GREET}; exec {PYTHON} {AGENT} serve"
@@ -61,11 +64,19 @@ def connected(
             partial(agent_archive, loaded.systems),
             UsersPlaybooks(launcher),
             UsersTests(launcher, loaded.systems),
+            partial(_deployed_map, task_vars),
         )
     finally:
         for host in hosts.values():
             if isinstance(host, SessionHost):
                 host.close()
+
+
+def _deployed_map(variables: Mapping[str, Any]) -> SiteMap | None:
+    if not variables.get("testbed_restores"):
+        return None
+    state = DeployedState.read(lab_of(variables["testbed_id"], variables).home)
+    return state.site_map if state else None
 
 
 def _allow_open_files() -> None:

@@ -15,8 +15,10 @@ from ...module_utils.containers.twin_state import TwinState
 from ...module_utils.lab.cgroup import CPU_WEIGHT, Limits
 from ...module_utils.lab.lock import locked
 from ..engine.hosts import Hosts
+from ..engine.looking import Cartographer
 from ..engine.trying_load import loads_of
 from ..plan.own_tests import tests_of
+from ..plan.site import peer_groups
 from ..twin.restoring import UNFINISHED, Restorer
 from .loaded_cluster import loaded_cluster
 from .provider_faults import lab_of
@@ -37,6 +39,13 @@ def restorer_of(variables: Mapping[str, Any], cluster: ClusterView, hosts: Hosts
         floating_addresses=list(dict.fromkeys(cluster.floating_addresses)),
         loads=list(loads_of(cluster)),
         longest_outage_s=max(tests_of(system, cluster).longest_outage or 0.0 for system in cluster.workloads),
+        cartographer=Cartographer.of_cluster(cluster, hosts),
+        groups=[group for system in cluster.workloads for group in peer_groups(system, cluster)],
+        accepted={
+            name: reason
+            for tests in cluster.own_tests.values()
+            for name, reason in tests.accepted_differences.items()
+        },
     )
 
 

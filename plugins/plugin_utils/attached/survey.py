@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from ipaddress import IPv4Interface
@@ -18,12 +18,13 @@ from ...module_utils.remote_shell import framed, unframed
 from ..inputs.validation import InputError
 from ..twin.running import Unit, short_unit
 from ..twin.survey.load import WEB_PORTS
-from ..twin.tier_proposal import propose_tiers
+from ..twin.tier_proposal import propose_managed, propose_tiers, with_managed
 
 LOOK = (
     "PATH=$PATH:/usr/sbin:/sbin; grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6; "
     "ip -o -4 address show scope global | cat && "
-    "systemctl list-units --type=service --state=running --full --plain --no-legend | cat"
+    "systemctl list-units --type=service --state=running --full --plain --no-legend | cat && "
+    "systemctl list-unit-files --type=service --state=disabled --full --no-legend | cat"
 )
 COMMANDS = ((framed('echo "$SSH_CONNECTION"'), False), (framed(LOOK), True))
 """What each host is asked, and whether as root. Neither command changes anything."""
@@ -46,6 +47,8 @@ class RunningHost:
     floating: Sequence[str]
     services: Sequence[str]
     ports: frozenset[int]
+    disabled: frozenset[str] = frozenset()
+    """The installed services that do not start at boot."""
 
 
 class SenderRank(NamedTuple):
@@ -68,7 +71,8 @@ def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
     for interface, given in re.findall(r"^\d+: (\S+) +inet ([\d./]+)", text, re.MULTILINE):
         with contextlib.suppress(ValueError):
             addresses.append(IPv4Interface(given))
-            first.setdefault(interface, str(addresses[-1].ip))
+            if not _shares_a_network(addresses[-1], addresses, first.values(), connection):
+                first.setdefault(interface, str(addresses[-1].ip))
     units = re.findall(r"^ *([A-Za-z0-9][A-Za-z0-9:_.@\\-]{0,200}\.service) +loaded ", text, re.MULTILINE)
     services = [short_unit(unit) for unit in units if not Unit(name=unit).is_base]
     ports = re.findall(r"^ *\d+: [0-9A-F]+:([0-9A-F]{4}) \S+ 0A ", text, re.MULTILINE)
@@ -79,7 +83,21 @@ def read_host(groups: Sequence[str], outputs: Sequence[str]) -> RunningHost:
         floating=floating_among(addresses, first.values(), ()),
         services=[name for name in services if not _is_housekeeping(name)],
         ports=frozenset(int(port, 16) for port in ports),
+        disabled=frozenset(
+            map(short_unit, re.findall(r"^(\S{1,200}\.service) +disabled\b", text, re.MULTILINE))
+        ),
     )
+
+
+def _shares_a_network(
+    address: IPv4Interface, addresses: Sequence[IPv4Interface], fixed: Collection[str], connection: str
+) -> bool:
+    """Return whether an address lies in the network of an earlier interface, and ssh did not reach it.
+
+    A virtual router may put its floating address alone on an interface of its own.
+    """
+    networks = [other.network for other in addresses if str(other.ip) in fixed]
+    return str(address.ip) not in connection.split() and any(address.ip in network for network in networks)
 
 
 def _is_housekeeping(service: str) -> bool:
@@ -101,12 +119,23 @@ def own_addresses(hosts: Mapping[str, RunningHost]) -> dict[str, str]:
 
 
 def tiers_of(hosts: Mapping[str, RunningHost]) -> dict[str, list[str]]:
-    """Return the running services by group."""
+    """Return the services by group: those that run, and those that a cluster manager may start."""
+    services = {name: host.services for name, host in hosts.items()}
+    return propose_tiers(with_managed(services, managed_of(hosts)), _groups_of(hosts))
+
+
+def managed_of(hosts: Mapping[str, RunningHost]) -> dict[str, list[str]]:
+    """Return the units that a cluster manager seems to move, each with its hosts."""
+    services = {name: host.services for name, host in hosts.items()}
+    return propose_managed(services, _groups_of(hosts), {name: host.disabled for name, host in hosts.items()})
+
+
+def _groups_of(hosts: Mapping[str, RunningHost]) -> dict[str, list[str]]:
     groups: dict[str, list[str]] = {}
     for name, host in hosts.items():
         for group in host.groups:
             groups.setdefault(group, []).append(name)
-    return propose_tiers({name: host.services for name, host in hosts.items()}, groups)
+    return groups
 
 
 def choose_sender(hosts: Mapping[str, RunningHost]) -> str:

@@ -43,14 +43,16 @@ from ..plan.compiler import compile_plan, plan_text
 from ..plan.programs import faults_to_check
 from ..plan.requests import used_requests
 from ..records import earlier_keys, run_folder
+from ..records.judgement import Doubt
 from ..records.plan import Plan
 from ..records.results import Results
 from ..records.run_records import RunRecords, write_text
 from ..records.run_state import RunState
+from ..records.site_map import Watch
 from ..scenario.scenario import Scenario
 from ..strategy.hangs import after_second_wait, still_hung
 from ..strategy.outcome import UNHEALTHY, Outcome, outcome_of, unstarted
-from ..twin.holders import with_present_holders
+from ..twin.aiming import UnknownRole, aimed_cluster, needs_aiming
 from .chain import Chain, can_be_chained, extended
 from .earlier_keys import sample
 from .recovery_guard import RecoveryGuard
@@ -142,12 +144,14 @@ class Lab:
         most: int = 1,
         exploring: bool = False,
         heal_from_s: float | None = None,
+        watches: Watch = "",
     ) -> tuple[Outcome, Path]:
         """Return the outcome of an episode, and its records until the next one; raises LabUnusable.
 
         If `most` is above 1, the episode continues the open chain, or starts one of so many episodes.
         """
-        self.state = self.state.model_copy(update={"exploring": exploring, "heal_from_s": heal_from_s})
+        own = {"exploring": exploring, "heal_from_s": heal_from_s, "watches": watches}
+        self.state = self.state.model_copy(update=own)
         if self.guard and (objection := self.guard.objection()):
             reason = f"The attached site is not healthy, so it gets no further fault: {objection}"
             raise LabUnusable(printable(reason, 1000), ExitStatus.CLUSTER_NOT_HEALTHY)
@@ -176,7 +180,12 @@ class Lab:
         if problems and self._is_outdated and not chain:  # the reset may need the new role
             problems = self._deploy_and_reset(run)
         while not problems:
-            run = self._aim_at_holders(run, name, scenario)
+            try:
+                run = self._aim(run, name, scenario)
+            except UnknownRole as error:
+                return Outcome(
+                    void=Doubt.NO_ROLE.value, reason=printable(error), follows=run.state.follows
+                ), run.folder
             if carry_out(run, self.hosts, self.user):
                 break
             _follow(run, chain := None)
@@ -197,11 +206,11 @@ class Lab:
             run_folder.remove_parts(run.folder)
         return outcome, run.folder
 
-    def _aim_at_holders(self, run: Run, name: str, scenario: ScenarioData) -> Run:
-        """Return the run with a plan for the nodes that hold the floating addresses now, after any reset."""
-        if not run.plan.holders:
+    def _aim(self, run: Run, name: str, scenario: ScenarioData) -> Run:
+        """Return the run with a plan for the present holders and roles; raises UnknownRole."""
+        if not needs_aiming(run.plan):
             return run
-        cluster = with_present_holders(self.cluster, self.hosts, run.plan.holders)
+        cluster = aimed_cluster(self.cluster, self.hosts, run.plan)
         # If a node without the fault's unit has the address, the plan stays, and the judge reports that.
         with contextlib.suppress(InputError):
             plan = compile_plan(name, parse_model(Scenario, scenario, name), cluster)

@@ -63,7 +63,10 @@ class GridRun(Search):
 
     def record(self, job: Job, outcome: Outcome, records: Path | None) -> None:
         """Count and store an episode; without a terminal, name each cell that has just been finished."""
+        said = self._summary.grid.reach
         super().record(job, outcome, records)
+        if self._summary.grid.reach != said:  # the first map is there, and no fault has come yet
+            self._live.say("\n".join(self._summary.grid.reach))
         for cell in self._summary.grid.cells:
             if cell.text and not cell.is_open and cell.name not in self._announced:
                 self._announced.add(cell.name)
@@ -102,7 +105,9 @@ class GridRun(Search):
 def opening(space: Space, summary: Summary, labs: int) -> str:
     """Return how many cells there are, and how long they should take."""
     cells = counted(sum(cell.is_open for cell in summary.grid.cells), "cell")
-    connections = "" if summary.totals.episodes or not summary.selection.is_whole else " and its connections"
+    connections = (
+        "" if summary.totals.episodes or not summary.selection.is_whole else " and those that its map adds"
+    )
     minutes = _minutes(BEGINNING_S + wall_s(summary.grid, labs))
     where = f"up to {labs} labs" if labs > 1 else "one lab"
     effect = (

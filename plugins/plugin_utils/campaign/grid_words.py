@@ -10,7 +10,8 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from ...module_utils.words import counted, duration, listed
-from ..strategy.grid.grid_results import CellResult, CellState, GridResults
+from ..report.short_names import short_names
+from ..strategy.grid.grid_results import CellResult, CellState, GridResults, whole_row
 from ..strategy.grid.task_changes import change_lines
 from .summary import Summary
 
@@ -25,6 +26,7 @@ HEADS = {
 MARKS = {CellState.BROKEN: " ✗", CellState.BROKE_ONCE: " ✗?"}
 NOT_TRIED = "·"
 RUNNING = "…"
+UNREACHED = "°"
 SHOWN_UNDECIDED = 5
 WIDTH = 110
 GAP = "   "
@@ -36,11 +38,18 @@ class GridTable(NamedTuple):
     head: str
     columns: list[str]
     rows: dict[str, list[CellResult | None]]
+    host_names: dict[str, str]
+
+    def hosts_of(self, *cells: CellResult | None) -> str:
+        """Return the hosts of those cells that have hit a single one."""
+        hosts = (cell.hosts[0] for cell in cells if cell and len(cell.hosts) == 1)
+        return ", ".join(dict.fromkeys(self.host_names[host] for host in hosts))
 
 
 def tables(grid: GridResults) -> list[GridTable]:
     """Return the tables that have any cell which the cluster allows."""
     result = []
+    host_names = short_names(sorted({host for cell in grid.cells for host in cell.hosts}))
     for name, head in HEADS.items():
         cells = [cell for cell in grid.possible if cell.table == name]
         columns = list(dict.fromkeys(cell.column for cell in sorted(cells, key=lambda cell: cell.place)))
@@ -48,10 +57,28 @@ def tables(grid: GridResults) -> list[GridTable]:
             tried = {cell.column for cell in cells if cell.text}
             columns = [column for column in columns if column in tried] or columns[:1]
         by_place = {(cell.row, cell.column): cell for cell in cells}
-        rows = {cell.row: [by_place.get((cell.row, column)) for column in columns] for cell in cells}
+        rows = {
+            _label(cell): [by_place.get((cell.row, column)) for column in columns] for cell in _by_row(cells)
+        }
         if cells:
-            result.append(GridTable(head, columns, rows))
+            result.append(GridTable(head, columns, rows, host_names))
     return result
+
+
+def _by_row(cells: Sequence[CellResult]) -> list[CellResult]:
+    """Return the cells so that the rows of one unit or tier stand together."""
+    order = list(dict.fromkeys(whole_row(cell.row) for cell in cells))
+
+    def rank(cell: CellResult) -> tuple[int, bool, bool]:
+        is_of_one_program = cell.row.startswith(f"{whole_row(cell.row)}:")
+        has_no_role = not cell.row.endswith(")")
+        return order.index(whole_row(cell.row)), is_of_one_program, has_no_role
+
+    return sorted(cells, key=rank)
+
+
+def _label(cell: CellResult) -> str:
+    return f"{cell.row} {UNREACHED}" if cell.is_unreached else cell.row
 
 
 def title(summary: Summary) -> str:
@@ -131,9 +158,11 @@ def terminal_text(summary: Summary) -> str:
 
 
 def text_rows(table: GridTable) -> list[list[str]]:
-    """Return the head and the rows of a table as text."""
-    rows = [[row, *map(cell_words, cells)] for row, cells in table.rows.items()]
-    return [[table.head, *table.columns], *rows]
+    """Return the head and the rows of a table as text; the last column has the hosts that were hit."""
+    hosts = {row: table.hosts_of(*cells) for row, cells in table.rows.items()}
+    rows = [[row, *map(cell_words, cells), hosts[row]] for row, cells in table.rows.items()]
+    lines = [[table.head, *table.columns, "on"], *rows]
+    return lines if any(hosts.values()) else [line[:-1] for line in lines]
 
 
 def _blocks(rows: Sequence[Sequence[str]]) -> Iterator[str]:

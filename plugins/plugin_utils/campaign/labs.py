@@ -12,6 +12,7 @@ from typing import Any, Protocol
 
 from ..inputs.exit_status import ExitStatus
 from ..inputs.printable import printable
+from ..records.site_map import Watch
 from ..strategy.outcome import CRASHED, REDEPLOYED, REFUSED, UNHEALTHY, Outcome
 from .episode import CopyLeft, LabUnusable, ScenarioData
 from .lab_process import LabCrashed, LabProcess, OpenLab
@@ -43,6 +44,7 @@ class Job:
     """Whether its faults may come late or in another order."""
     heal_from_s: float | None = None
     """From this second on, its last fault ends as soon as the site serves again."""
+    watches: Watch = ""
     runs_alone: bool = False
     """Whether all other labs must be idle meanwhile."""
     runs_playbooks: bool = False
@@ -86,7 +88,9 @@ class _Slot:
     def start(self, job: Job) -> None:
         self.job = job
         self.has_company = False
-        self.process.call("run", job.name, job.scenario, job.plant, job.chain, job.exploring, job.heal_from_s)
+        self.process.call(
+            "run", job.name, job.scenario, job.plant, job.chain, job.exploring, job.heal_from_s, job.watches
+        )
 
 
 class Labs:

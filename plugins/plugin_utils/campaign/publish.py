@@ -17,6 +17,7 @@ from ..records.run_records import write_text
 from ..records.run_state import editing
 from ..report import junit
 from ..report.found_rows import FoundRows, found_rows
+from ..report.map_drawing import BOX_HEIGHT, BOX_WIDTH, draw_map
 from ..report.markdown import MARKS, bullets, plain, rows_table, table, write_summary
 from ..report.page import AboutFinding, environment, write_report
 from ..report.words import VERDICT_WORDS, took
@@ -94,6 +95,7 @@ def page(summary: Summary, folder: Path) -> str:
     return template.render(
         summary=summary, folder=os.path.relpath(folder), reports=reports, words=words, slug=slug, took=took,
         verdict=VERDICT_WORDS[summary.verdict], grid_words=grid_words,
+        drawing=draw_map(summary.site_map) if summary.site_map else None, box_size=(BOX_WIDTH, BOX_HEIGHT),
     )  # fmt: skip
 
 

@@ -84,6 +84,7 @@ class Search:
         """Write the summary, so that even a search that is killed can be merged."""
         self._summary.spent_s = self._spent_s()
         self._summary.grid = self._campaign.whole_grid
+        self._summary.site_map = self._campaign.space.services.site_map
         of_cells = cell_certificates(self._campaign, self._summary.grid)
         self._summary.findings = certificates(self._campaign, self._summary.inherited.findings, of_cells)
         self._summary.hangs = open_hangs(self._campaign, self._summary.inherited.hangs)
@@ -174,6 +175,7 @@ class Search:
             chain=draw_length(campaign.space, episode),
             exploring=campaign.is_exploring(episode),
             heal_from_s=episode.heal_from_s,
+            watches=episode.watches,
             runs_alone=episode.runs_alone,
             runs_playbooks=any(
                 redeploys(campaign.space.choices[fault.variant].variant) for fault in episode.plan.faults

@@ -51,7 +51,10 @@ class StoredFault(BaseModel):
             (key, self.parameters[key]) for key, _value in sample.extra_parameters if key in self.parameters
         )
         if isinstance(space.choices[self.variant].variant, Cell):
-            extra = tuple((key, self.parameters[key]) for key in CELL_PARAMETERS if key in self.parameters)
+            own = {key: self.parameters[key] for key in CELL_PARAMETERS if key in self.parameters}
+            extra = tuple(
+                (key, tuple(value) if isinstance(value, list) else value) for key, value in own.items()
+            )
         if space.is_swept(sample):
             extra = point_parameters(self.parameters)
         if SYNC_FIRST in self.parameters.items():

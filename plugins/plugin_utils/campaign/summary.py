@@ -23,6 +23,7 @@ from ..inputs.validation import InputError, problems_of
 from ..records.judgement import CHECK
 from ..records.results import Verdict
 from ..records.run_records import write_json
+from ..records.site_map import SiteMap
 from ..report.found_rows import FoundRows
 from ..strategy.campaign import Campaign
 from ..strategy.coverage import MOST_MIN_EPISODES, variants_needed
@@ -240,6 +241,7 @@ class Summary(BaseModel):
     totals: Totals = Totals()
     sweep: SweepResults = SweepResults()
     grid: GridResults = GridResults()
+    site_map: SiteMap | None = None
     selection: Selection = Selection()
     longest_outage_s: Amount | None = None
     promised: Annotated[list[str], Field(max_length=MOST_ITEMS)] = []
@@ -302,7 +304,8 @@ class Summary(BaseModel):
     def is_short(self) -> bool:
         """Whether it has tried too little for a pass."""
         is_missing = bool(self.missing_variants or self.missing_cells or self.unjudged or self.grid.lack)
-        return self.totals.passed < max(self.min_episodes, 1) or is_missing
+        is_shallow = self.is_grid and self.grid.is_shallow
+        return self.totals.passed < max(self.min_episodes, 1) or is_missing or is_shallow
 
     @property
     def unseen(self) -> list[str]:

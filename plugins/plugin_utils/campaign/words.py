@@ -104,6 +104,8 @@ def sentence(summary: Summary) -> str:
         return "An episode failed, and further runs have neither confirmed nor explained that."
     if summary.is_grid and summary.missing_cells:
         return f"No answer in {_cell_names(summary.missing_cells)}."
+    if summary.is_grid and summary.grid.is_shallow:
+        return next(iter(summary.grid.reach), "")
     if summary.grid.lack:
         return summary.grid.lack
     if not totals.searched:
@@ -184,6 +186,7 @@ def remarks(summary: Summary) -> Iterator[str]:
     totals = summary.totals
     if summary.unseen and sentence(summary) != _unseen_sentence(summary):
         yield _unseen_sentence(summary)
+    yield from (line for line in summary.grid.reach if line != sentence(summary))
     yield from (suspect.words for suspect in summary.suspects)
     yield from (entry.words for entry in summary.accepted)
     for topic, count in totals.remarks.most_common():

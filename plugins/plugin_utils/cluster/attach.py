@@ -21,12 +21,15 @@ FOR_OWN_HOSTS = (
     "baremetal", "twin", "topology", "network_latency", "observer_count", "observer_resource_limits",
     "metrics",
 )  # fmt: skip
+ONE_PROGRAM = "one-program"
+"""The consent to hit one program of a unit, which no heal can start again by itself."""
 FOR_OWN_NODES = ("ssh", "host_key", "config_overrides")
 
 
 def _fault_name(given: str) -> str:
     names = [
         *fault_kinds(),
+        ONE_PROGRAM,
         *(
             cell.name
             for kind in fault_kinds()
@@ -49,7 +52,7 @@ class Attach(Repository):
     also_faults: list[Annotated[str, AfterValidator(_fault_name)]] = Field(default=[])
     """The faults that you allow besides crashes, stops, pauses and cuts: whole [fault types](faults.md), or
     columns of the grid, such as `restarted`, `rebooted`, `oom-killed`, `interface-down`, `no-memory`,
-    `no-cpu` and `cold-start`.
+    `no-cpu`, `cold-start` and `cut-from-peers`. `one-program` allows faults on single programs of a unit.
     """
     also_hit: list[str] = Field(default=[])
     """The single points of failure that faults may hit: tiers of one host, and what `outage.exempt` lists.

@@ -22,6 +22,7 @@ from .answers import Answer, problem_of
 from .hosts import Host, Hosts
 from .run import Run
 from .user import User
+from .wholeness import await_whole
 
 PACK_S = 1800.0
 
@@ -39,6 +40,7 @@ def collect_all(run: Run, hosts: Hosts, user: User) -> None:
     user.enter("after")
     names = uncollected(run)
     helped_s = _run_recovery_steps(run, hosts, names)
+    await_whole(run, hosts, user)
     hosts.each(lambda _run, host: collect(run, host, user, helped_s), run, names)
 
 
@@ -85,7 +87,7 @@ def _servers(run: Run, host: Host) -> list[Server]:
     if state.versions.get("testbed", VERSION) != VERSION:  # its agent would not understand the request
         return []
     settings = host.settings
-    units = {**settings.system_units, run.plan.scenario.system: run.plan.logs.units_on(host.name)}
+    units = {**settings.system_units, run.plan.scenario.system: run.plan.steady_units(host.name)}
     return [
         Server(
             system=name, units=units.get(name, []), step=shlex.split(settings.recovery_steps.get(name, ""))

@@ -9,11 +9,11 @@ each outage from the history.
 
 from __future__ import annotations
 
-import contextlib
 import math
 import threading
-from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Sequence
+from contextlib import AbstractContextManager
+from functools import partial
 from itertools import pairwise
 
 from ...module_utils.load.early_end import NOTICE_S
@@ -21,6 +21,8 @@ from ..judge.abort import Sample, combined, error_rate, window
 from ..records.early_ends import EarlyEnds
 from ..records.plan import Plan
 from ..records.plan_criteria import LONGEST_OUTAGE
+from ..records.site_map import RunMaps
+from .beside import beside
 from .following import with_progress
 from .hosts import Hosts
 from .run import Run
@@ -66,8 +68,10 @@ def is_decided(samples: Sequence[Sample], allowed_s: float, healed_s: float) -> 
     return False
 
 
-def serves_again(samples: Sequence[Sample], from_s: float, failing: float, slow_s: float) -> bool:
-    """Return whether the site has had an outage since some time, and has served since then. Pure."""
+def serves_again(
+    samples: Sequence[Sample], from_s: float, failing: float, slow_s: float, needs_outage: bool = True
+) -> bool:
+    """Return whether the site serves, after an outage since some time if it `needs_outage`. Pure."""
 
     def serves(before: Sample, after: Sample) -> bool:
         answered = after["answered"] - before["answered"]
@@ -79,24 +83,28 @@ def serves_again(samples: Sequence[Sample], from_s: float, failing: float, slow_
     steps = [(before, after) for before, after in pairwise(samples) if before["t_s"] >= from_s]
     recent = window(samples, SERVING_S)
     has_had_outage = not all(serves(*step) for step in steps)
-    return has_had_outage and bool(recent) and all(serves(*step) for step in pairwise(recent))
+    return (
+        (has_had_outage or not needs_outage)
+        and bool(recent)
+        and all(serves(*step) for step in pairwise(recent))
+    )
 
 
-@contextlib.contextmanager
-def ending_once_decided(run: Run, hosts: Hosts, user: User) -> Iterator[None]:
+def ending_once_decided(run: Run, hosts: Hosts, user: User) -> AbstractContextManager[None]:
     """Watch the progress that the caller collects while it follows an episode."""
     state = run.state
-    if not state.episode or (allowed_outage_s(run.plan) is None and state.heal_from_s is None):
-        yield
-        return
-    is_over = threading.Event()
-    with ThreadPoolExecutor(1) as thread:
-        watched = thread.submit(_watch, run, hosts, user, is_over)
-        try:
-            yield
-        finally:
-            is_over.set()
-    watched.result()
+    is_wanted = state.episode and (allowed_outage_s(run.plan) is not None or state.heal_from_s is not None)
+    return beside(partial(_watch, run, hosts, user), is_wanted)
+
+
+def _has_shown_enough(run: Run, samples: Sequence[Sample]) -> bool:
+    """Return whether a held fault may end: the site serves, and any takeover that is awaited has come."""
+    plan = run.plan
+    awaits_takeover = run.state.watches == "takeover"
+    if awaits_takeover and not ((maps := RunMaps.read(run.folder)) and maps.takeover and maps.takeover.host):
+        return False
+    from_s = plan.last_fault.start_s
+    return serves_again(samples, from_s, plan.outage.failing, plan.outage.slow_s, not awaits_takeover)
 
 
 def _watch(run: Run, hosts: Hosts, user: User, is_over: threading.Event) -> None:
@@ -113,9 +121,7 @@ def _watch(run: Run, hosts: Hosts, user: User, is_over: threading.Event) -> None
         samples.append(sample)
         heal_s = float(math.ceil(run.now_s() + NOTICE_S))
         may_heal = heal_from_s is not None and heal_from_s <= heal_s < healed_s
-        if may_heal and serves_again(
-            samples, plan.last_fault.start_s, plan.outage.failing, plan.outage.slow_s
-        ):
+        if may_heal and _has_shown_enough(run, samples):
             run.record_ends(EarlyEnds(faults_s={plan.last_fault.id: heal_s}))
             end_load(run, hosts, user, heal_s + plan.duration_s - healed_s, is_over.is_set)
             return

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ..records.plan import Plan
+from ..records.site_map import SiteMap
 from ..records.verifications import Suite
 from ..system.client_values import client_names, client_values
 from ..users_ansible.outcome import PlaybookRunner
@@ -137,6 +138,10 @@ class Hosts:
     """Returns the archive of the agent that the hosts should have."""
     playbooks: PlaybookRunner | None = None
     verifier: Verifier | None = None
+    deployed_map: Callable[[], SiteMap | None] = lambda: None
+    """Returns the map of a twin after its playbooks."""
+    first_maps: dict[str, SiteMap] = field(default_factory=dict)
+    """The baselines of other sites, by what was deployed."""
 
     def each(
         self, step: Callable[[Run, Host], Answer], run: Run, names: Iterable[str] | None = None

@@ -10,12 +10,15 @@ from .decided import ending_once_decided
 from .ending import await_steady_state, end_faults
 from .following import follow_all
 from .hosts import Hosts
+from .mapping import mapping
 from .playing import admit_playbooks, playing
 from .preflight import admit, preflight
 from .run import Run
+from .settled import ending_once_settled
 from .starting import start
 from .updating import can_update, update
 from .user import User
+from .wholeness import open_maps
 
 
 def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
@@ -35,12 +38,18 @@ def carry_out(run: Run, hosts: Hosts, user: User) -> bool:
         admit(run, answers, hosts.provider, user)
         and admit_playbooks(run, hosts)
         and open_checks(run, hosts, user)
+        and open_maps(run, hosts, user)
     ):
         return True
     as_planned = False
     try:
         if start(run, hosts, user):
-            with playing(run, hosts, user), ending_once_decided(run, hosts, user):
+            with (
+                playing(run, hosts, user),
+                mapping(run, hosts),
+                ending_once_decided(run, hosts, user),
+                ending_once_settled(run, hosts, user),
+            ):
                 has_finished = follow_all(run, hosts, user)
             as_planned = has_finished
     finally:

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.checks.command_load import PERIOD_S
 from ...module_utils.cluster_view import ClusterView
 from ..inputs.printable import printable
 from ..plan.own_tests import load_hosts, tests_of
@@ -30,6 +31,14 @@ class LoadTry:
     command: Sequence[str]
     variables: Mapping[str, str]
     request: Mapping[str, Any] | None = None
+    period_s: float = 0.0
+    """The least time between two requests, as `system.yml` allows it."""
+
+    @property
+    def task(self) -> dict[str, Any]:
+        """The load as a host sends it for the map."""
+        own = {"command": list(self.command), "variables": dict(self.variables), "request": self.request}
+        return {"name": self.system, "period_s": self.period_s, **own}
 
 
 def loads_of(cluster: ClusterView) -> Iterator[LoadTry]:
@@ -50,7 +59,8 @@ def loads_of(cluster: ClusterView) -> Iterator[LoadTry]:
             "TESTBED_DURATION": "1",
             "TESTBED_USER": "0",
         }
-        yield LoadTry(host, system, load.arguments, variables, load.request)
+        period_s = 1 / load.rate if load.url else PERIOD_S
+        yield LoadTry(host, system, load.arguments, variables, load.request, period_s)
 
 
 def try_loads(loads: Iterable[LoadTry], hosts: Hosts, agent: str) -> str:

@@ -15,6 +15,7 @@ from ...module_utils.fault import fault_class
 from ...module_utils.fault_variant import Cell
 from ...module_utils.mistake import Mistake, mistakes_in
 from ...module_utils.words import counted, listed
+from ..cluster.attach import ONE_PROGRAM
 from ..cluster.attached_terms import Terms
 
 Entry = Mapping[str, Any]
@@ -97,6 +98,10 @@ def _require_type(fault: Entry, terms: Terms) -> None:
         raise Mistake("type", given=f"{fault['type']}, which damages data", allowed="never on attached hosts")
     if "pattern" in fault["params"]:
         raise Mistake("pattern", given="for attached hosts", allowed="a `unit` that system.yml lists")
+    if "program" in fault["params"] and ONE_PROGRAM not in terms.also_faults:
+        raise Mistake(
+            "program", given="on attached hosts", allowed=f"with {ONE_PROGRAM} in attach.also_faults"
+        )
     if "during" in fault["params"] and "action" not in terms.also_faults:
         raise Mistake("during", given="on attached hosts", allowed="with action in attach.also_faults")
     cells = [cell for cell in kind.cells if _is_like(cell, fault)]

@@ -34,6 +34,7 @@ from .own_tests import (
     promised_restarts,
     tests_of,
 )
+from .site import planned_site, site_problems
 from .tolerance import damaged_systems, expected_steps, replica_groups
 from .value_size import value_size_problems
 
@@ -42,11 +43,14 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
     """Return the plan (docs/reference/records.md); raises InputError with a line for each problem."""
     if not scenario.locustfile:
         tests_of(scenario.system, cluster).require_load()
-    if misnamed := list(naming_problems(scenario.system, cluster)):
+    if misnamed := [*naming_problems(scenario.system, cluster), *site_problems(scenario.system, cluster)]:
         raise tests_of(scenario.system, cluster).source.refused(misnamed)
     scenario = _with_default_clients(scenario, cluster)
     cluster = with_all_holders(scenario.conditions, cluster)
     holders = {address: cluster.holders[address] for address in named_holders(scenario.conditions, cluster)}
+    site = planned_site(scenario.system, scenario.conditions, cluster)
+    if site.get("roles"):  # a role often moves with an address, whose moves the nodes record
+        holders |= cluster.holders
     faults, wrong = compile_faults(scenario, cluster)
     problems = [*_misfits(scenario, cluster), *wrong]
     if problems:
@@ -114,6 +118,7 @@ def compile_plan(scenario_id: str, scenario: Scenario, cluster: ClusterView) -> 
         **({} if window_s == RECOVERY_WINDOW_S else {"recovery_window_s": window_s}),
         **({} if outage.model_dump() == PlannedOutage().model_dump() else {"outage": outage.model_dump()}),
         **({"holders": holders} if holders else {}),
+        **({"site": site} if site else {}),
         **({"restarts": restarts} if (restarts := promised_restarts(scenario.system, cluster)) else {}),
         **({} if scenario.excuse_starvation else {"excuse_starvation": False}),
         **({"expect": scenario.expect} if scenario.expect else {}),

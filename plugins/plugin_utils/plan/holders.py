@@ -1,10 +1,10 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Resolve the names that stand for the holder of a floating address. Pure.
+"""Resolve the names that stand for the holder of a floating address, or for an active host. Pure.
 
 A run asks its hosts who the holders are, and then compiles its plan. A scenario must also compile without any
 host, to be checked or shown, so an unknown holder is assumed. The plan records each holder, and the judge
-makes the run `unknown` if another node had the address.
+makes the run `unknown` if another node had the address. The same goes for roles.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...module_utils.cluster_view import ClusterView
-from ...module_utils.services import spelled_out
+from ...module_utils.services import ACTIVE, PeerGroup, spelled_out
 from ..scenario.conditions import Condition
 
 
@@ -27,14 +27,32 @@ def named_holders(conditions: Sequence[Condition], cluster: ClusterView) -> dict
     return by_address
 
 
+def named_roles(conditions: Sequence[Condition], cluster: ClusterView) -> list[str]:
+    """Return the names such as `active-db-patroni` that the conditions have."""
+    names = {name for condition in conditions for name in _names_in(condition)}
+    if names <= cluster.nodes.keys():
+        return []
+    return [name for name in cluster.role_names() if name in names]
+
+
 def with_all_holders(conditions: Sequence[Condition], cluster: ClusterView) -> ClusterView:
-    """Return the cluster with a holder for each address that needs one: the known one, or a possible one."""
+    """Return the cluster with a node for each holder and role that is named: the known or a possible one."""
+    if unknown_roles := [name for name in named_roles(conditions, cluster) if name not in cluster.roles]:
+        meanings = cluster.role_names()
+        assumed = {name: _possible_node(*meanings[name], cluster) for name in unknown_roles}
+        cluster = replace(cluster, roles={**cluster.roles, **assumed})
     unknown = {
         address: _possible_holder(naming, cluster)
         for address, naming in named_holders(conditions, cluster).items()
         if address not in cluster.holders
     }
     return replace(cluster, holders={**cluster.holders, **unknown}) if unknown else cluster
+
+
+def _possible_node(group: PeerGroup, role: str, cluster: ClusterView) -> str:
+    spared = cluster.terms.spared if cluster.terms else ()
+    nodes = [node for node in group.nodes if node not in spared] or group.nodes
+    return nodes[0] if role == ACTIVE else nodes[-1]
 
 
 def _possible_holder(conditions: Sequence[Condition], cluster: ClusterView) -> str:

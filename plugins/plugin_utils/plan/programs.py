@@ -51,7 +51,7 @@ def program_of(plan: Plan, host: str, run: str, start_wall_ns: int | None, syste
 def _fault_part(fault: PlannedFault, plan: Plan, host: str) -> Program:
     part = {**as_written(fault, "nodes", "power", "targets", "params"), "node": _own_part(plan, fault, host)}
     if host in plan.logs.nodes and not fault.kind.acts_throughout(fault.params):
-        part["own_units"] = plan.logs.units_on(host)
+        part["own_units"] = plan.steady_units(host)
     return part
 
 
@@ -98,7 +98,7 @@ def after_outage(plan: Plan, host: str, step: str) -> Program:
     recovery = {
         "from_s": max((fault.end_s for fault in plan.faults), default=0.0),
         "system": plan.scenario.system,
-        "units": plan.logs.units_on(host),
+        "units": plan.steady_units(host),
         "wait_s": min(plan.recovery_wait_s, LONGEST_WAIT_S),
         "step": shlex.split(step),
     }

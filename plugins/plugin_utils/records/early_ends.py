@@ -21,6 +21,8 @@ class EarlyEnds(BaseModel):
 
     load_s: Instant | None = None
     faults_s: dict[str, Instant] = {}
+    has_settled: bool = False
+    """Whether the load has ended because the site was whole, and nothing had moved."""
 
     @classmethod
     def read(cls, folder: Path) -> EarlyEnds:

@@ -30,6 +30,7 @@ from .plan_criteria import (
 )
 from .plan_faults import PlannedFault, PlannedPlaybook
 from .plan_load import PlannedLoad
+from .plan_site import PlannedSite
 from .plan_values import Name, Seconds
 
 RECOVERY_WINDOW_S = 5.0
@@ -114,6 +115,7 @@ class Plan(Strict):
     logs: PlannedLogs = PlannedLogs(nodes=[], units=[], errors=[])
     exits: ExitRules = ExitRules()
     checks: PlannedChecks = PlannedChecks()
+    site: PlannedSite = PlannedSite()
     monitor: PlannedMonitor
 
     _lacks_its_tail: bool = PrivateAttr(default=False)
@@ -150,7 +152,7 @@ class Plan(Strict):
             fault.start_s = min(fault.start_s, fault.end_s)  # it was left out
         if ends.load_s and ends.load_s < plan.duration_s:
             plan.duration_s = ends.load_s
-            plan._lacks_its_tail = not ends.faults_s
+            plan._lacks_its_tail = not (ends.faults_s or ends.has_settled)
             for part in plan.load:
                 part.duration_s = ends.load_s
                 part.levels = levels_until(part.levels, ends.load_s)
@@ -236,6 +238,10 @@ class Plan(Strict):
     def clients(self, *, pinned: bool) -> set[str]:
         """Return the names of client groups that are pinned to one node, or of those that are not."""
         return {client.name for part in self.load for client in part.clients if client.pinned is pinned}
+
+    def steady_units(self, node: str) -> list[str]:
+        """Return the units that must run on a node, unlike those that a cluster manager may move."""
+        return [unit for unit in self.logs.units_on(node) if unit not in self.site.managed_on(node)]
 
     def fault(self, name: str) -> PlannedFault:
         """Return the fault with this id."""

@@ -59,7 +59,7 @@ class PlannedVerify(Strict):
 
 
 class PlannedChecks(Strict):
-    """The named checks, and the `nodes` that note their connections and read `assertions`."""
+    """The named checks, and the `nodes` that note their floating addresses and read `assertions`."""
 
     named: list[PlannedCheck] = Field(default=[])
     assertions: bool = False

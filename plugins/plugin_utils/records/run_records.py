@@ -24,6 +24,8 @@ from .log_errors import UnreadLog, search_logs
 from .plan import Plan
 from .playbook_runs import PlaybookRun, read_playbook_runs
 from .sightings import CHECKS, Seen, read_sightings
+from .site_map import NAME as MAPS
+from .site_map import RunMaps
 from .uncollected import uncollected
 from .verifications import VERIFICATIONS, Attempt, parse_attempts
 
@@ -79,6 +81,7 @@ class RunRecords:
     verifications: list[Attempt] = field(default_factory=list)
     playbooks: dict[str, PlaybookRun] = field(default_factory=dict)
     cpu: list[Entry] = field(default_factory=list)
+    maps: RunMaps | None = None
     problems: list[str] = field(default_factory=list)
     would_have_caught: list[Detection] | None = None
     """Planted violations; the judge adds them if the run has passed otherwise."""
@@ -125,6 +128,7 @@ def read_run(folder: Path) -> RunRecords:
         records.probes = _lines(folder / "probes.jsonl", records.problems)
     records.playbooks = read_playbook_runs(folder, records.problems)
     records.cpu = _cpu(folder / "cpu.jsonl", records.problems)
+    records.maps = _maps(folder, records.problems)
     if records.plan:
         records.log_errors, records.unread_logs = search_logs(folder, records.plan.logs)
         if records.run.get("records_exits"):
@@ -187,6 +191,14 @@ def _lines(path: Path, problems: list[str]) -> list[Entry]:
             problems.append(f"{path.name}, line {count}, is not a JSON object.")
             return entries
     return entries
+
+
+def _maps(folder: Path, problems: list[str]) -> RunMaps | None:
+    try:
+        return RunMaps.read(folder)
+    except (OSError, ValueError):
+        problems.append(f"{MAPS} cannot be read.")
+        return None
 
 
 def _cpu(path: Path, problems: list[str]) -> list[Entry]:

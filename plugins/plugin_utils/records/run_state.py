@@ -14,6 +14,7 @@ from typing import Any, Literal
 from pydantic import BaseModel, ConfigDict
 
 from .run_records import write_json
+from .site_map import Watch
 
 NAME = "run.json"
 
@@ -67,6 +68,7 @@ class RunState(_Record):
     """Whether the episode only looks for failures, so that its faults may come late or in another order."""
     heal_from_s: float | None = None
     """From this second on, the episode's last fault ends as soon as the site serves again."""
+    watches: Watch = ""
     follows: str = ""
     """The episode before it in its chain; empty if it follows a reset."""
     since_wall_ns: dict[str, int] = {}

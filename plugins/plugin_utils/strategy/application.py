@@ -1,15 +1,20 @@
 # Copyright: Foundation Testbed contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a search knows about the services of a system, and the connections that they use. Pure."""
+"""What a search knows about the services of a system: their connections, and their active hosts. Pure."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 
 from ...module_utils.cluster_view import ClusterView
 from ...module_utils.mistake import Mistake, mistakes_in
+from ...module_utils.services import ACTIVE, STANDBY, PeerGroup
 from ..plan.own_tests import load_hosts, tests_of
+from ..plan.site import peer_groups
+from ..records.site_map import SiteMap
+from ..site_map.roles import Kind, Roles, roles_of
 from .profile import Profile
 from .subject import Subject
 
@@ -26,6 +31,11 @@ class Services:
     """The pairs of nodes that have talked to each other."""
     holders: Mapping[str, str] = field(default_factory=dict)
     """The node first seen with each floating address, by the name that aims a fault at its holder."""
+    groups: tuple[PeerGroup, ...] = ()
+    site_map: SiteMap | None = None
+    """The first map without a fault. It decides the grid's rows; each cell asks again who has its role."""
+    roles: Mapping[str, Roles] = field(default_factory=dict)
+    """The roles on that map, by the name of their group."""
 
     @classmethod
     def of(cls, subject: Subject, cluster: ClusterView, profile: Profile) -> Services:
@@ -43,7 +53,38 @@ class Services:
             given = "only nodes that run the load or are in no_faults_on"
             raise subject.source.refused(Mistake("search", given=given, allowed="at least one other"))
         names = layout.service_names() if profile.tells_services_apart else {}
-        return cls(names, frozenset(spared) & set(cluster.nodes))
+        return cls(names, frozenset(spared) & set(cluster.nodes), groups=tuple(peer_groups(system, cluster)))
+
+    def having_map(self, site_map: SiteMap) -> Services:
+        """Return the services with their roles. Where some host is spared, a role cannot be aimed at."""
+        roles = {}
+        for group in self.groups:
+            own = roles_of(site_map, group)
+            if own.kind == Kind.SPLIT and not (own.active and self.spared.isdisjoint(group.nodes)):
+                own = own._replace(kind=Kind.HIDDEN)
+            roles[group.name] = own
+        return replace(self, site_map=site_map, roles=roles)
+
+    def roles_in(self, group: PeerGroup) -> Roles:
+        """Return the roles of a group; without a map, its hosts count as alike."""
+        return self.roles.get(group.name, Roles(Kind.ALIKE))
+
+    @cached_property
+    def role_nodes(self) -> dict[str, str]:
+        """A node of the right service for each name such as `active-db-patroni`."""
+        return {
+            group.role_name(role): self.roles_in(group).node(group, role) or group.nodes[0]
+            for group in self.groups
+            for role in (ACTIVE, STANDBY)
+            if self.roles_in(group).kind == Kind.SPLIT
+        }
+
+    @cached_property
+    def hidden_hosts(self) -> set[str]:
+        """The hosts of which any may be a hidden leader."""
+        return {
+            node for group in self.groups if self.roles_in(group).kind == Kind.HIDDEN for node in group.nodes
+        }
 
     def having_seen(self, connections: Iterable[Pair]) -> Services:
         """Return the services with further connections, except for those between spared nodes."""
@@ -58,8 +99,8 @@ class Services:
         return replace(self, holders={**self.holders, **further})
 
     def nodes_of(self, names: Iterable[str]) -> list[str]:
-        """Return some nodes, with a node of the same service in the place of each holder."""
-        return [self.holders.get(name, name) for name in names]
+        """Return some nodes, with a node of the same service in the place of each holder and role."""
+        return [self.holders.get(name) or self.role_nodes.get(name, name) for name in names]
 
     def hosts(self, service: str) -> list[str]:
         """Return the nodes of a service that faults may hit."""

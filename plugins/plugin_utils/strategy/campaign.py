@@ -39,6 +39,9 @@ from .sweep.sweep import Sweep
 from .totals import Totals
 from .trial import Episode, derive_seed
 
+MAPPED_EPISODES = 8
+"""Their maps show the connections to a search that has no grid."""
+
 
 class Campaign:
     """Chooses each episode of a search from the outcomes so far.
@@ -62,8 +65,8 @@ class Campaign:
         self._episode_number = 0
 
         self.inherited = InheritedFindings(certified, self.failures.keys())
-        self.measuring = Measuring(self.space, self._budget)
         self.grid = Grid(self.space, self._budget, shard, self.failures.keys())
+        self.measuring = Measuring(self.space, self._budget, self._may_measure)
         self.calls = Calls(self.space, self._budget, shard)
         self.sweep = Sweep(self.space, shard)
         self.hangs = Hangs()
@@ -104,6 +107,10 @@ class Campaign:
             StageName.TURNS: turns,
         }
 
+    def _may_measure(self) -> bool:
+        """Return whether faults may begin. A grid that will be finished first says what its load reaches."""
+        return self.grid.has_baseline or not self.space.profile.finishes_grid
+
     @property
     def findings(self) -> list[Finding]:
         """The findings that are worked on, including those that are not reported yet."""
@@ -112,8 +119,9 @@ class Campaign:
     @property
     def whole_grid(self) -> GridResults:
         """All cells, including those of calls."""
-        cells = [*self.grid.results.cells, *self.calls.results]
-        grid = GridResults(cells=cells[:MAX_CELLS], gap=self.calls.gap)
+        grid = self.grid.results
+        grid.cells = [*grid.cells, *self.calls.results][:MAX_CELLS]
+        grid.gap = self.calls.gap
         if self.space.profile.finishes_grid:
             grid.lack = grid.gap if self.calls.unlisted else self.space.selection.lack(grid)
         return grid
@@ -150,13 +158,23 @@ class Campaign:
         episode = next((answer for answer in answers if answer is not None), None)
         if episode:
             episode.short_wait_s = self._short_waits.wait_s(episode.trial)
+            if self._wants_map(episode):
+                episode.watches = "map"
         return episode
+
+    def _wants_map(self, episode: Episode) -> bool:
+        """Return whether an episode is to map the site: the first one without a fault, and some before it."""
+        services = self.space.services
+        is_useful = not episode.plan.faults or episode.number <= MAPPED_EPISODES
+        return bool(services.groups) and services.site_map is None and is_useful and not episode.watches
 
     def record(self, episode: Episode) -> None:
         """Take the outcome of a finished episode."""
         episode = self.accepting.unmasked(episode)
         self._episode_number = max(self._episode_number, episode.number)
         services = self.space.services.having_seen(episode.outcome.connections)
+        if episode.outcome.site_map and not (services.site_map or episode.plan.faults):
+            services = services.having_map(episode.outcome.site_map)
         self.space.services = services.having_holders(episode.outcome.holders, self.space.cluster)
         was_starved = bool(episode.outcome.starvation)
         self.space.cold_starts = self.space.cold_starts.having(

@@ -23,6 +23,7 @@ from ..records.outage import FaultCost
 from ..records.results import Results
 from ..records.run_records import RunRecords
 from ..records.run_state import RunState
+from ..records.site_map import SiteMap, Takeover
 from .calls import CountedCall, calls_in
 from .grid.cold_start import ColdStart
 from .real_times import Window, real_times
@@ -34,7 +35,14 @@ UNHEALTHY, REFUSED, CRASHED = "unhealthy start", "run refused", "error in the te
 """Causes of void episodes that have nothing to do with their plans; the others are doubts of the judge."""
 MISSED_CRITERION = "missed criterion"
 """The kind of any other failure: a finding's file may have been given further criteria."""
-OF_THE_PLAN = (Doubt.NO_TARGET, Doubt.NO_HOLDER, Doubt.UNPROVED_FAULT, Doubt.OUT_OF_ORDER, Doubt.UNREACHED)
+OF_THE_PLAN = (
+    Doubt.NO_TARGET,
+    Doubt.NO_HOLDER,
+    Doubt.NO_ROLE,
+    Doubt.UNPROVED_FAULT,
+    Doubt.OUT_OF_ORDER,
+    Doubt.UNREACHED,
+)
 """The doubts that make even a failed episode void, as it did not run its plan."""
 REDEPLOYED = "The playbooks ran again"
 """The topic of the remark on an episode for which a restore of its twin was not enough."""
@@ -100,6 +108,11 @@ class Outcome(BaseModel):
     """The pairs of nodes that talked to each other."""
     holders: dict[str, str] = {}
     """The first holder of each floating address."""
+    roles: dict[str, str] = {}
+    """The node that each name such as `active-db-patroni` stood for."""
+    site_map: SiteMap | None = None
+    """The map under its load, if the episode was asked for one."""
+    takeover: Takeover | None = None
     cost: FaultCost | None = None
     """The longest outages and the failed requests of all its faults; None if they were not measured."""
     stayed_down: bool = False
@@ -195,7 +208,9 @@ def outcome_of(results: Results, records: RunRecords) -> Outcome:
         calls=calls_in(results), began_in_outage=any(outage.began_before for outage in results.outages),
         lab_share=results.machine.lab if results.machine else 0.0,
         starvation=_starvation(results), was_still_stopping=_was_still_stopping(results),
-        refused=_missed_faults(results),
+        refused=_missed_faults(results), site_map=records.maps.loaded if records.maps else None,
+        takeover=records.maps.takeover if records.maps else None,
+        roles={name: role.node for name, role in records.plan.site.roles.items()} if records.plan else {},
     )  # fmt: skip
 
 
@@ -243,18 +258,13 @@ def _cost(results: Results) -> FaultCost | None:
 def _connections(records: RunRecords) -> list[tuple[str, str]]:
     """Return the pairs of members that talked to each other.
 
-    Packets to a host of the load do not count. If that host has sent none to the other's own address, they
-    are the answers of a floating address, and cutting them would only take the load away.
+    The load's requests to a floating address do not count: cutting them would only take the load away.
     """
-    members = records.plan.members if records.plan else []
-    senders = {part.host for part in records.plan.load} if records.plan else set()
-    pairs = (
-        (each.get("node"), each.get("to")) for each in records.ledger if each.get("event") == "connection"
-    )
-    known = [
-        (str(one), str(other)) for one, other in pairs if one in members and other in members and one != other
-    ]
-    return sorted({(min(pair), max(pair)) for pair in known if pair[1] not in senders})
+    if not (records.plan and records.maps and records.maps.loaded):
+        return []
+    flows = (flow for flow in records.maps.loaded.flows if not (flow.is_load and flow.via))
+    pairs = {(flow.caller.host, flow.callee.host) for flow in flows if flow.caller.host != flow.callee.host}
+    return sorted({(min(pair), max(pair)) for pair in pairs if set(pair) <= set(records.plan.members)})
 
 
 def _failures_by_source(judgements: Sequence[Judgement]) -> Iterator[list[tuple[str, Judgement]]]:

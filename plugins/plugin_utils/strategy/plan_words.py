@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ...module_utils.fault_variant import Cell
-from ...module_utils.services import short_name
+from ...module_utils.services import ACTIVE, STANDBY, short_name
 from ...module_utils.words import listed
 from .choices import is_of_calls
 from .fault_plan import LEADER, DrawnFault, FaultPlan
@@ -19,10 +19,17 @@ def fault_words(fault: DrawnFault, space: Space) -> str:
     variant = space.choices[fault.variant].variant
     parameters = {**variant.levels[fault.level], **dict(fault.extra_parameters)}
     holders = {name: f"the holder of {address}" for name, address in space.cluster.holder_names().items()}
-    names = [holders.get(node, node) for node in fault.nodes]
+    roles = {
+        group.role_name(role): f"the {role} host of {group.name}"
+        for group in space.services.groups
+        for role in (ACTIVE, STANDBY)
+    }
+    names = [holders.get(node) or roles.get(node, node) for node in fault.nodes]
     nodes = "the leader" if fault.nodes == LEADER else listed(names)
     if isinstance(variant, Cell) and "unit" in parameters:
         nodes = f"{short_name(parameters['unit'])} on {nodes}"
+        if "program" in parameters:
+            nodes = f"only {parameters['program']} of {nodes}"
     if "call" in dict(fault.extra_parameters):  # any replica makes the same calls
         nodes = space.services.name(fault.nodes) or nodes
     if variant.in_sweep:

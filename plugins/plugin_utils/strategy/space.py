@@ -240,7 +240,7 @@ class Space:
         parameters |= {key: list(value) for key, value in fault.extra_parameters if isinstance(value, tuple)}
         if variant.aim:
             others = [node for node in self.running if node not in fault.nodes]
-            parameters.update(variant.aim(list(fault.nodes), others))
+            parameters = {**variant.aim(list(fault.nodes), others), **parameters}
         return parameters
 
     def condition(self, fault: DrawnFault, as_outage: bool) -> dict[str, Any]:

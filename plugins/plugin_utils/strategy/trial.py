@@ -9,6 +9,7 @@ from typing import Literal, NamedTuple
 from pydantic import BaseModel
 
 from ..inputs.seeds import sub_seed
+from ..records.site_map import Watch
 from .fault_plan import FaultPlan
 from .outcome import Outcome
 from .series import as_it_hit
@@ -62,6 +63,7 @@ class Episode(BaseModel):
     """For how long it waits for the system to come back; 0 for the full wait."""
     heal_from_s: float | None = None
     """From this second on, its last fault ends as soon as the site serves again."""
+    watches: Watch = ""
     needs_reset: bool = False
     runs_alone: bool = False
     """Whether all other labs are idle meanwhile."""

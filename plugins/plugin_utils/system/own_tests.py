@@ -20,7 +20,7 @@ from ..inputs.forms import also_takes, durations
 from ..inputs.hand_written import HandWritten, as_declared
 from ..inputs.printable import printable
 from ..inputs.validation import Source, as_duration
-from .accepted_failure import AcceptedFailure
+from .accepted_failure import AcceptedFailure, Text
 from .commands import Command, ScriptLine, long_form, short_for_command
 from .outage import OutageTerms
 from .url_request import URL_ALONE, Headers, Method, Url, planned_request
@@ -30,6 +30,7 @@ ACKNOWLEDGED = "acknowledged"
 EXACTLY_ONCE = "everything acknowledged is there exactly once"
 """The name of a check under `acknowledged` that was given none."""
 MAX_PROMISED_OUTAGE_S = 120.0
+MAX_DIFFERENCES = 100
 MAX_URL_RATE = 500
 MAX_URL_TIMEOUT_S = 120.0
 OF_COMMANDS = ("users", "endless")
@@ -298,6 +299,12 @@ class OwnTests(HandWritten):
     """The services, tiers, groups or nodes that a search keeps faults off."""
     accepted_failures: Annotated[list[AcceptedFailure], Field(max_length=MOST_CHECKS)] = Field(default=[])
     """Known failures that do not fail a search."""
+    accepted_differences: Annotated[dict[str, Text], Field(max_length=MAX_DIFFERENCES)] = Field(default={})
+    """What [need not come back](map.md#whole-again) after a fault, each with your reason: the ports and
+    links of a unit, such as `db/patroni`, or those of one port, such as `db/patroni:8008`.
+    """
+    accepted_reach: Text | None = None
+    """Your reason why a grid may pass with a load that [stays in one tier](map.md#what-the-load-reaches)."""
     longest_outage: (
         Annotated[Duration, Field(le=MAX_PROMISED_OUTAGE_S), durations(0, MAX_PROMISED_OUTAGE_S)] | None
     ) = None

@@ -12,9 +12,11 @@ from typing import Annotated, Any, Literal, cast
 from pydantic import AfterValidator, Field, ModelWrapValidatorHandler, PrivateAttr, model_validator
 
 from ...module_utils.fault import fault_kinds
+from ...module_utils.faults._process_words import unit as full_unit_name
 from ...module_utils.load.client_settings import with_options
 from ...module_utils.load.client_variables import SECRET_PREFIX, is_secret_variable
 from ...module_utils.mistake import Mistake, Mistakes, mistakes_in
+from ...module_utils.services import short_name
 from ...module_utils.values import not_among, quoted
 from ...module_utils.workload import Workload, all_workloads
 from ..images.containers import Containers
@@ -104,6 +106,10 @@ class System(OwnTests):
     """The systemd services of every node, or of each [tier](system.md#tiers). Process faults hit them by
     default, and their journals are collected.
     Required without `container` or `compose`
+    """
+    managed: list[Annotated[str, AfterValidator(full_unit_name)]] = Field(default=[])
+    """The units of [tiers](system.md#tiers) that a [cluster manager](map.md#units-that-move) starts on some
+    of their hosts. The testbed never starts them.
     """
     clients_use: list[str] = Field(default=[])
     """The [tiers](system.md#tiers) that the client talks to.
@@ -331,6 +337,11 @@ class System(OwnTests):
             system._tiers = tiers
         if system.clients_use and system.tiers is None:
             raise Mistake("clients_use", given="without tiers", allowed="with tiers, or in `compose`")
+        if system.managed and system.tiers is None:
+            raise Mistake("managed", given="without tiers", allowed="with tiers under units")
+        for name in system.managed:
+            if name not in system.units:
+                raise not_among("managed", short_name(name), map(short_name, system.units), ", the units")
         for name in system.clients_use:
             if name not in (system.tiers or ()):
                 raise not_among("clients_use", name, system.tiers or (), ", the keys of units")

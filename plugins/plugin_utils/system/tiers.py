@@ -24,7 +24,11 @@ def layout_of(system: System, members: Sequence[str], groups: Groups) -> Layout:
     tiers = None
     if system.tiers is not None:
         places = tier_places(members, groups)
-        tiers = [Service(name, places[name], units) for name, units in system.tiers.items() if name in places]
+        tiers = [
+            Service(name, places[name], units, [unit for unit in units if unit in system.managed])
+            for name, units in system.tiers.items()
+            if name in places
+        ]
     return Layout(list(members), system.units, tiers, containers, groups)
 
 
@@ -57,4 +61,7 @@ def serving_nodes(system: System, layout: Layout) -> list[str]:
 
 def own_part(system: System, layout: Layout, node: str) -> dict[str, Any]:
     """Return what a member of a system with tiers must know to check its health; see `OwnPart`."""
-    return {"units": layout.units_on(node), "serves": node in serving_nodes(system, layout)}
+    managed = layout.managed_on(node)
+    units = [unit for unit in layout.units_on(node) if unit not in managed]
+    part = {"units": units, "serves": node in serving_nodes(system, layout)}
+    return {**part, "managed": managed} if managed else part

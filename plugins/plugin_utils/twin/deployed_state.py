@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -12,7 +12,10 @@ from pydantic import BaseModel, ValidationError
 
 from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.linux.files import write_json
+from ...module_utils.services import PeerGroup
 from ..inputs.printable import printable
+from ..records.site_map import SiteMap
+from ..site_map.wholeness import owned_ports
 from .running import Survey, Unit
 
 
@@ -58,6 +61,8 @@ class DeployedState(BaseModel):
     hosts: dict[str, DeployedHost]
     floating_addresses: list[str] = []
     """Those that some host held."""
+    site_map: SiteMap | None = None
+    """What listened, and who stayed connected; releases before 0.25.0 kept none."""
     without_disks: str = ""
     """Why the disks were not copied; empty if they were."""
 
@@ -99,16 +104,19 @@ class Lack(NamedTuple):
     host: str = ""
 
 
-def lacks(state: DeployedState, reports: Mapping[str, Readiness]) -> Iterator[Lack]:
-    """Yield what the site still lacks, the likeliest cause first. Pure."""
+def lacks(
+    state: DeployedState, reports: Mapping[str, Readiness], groups: Sequence[PeerGroup] = ()
+) -> Iterator[Lack]:
+    """Yield what the site still lacks, the likeliest cause first. The map has the ports of `groups`. Pure."""
     for host, report in reports.items():
         for unit in report.waiting:
             yield Lack(f"{printable(unit)} does not run on {host}", host)
     for host, report in reports.items():
         for reason in report.unhealthy:
             yield Lack(f"{host} is not healthy: {printable(reason, 200)}", host)
+        on_the_map = owned_ports(state.site_map or SiteMap(), groups, host)
         for port in state.hosts.get(host, DeployedHost()).ports:
-            if port not in report.ports:
+            if port not in report.ports and str(port) not in on_the_map:
                 yield Lack(f"nothing listens on port {port} of {host}", host)
     for address in state.floating_addresses:
         if not any(address in report.addresses for report in reports.values()):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import cached_property
 from hashlib import sha256
@@ -19,10 +19,15 @@ from ...module_utils.containers.twin_state import DEPLOYED
 from ...module_utils.lab.cgroup import Limits
 from ...module_utils.lab.command import LabError, wait_until
 from ...module_utils.paths import EXPORTER_PORT
+from ...module_utils.services import PeerGroup
 from ..engine.answers import Answer, problem_of
 from ..engine.hosts import Host, Hosts
+from ..engine.looking import WINDOW_S, Cartographer
 from ..engine.trying_load import LoadTry, try_loads
+from ..engine.wholeness import LEAST_WAIT_S
 from ..inputs.printable import printable
+from ..records.site_map import SiteMap
+from ..site_map.wholeness import differences, has_links
 from . import unfinished
 from .deployed_state import DeployedHost, DeployedState, Lack, Readiness, lacks, reason_against_disks
 from .holders import await_settled_holders
@@ -61,6 +66,10 @@ class Restorer:
     loads: Sequence[LoadTry] = ()
     longest_outage_s: float = 0.0
     """What a failover may take. After a power cut, a cluster waits for the same leases to end."""
+    cartographer: Cartographer | None = None
+    groups: Sequence[PeerGroup] = ()
+    accepted: Mapping[str, str] = field(default_factory=dict)
+    """The user's `accepted_differences`."""
 
     def is_current(self) -> bool:
         """Return whether the lab has all that it can keep of a deployment of the present repository."""
@@ -87,6 +96,9 @@ class Restorer:
         state = DeployedState(checksum=self.checksum, hosts=hosts, floating_addresses=self._held(surveys))
         state.deployed_at = datetime.now(UTC).strftime("%Y-%m-%d %H:%M UTC")
         state.collections = collections
+        if self.cartographer:  # the first `up` lists the units only later
+            unlisted = {name: survey.services for name, survey in surveys.items() if not self.groups}
+            state.site_map = replace(self.cartographer, unlisted=unlisted).sockets(WINDOW_S)
         state.without_disks = self._keep_disks(self.disks) if self.disks else ON_VMS
         state.write(self.folder)
         return state.without_disks if self.disks else ""
@@ -156,9 +168,11 @@ class Restorer:
         return reason_against_disks(state, self.names, self.disks.exist()) if self.disks else ON_VMS
 
     def _await(self, state: DeployedState, health_s: float, interrupted: Callable[[], bool]) -> Lack | None:
+        if state.site_map and has_links(state.site_map, self.groups):
+            health_s = max(health_s, LEAST_WAIT_S)
         deadline_s = time.monotonic() + health_s + 2 * self.longest_outage_s
         while True:
-            lack = self._ask_readiness(state, stopping=False)
+            lack = self._ask_readiness(state, stopping=False) or self._difference(state.site_map)
             if not lack and (problem := try_loads(self.loads, self.hosts, self._agent)):
                 lack = Lack(problem)
             if not lack and state.floating_addresses:
@@ -166,6 +180,16 @@ class Restorer:
             if not lack or interrupted() or time.monotonic() >= deadline_s:
                 return lack
             time.sleep(POLL_S)
+
+    def _difference(self, baseline: SiteMap | None) -> Lack | None:
+        """Return the first port or link to a peer that the site has not got back."""
+        if not (baseline and self.cartographer and self.groups):
+            return None
+        present = self.cartographer.sockets(WINDOW_S if has_links(baseline, self.groups) else 0.0)
+        found = (
+            one for one in differences(baseline, present, self.groups) if not one.accepted_by(self.accepted)
+        )
+        return next((Lack(one.words, one.nodes[0]) for one in found), None)
 
     def _ask_readiness(self, state: DeployedState, stopping: bool) -> Lack | None:
         """Let each host start the units that it lacks; returns the first thing that the site lacks."""
@@ -192,7 +216,7 @@ class Restorer:
                 reports[name] = Readiness.model_validate(answer)
             except ValidationError:
                 return Lack(f"{name}: its answer has an unexpected form", name)
-        return next(lacks(state, reports), None)
+        return next(lacks(state, reports, self.groups), None)
 
     @cached_property
     def _agent(self) -> str:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 from typing import Annotated
@@ -47,6 +47,8 @@ class Unit(BaseModel):
     file_state: str = "enabled"
     is_triggered: bool = False
     is_touched: bool = True
+    programs: list[str] = []
+    """The names of its processes."""
 
     @property
     def is_base(self) -> bool:
@@ -70,6 +72,8 @@ class Survey(BaseModel):
     units: list[Unit]
     real_names: dict[str, UnitName] = {}
     """For each unit in `system.yml` that exists, the name that systemd has for it."""
+    disabled_names: list[str] = []
+    """Those of the `real_names` that do not start at boot."""
     ports: list[int] = []
     addresses: list[str] = []
 
@@ -81,6 +85,25 @@ class Survey(BaseModel):
             for unit in self.units
             if unit.is_running and unit.is_touched and not (unit.is_base or unit.is_transient)
         ]
+
+    @property
+    def disabled_services(self) -> list[str]:
+        """Those of the `services` that do not start at boot, by their short names."""
+        return [
+            short_unit(unit.name)
+            for unit in self.units
+            if unit.name in self.services and unit.file_state == "disabled"
+        ]
+
+    @property
+    def disabled(self) -> set[str]:
+        """The short names of the units that are known not to start at boot, whether or not they run."""
+        return {*self.disabled_services, *map(short_unit, self.disabled_names)}
+
+    @property
+    def programs(self) -> list[str]:
+        """The programs of the `services`, in the order in which these were started."""
+        return [program for unit in self.units if unit.name in self.services for program in unit.programs]
 
     def unlisted(self, listed_units: Collection[str]) -> list[str]:
         """Return the `services` that are not among the listed units, by their short names."""
@@ -99,11 +122,11 @@ def ask_all(hosts: Iterable[Host], question: Callable[[Host], Answer]) -> dict[s
         return dict(zip(by_name, pool.map(question, by_name.values()), strict=True))
 
 
-def survey_hosts(hosts: Iterable[Host]) -> dict[str, Survey]:
-    """Return what runs on each host; raises LabError."""
+def survey_hosts(hosts: Iterable[Host], further: Sequence[str] = ()) -> dict[str, Survey]:
+    """Return what runs on each host, and which `further` units it has; raises LabError."""
     surveys = {}
     for name, answer in ask_all(
-        hosts, lambda host: host.ask("survey", {"named": host.settings.units})
+        hosts, lambda host: host.ask("survey", {"named": [*host.settings.units, *further]})
     ).items():
         if problem := problem_of(answer):
             raise LabError(f"{name} does not list its services: {problem}")

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...module_utils.services import EVERY_NODE
 from ..system.tiers import tier_places
@@ -29,6 +29,8 @@ class _Candidate:
     name: str
     hosts: frozenset[str]
     units: frozenset[str]
+    programs: tuple[str, ...] = ()
+    """What its first host runs, in the order of the starts."""
 
     @property
     def placements(self) -> set[Placement]:
@@ -38,10 +40,22 @@ class _Candidate:
     def vagueness(self) -> int:
         """0 if its name recalls one of its units, 2 if it says nothing about the hosts' purpose, else 1."""
         words = _words(self.name)
-        programs = {word for unit in self.units for word in _words(unit)[:1] if len(word) > 2}
-        if any(word.startswith(program) for word in words for program in programs):
+        if any(map(self._recalls, (*self.units, *self.programs))):
             return 0
         return 2 if words and VAGUE_WORDS.issuperset(words) else 1
+
+    @property
+    def later_programs(self) -> int:
+        """How many programs were started after the one that its name recalls.
+
+        What a host is for is started last, after the helpers that it needs.
+        """
+        recalled = [place for place, program in enumerate(self.programs, 1) if self._recalls(program)]
+        return len(self.programs) - max(recalled, default=0)
+
+    def _recalls(self, program: str) -> bool:
+        starts = [word for word in _words(program)[:1] if len(word) > 2]
+        return any(word.startswith(start) for word in _words(self.name) for start in starts)
 
 
 def _words(name: str) -> list[str]:
@@ -49,7 +63,9 @@ def _words(name: str) -> list[str]:
 
 
 def propose_tiers(
-    services: Mapping[str, Collection[str]], groups: Mapping[str, Sequence[str]]
+    services: Mapping[str, Collection[str]],
+    groups: Mapping[str, Sequence[str]],
+    programs: Mapping[str, Sequence[str]] | None = None,
 ) -> dict[str, list[str]]:
     """Return the units of each tier, so that the tiers of a host together have exactly its `services`.
 
@@ -60,7 +76,8 @@ def propose_tiers(
     of_hosts = []
     for name, hosts in tier_places(list(services), groups).items():
         if name in groups or (name == EVERY_NODE and len(hosts) > 1):
-            of_groups.append(_candidate(name, hosts, services))
+            own = tuple((programs or {}).get(hosts[0], ()))
+            of_groups.append(replace(_candidate(name, hosts, services), programs=own))
         elif name != EVERY_NODE:
             of_hosts.append(_candidate(name, hosts, services))
     chosen = [*_cover(of_groups), *of_hosts]
@@ -78,6 +95,35 @@ def propose_tiers(
     return {tier.name: tiers[tier] for tier in in_order}
 
 
+def propose_managed(
+    services: Mapping[str, Collection[str]],
+    groups: Mapping[str, Sequence[str]],
+    disabled: Mapping[str, Collection[str]],
+) -> dict[str, list[str]]:
+    """Return the units that a cluster manager seems to move, each with the hosts on which it may run.
+
+    Such a unit runs on some hosts of a group whose hosts are alike in all else. All of them have it
+    installed, and have it `disabled`.
+    """
+    managed: dict[str, list[str]] = {}
+    for hosts in sorted(tier_places(list(services), groups).values(), key=len, reverse=True):
+        shared = set.intersection(*(set(services[host]) for host in hosts)) if hosts else set()
+        partial = {unit for host in hosts for unit in services[host]} - shared
+        if shared and all(unit in disabled[host] for unit in partial for host in hosts):
+            managed = dict.fromkeys(sorted(partial), hosts) | managed
+    return managed
+
+
+def with_managed(
+    services: Mapping[str, Collection[str]], managed: Mapping[str, Sequence[str]]
+) -> dict[str, list[str]]:
+    """Return the services of each host, with the managed units that may move to it."""
+    return {
+        host: list(dict.fromkeys([*own, *(unit for unit, hosts in managed.items() if host in hosts)]))
+        for host, own in services.items()
+    }
+
+
 def _candidate(name: str, hosts: Sequence[str], services: Mapping[str, Collection[str]]) -> _Candidate:
     shared = frozenset.intersection(*(frozenset(services[host]) for host in hosts))
     return _Candidate(name, frozenset(hosts), shared)
@@ -88,7 +134,10 @@ def _cover(candidates: Sequence[_Candidate]) -> list[_Candidate]:
     left = {placement for candidate in candidates for placement in candidate.placements}
     chosen = []
     while left:
-        best = min(candidates, key=lambda tier: (-len(tier.placements & left), tier.vagueness, tier.name))
+        best = min(
+            candidates,
+            key=lambda tier: (-len(tier.placements & left), tier.vagueness, tier.later_programs, tier.name),
+        )
         chosen.append(best)
         left -= best.placements
     for tier in sorted(chosen, key=lambda tier: -tier.vagueness):

@@ -36,12 +36,18 @@ def _as_yaml(names: Sequence[str]) -> str:
     return yaml.safe_dump(list(map(str, names)), default_flow_style=True, width=10**6).strip()
 
 
+def managed_lines(managed: Sequence[str]) -> list[str]:
+    """Return the key `managed` as a line of YAML; nothing without any such unit."""
+    comment = "FILL IN: these run on some hosts only, so a cluster manager seems to start them"
+    return [f"managed: {_as_yaml(managed)} # {comment}"] if managed else []
+
+
 def is_untouched(content: bytes) -> bool:
     """Return whether a `system.yml` still has the line that asks for a proposal."""
     return bool(_UNTOUCHED_LINE.search(content))
 
 
-def with_tiers(content: bytes, tiers: Tiers) -> bytes:
+def with_tiers(content: bytes, tiers: Tiers, managed: Sequence[str] = ()) -> bytes:
     """Return a `system.yml` with tiers in place of its untouched line; all other bytes stay. Pure."""
     match = _UNTOUCHED_LINE.search(content)
     if not match:
@@ -50,6 +56,7 @@ def with_tiers(content: bytes, tiers: Tiers) -> bytes:
     lines = [
         "units: # what the playbooks have started, by tier",
         *(f"  {line}" for line in tier_lines(tiers)),
+        *managed_lines(managed),
     ]
     start, end = match.span("line")
     return content[:start] + line_end.join(line.encode() for line in lines) + content[end:]

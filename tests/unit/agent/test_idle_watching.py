@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import select
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -19,19 +18,14 @@ from ansible_collections.foundation.testbed.plugins.module_utils.checks.traffic 
 from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.module_utils.load.early_end import EarlyEnd
 
-NODES = {"127.62.0.1": "known", "127.62.0.2": "by_udp", "127.62.0.3": "by_tcp"}
-
 
 @pytest.fixture
 def traffic():
     try:
-        watcher = Traffic(NODES)
+        watcher = Traffic()
     except PermissionError:
         pytest.skip("a packet socket needs root")
     with contextlib.closing(watcher):
-        watcher.ignore(["known"])
-        while select.select([watcher], [], [], 0)[0]:  # from before the filter
-            watcher.receivers()
         yield watcher
 
 
@@ -42,16 +36,16 @@ def server(address, kind):
         yield own
 
 
-def test_a_flood_to_a_known_node_neither_wakes_the_watcher_nor_hides_other_nodes(traffic):
-    with server("127.62.0.1", socket.SOCK_DGRAM) as known, server("127.62.0.2", socket.SOCK_DGRAM) as new:
-        for _ in range(2000):
-            new.sendto(b"x", known.getsockname())
-        assert not select.select([traffic], [], [], 0)[0]
-        known.sendto(b"x", new.getsockname())
-    with server("127.62.0.3", socket.SOCK_STREAM) as listener:
-        listener.listen()
-        socket.create_connection(listener.getsockname()).close()
-    assert traffic.receivers() == {"by_udp", "by_tcp"}
+def test_the_destinations_of_datagrams_and_of_new_connections_are_noticed(traffic):
+    def are_noticed():
+        with server("127.62.0.2", socket.SOCK_DGRAM) as receiver:
+            receiver.sendto(b"x", receiver.getsockname())
+        with server("127.62.0.3", socket.SOCK_STREAM) as listener:
+            listener.listen()
+            socket.create_connection(listener.getsockname()).close()
+        return traffic.destinations() >= {"127.62.0.2", "127.62.0.3"}
+
+    assert wait_until(are_noticed, 10)
 
 
 def test_addresses_are_read_at_first_after_a_change_and_after_a_failed_look(monkeypatch):

@@ -70,7 +70,7 @@ def test_a_state_has_the_result_and_says_whether_anything_triggers_the_unit(trig
         "TriggeredBy": (b"as", 4, sized(triggers)),
     }
     state = service_units.state_in(message(unit() | own))
-    assert (state.has_timed_out, state.has_trigger) == (True, bool(triggers))
+    assert (state.has_timed_out, bool(state.triggers)) == (True, bool(triggers))
 
 
 def test_signals_before_a_reply_are_skipped():

@@ -43,6 +43,12 @@ def test_the_proposal_leaves_out_shared_addresses_and_what_carries_the_login():
     assert survey.choose_sender({"ci": host("ci", ["10.1.0.9"]), **hosts}) == "ci"
 
 
+def test_a_floating_address_is_found_on_an_interface_of_its_own():
+    lines = "2: eth0    inet 10.84.1.11/24 scope global\n3: vrrp.51    inet 10.84.1.10/24 scope global"
+    read = survey.read_host(["lb"], ["10.0.2.2 5 10.84.1.11 22", lines])
+    assert (read.fixed, read.floating) == (["10.84.1.11"], ["10.84.1.10"])
+
+
 @given(st.text(), st.text())
 def test_whatever_a_host_prints_gives_only_plain_names(address, unit):
     read = host("web", [address], unit, reached=address)

@@ -4,16 +4,12 @@
 
 from __future__ import annotations
 
-import random
 from dataclasses import replace
 from pathlib import Path
-from unittest import mock
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import grid_words, publish, words
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.beginning import new_summary
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.choosing_cells import read_selection
-from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE, GridRun
+from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.grid_run import URL_RATE
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.merging import merged
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.summary import Summary
 from ansible_collections.foundation.testbed.plugins.plugin_utils.inputs.validation import InputError
@@ -25,91 +21,15 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.c
     ColdStart,
 )
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.grid.grid_results import CellState
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.outcome import Outcome
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.plan_words import plan_words
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.promised_faults import judges_outage
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subject import read_subject
-from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.applications import application
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import cluster_of
+from ansible_collections.foundation.testbed.tests.support.simulated_grid import Simulation, space_of
 from ansible_collections.foundation.testbed.tests.support.simulated_site import FLOATING, site
 
 pytestmark = pytest.mark.usefixtures("project")
 FOREVER_S = 1000.0
 PAUSED = ["lb/haproxy", "paused"]
-
-
-def space_of(cluster=None, only=()):
-    cluster = cluster or site()
-    space = build_space(read_subject("own", cluster, None), cluster, only_grid=True)
-    space.selection = read_selection(only, space, Path("runs"))
-    return space
-
-
-class Simulation:
-    """Stands in for the labs. `outage_s` gives what a job's last fault costs, from its plan in words."""
-
-    def __init__(self, space, outage_s=lambda _words, _job: 0.0, changed=lambda _words, _job: {}, **settings):
-        self.space = space
-        self.outage_s = outage_s
-        self.changed = changed
-        self.labs = settings.get("labs", 3)
-        self.stop_after = settings.get("stop_after")
-        self.dice = random.Random(settings.get("seed", 0))
-        self.jobs = []
-        shard = settings.get("shard", (1, 1))
-        own = {"command": "grid", "selection": space.selection, "budget_s": 0.0, "min_episodes": 1}
-        self.summary = new_summary(space, shard, None, "").model_copy(update=own)
-        self.folder = Path(f"runs/1-grid-own-{shard[0]}")
-        self.folder.mkdir(parents=True, exist_ok=True)
-        self.live = mock.Mock(redraws=False)
-        GridRun(space, self.summary, self.folder, self.live, self.labs).run(self, self.is_interrupted)
-
-    def is_interrupted(self):
-        return len(self.jobs) == self.stop_after
-
-    def check(self, _samples):
-        return {}
-
-    def carry_out(self, work, interrupted):
-        running = []
-        while work.left_s() > 0 and not interrupted():
-            while len(running) < self.labs and (job := work.next_job(running)):
-                running.append(job)
-            job = running.pop(self.dice.randrange(len(running)))
-            self.jobs.append(job)
-            work.record(job, self.outcome(job), None)
-
-    def outcome(self, job):
-        plan = job.about.plan
-        said = plan_words(plan, self.space)
-        cost = FaultCost()
-        if plan.faults and (outage_s := self.outage_s(said, job)):
-            last = plan.faults[-1]
-            length_s = min(outage_s, last.for_ms / 1000)
-            cost.during = Outage(
-                from_s=2,
-                to_s=2 + length_s,
-                proved_s=length_s,
-                during=[last.id],
-                until_heal=length_s < outage_s,
-            )
-        is_too_long = cost.longest_s > 5 and judges_outage(plan, self.space)
-        outcome = Outcome(
-            failures={"outage": "It was too long."} if is_too_long else {},
-            timing=Timing(restart_s=0.3),
-            connections=[("lb2", "web1")],
-            holders={FLOATING: "lb2"},
-            cost=cost,
-            follows=f"own-{self.jobs[-2].about.number}" if job.chain > 1 and len(self.jobs) > 1 else "",
-        )
-        return outcome.model_copy(update=self.changed(said, job))
-
-    def cell(self, row, column):
-        return next(cell for cell in self.summary.grid.cells if (cell.row, cell.column) == (row, column))
-
-    def runs(self, said):
-        return [job for job in self.jobs if said in plan_words(job.about.plan, self.space)]
 
 
 def when_paused(value, otherwise=0.0):
@@ -121,7 +41,7 @@ def test_a_correct_site_gets_each_cell_once_and_passes():
     cells = grid.summary.grid.possible
     assert {cell.text for cell in cells} == {"0 s"}
     assert {"cold start", "disk full", "cut", "after a reboot"} <= {cell.column for cell in cells}
-    assert [job.about.trial.purpose for job in grid.jobs] == ["measure"] + ["cell"] * len(cells)
+    assert [job.about.trial.purpose for job in grid.jobs] == ["cell", "measure"] + ["cell"] * (len(cells) - 1)
     assert (grid.summary.verdict, words.sentence(grid.summary)) == ("pass", f"All {len(cells)} cells held.")
     assert "That should take about" in grid.live.say.call_args_list[0].args[0]
     assert Summary.read(grid.folder) == grid.summary

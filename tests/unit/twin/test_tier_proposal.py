@@ -8,7 +8,11 @@ import random
 
 import pytest
 from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.running import Survey, Unit, short_unit
-from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.tier_proposal import propose_tiers
+from ansible_collections.foundation.testbed.plugins.plugin_utils.twin.tier_proposal import (
+    propose_managed,
+    propose_tiers,
+    with_managed,
+)
 
 BALANCERS = {"lb1": ["keepalived", "haproxy"], "lb2": ["haproxy", "keepalived"]}
 WEB = {"web1": ["nginx"], "web2": ["nginx"]}
@@ -120,3 +124,22 @@ def test_a_service_loses_its_suffix_unless_it_would_then_name_another_unit():
     assert short_unit("php8.2-fpm.service") == "php8.2-fpm"
     assert short_unit("web.socket.service") == "web.socket.service"
     assert short_unit("timer.service") == "timer"
+
+
+def test_of_groups_with_the_same_hosts_a_tier_is_named_after_what_was_started_last():
+    services = {host: ["etcd", "haproxy", "patroni"] for host in "abc"}
+    groups = {name: list("abc") for name in ("balancers", "etcd_cluster", "postgres_cluster")}
+    programs = {host: ["etcd", "haproxy", "patroni", "postgres"] for host in "abc"}
+    assert list(propose_tiers(services, groups, programs)) == ["postgres_cluster"]
+
+
+@pytest.mark.parametrize(("disabled_on", "is_managed"), [("abc", True), ("a", False), ("bc", False)])
+def test_a_unit_that_is_disabled_on_all_equal_hosts_and_runs_on_one_is_a_managers(disabled_on, is_managed):
+    services = {"a": ["apache2", "pacemaker"], "b": ["pacemaker"], "c": ["pacemaker"]}
+    groups = {"cluster": list("abc")}
+    managed = propose_managed(
+        services, groups, {host: ["apache2"] if host in disabled_on else [] for host in "abc"}
+    )
+    assert managed == ({"apache2": list("abc")} if is_managed else {})
+    tiers = propose_tiers(with_managed(services, managed), groups)
+    assert ("apache2" in tiers["cluster"]) == is_managed

@@ -18,6 +18,7 @@ from . import (
     command_load,
     crashes,
     criteria,
+    dependents,
     detection_power,
     ending,
     expectation,
@@ -36,10 +37,12 @@ from . import (
     recovery,
     recovery_step,
     restarts,
+    roles,
     second_wait,
     steady_state,
     users_tests,
     visible_losses,
+    whole_again,
 )
 
 RULES = (
@@ -50,8 +53,11 @@ RULES = (
     final_read,
     agent_reports,
     fault_proof,
+    roles,
     comeback,
+    dependents,
     crashes,
+    whole_again,
     history,
     named_checks,
     users_tests,

@@ -59,18 +59,23 @@ def up(force: bool, kept: bool, **given: Any) -> None:
     examples={
         "Show the project's cluster": "testbed status",
         "Print the same for a script": "testbed status --json",
+        "Show who calls whom, and which hosts are active": "testbed status --map",
     },
 )
 @click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
+@click.option(
+    "--map", "as_map", is_flag=True, help="Show who calls whom instead. This sends the load for 3 s."
+)
 @with_inventory
-def status(inventory: Path, as_json: bool) -> None:
+def status(inventory: Path, as_json: bool, as_map: bool) -> None:
     """Show the nodes, their health and the active faults.
 
     It changes nothing, and also works during a run.
     """
-    from ..status import show_status  # slow import, only needed here
+    from ..status import show_map, show_status  # slow import, only needed here
 
-    show_status(enter_and_name(inventory, only_if_elsewhere=True), as_json)
+    show = show_map if as_map else show_status
+    show(enter_and_name(inventory, only_if_elsewhere=True), as_json)
 
 
 @click.command(

@@ -23,6 +23,7 @@ from ...inputs.validation import InputError
 from ...twin.survey.asking import roles_path
 from ...twin.survey.request import TwinRequest, inventory_paths, program_path, project_folder
 from ...twin.survey.writing import flow_list, scalar
+from ...twin.units_key import managed_lines
 from ...users_ansible.installation import find_ansible
 from ..location import CLUSTERS
 from .naming import check_name, lab_identity
@@ -56,7 +57,7 @@ longest_outage: 5s # FILL IN: what one crash or cut may cost
 NEXT = """
 Nothing has changed on the hosts. Check both files, and search for FILL IN. Next:
   testbed up{option}
-  testbed search{option} {name}
+  testbed grid{option}
   testbed down{option}"""
 
 
@@ -148,6 +149,7 @@ def _cluster_text(
 
 def _system_text(name: str, hosts: Mapping[str, RunningHost], load: str | None) -> str:
     tiers = [f"  {scalar(tier)}: {flow_list(units)}" for tier, units in survey.tiers_of(hosts).items()]
+    tiers += managed_lines(list(survey.managed_of(hosts)))
     if load:
         line = f"load: {scalar(load)}"
     elif url := survey.guess_url(hosts):

@@ -28,7 +28,7 @@ def cause_of(plan: FaultPlan, space: Space) -> Cause:
     hits = set()
     for fault in plan.faults:
         nodes = servers if fault.nodes == LEADER else fault.nodes
-        if callee := dict(fault.extra_parameters).get("peers"):
+        if isinstance(callee := dict(fault.extra_parameters).get("peers"), str):
             service = callee if space.profile.tells_services_apart else ""
             hits.add(Hit(space.choices[fault.variant].type, service))
         for node in nodes:

@@ -11,7 +11,7 @@ from ...records.judgement import OUTAGE
 from ..profile import Profile
 from ..space import Space
 from ..trial import Episode
-from .cell_words import cell_detail, cell_text, was_too_long
+from .cell_words import cell_detail, cell_text, hit_hosts, was_too_long
 from .grid_results import FAILURES_TO_BREAK, CellResult, CellState
 
 MAX_VOID_RUNS = 3
@@ -106,6 +106,8 @@ class CellProgress:
         result.text = self._text(episode)
         result.detail = cell_detail(episode, self.space, self._repeat_words())
         result.records = cell_records_name(episode)
+        result.hosts = hit_hosts(episode, self.space)
+        result.longest_s = episode.outcome.cost.longest_s if episode.outcome.cost else 0.0
         if redeployed := episode.outcome.redeployed:
             result.changes = redeployed.changes
             result.changes_again = redeployed.changes_again

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ...records.judgement import NOT_RESTARTED, OUTAGE, SERVER_DOWN
+from ....module_utils.words import listed
+from ...records.judgement import NOT_RESTARTED, NOT_WHOLE, OUTAGE, SERVER_DOWN
 from ...records.outage import FaultCost, Outage
 from ..outcome import as_failure
 from ..plan_words import plan_words
@@ -16,7 +17,7 @@ from ..trial import Episode
 
 UNDECIDED = "undecided"
 STAYS_DOWN = "stays down"
-SHORT_TITLES = {NOT_RESTARTED: STAYS_DOWN, SERVER_DOWN: "never came back"}
+SHORT_TITLES = {NOT_RESTARTED: STAYS_DOWN, SERVER_DOWN: "never came back", NOT_WHOLE: "not whole again"}
 MAX_TITLE = 36
 
 
@@ -40,6 +41,10 @@ def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> 
     parts = [_seconds(cost, costs) if cost else "held"]
     if outcome.redeployed and outcome.redeployed.changes:
         parts.append(f"{len(outcome.redeployed.changes)} changed")
+    if outcome.takeover:
+        parts.append(
+            f"takeover in {outcome.takeover.after_s:.0f} s" if outcome.takeover.host else "no takeover"
+        )
     if outcome.was_still_stopping:
         parts.append("still stopping")
     if outcome.stayed_down and not outcome.redeployed:
@@ -49,6 +54,15 @@ def cell_text(episode: Episode, space: Space, alike: Sequence[Episode] = ()) -> 
     elif not kind and was_too_long(episode, space):
         parts.append("not judged")
     return ", ".join(parts)
+
+
+def hit_hosts(episode: Episode, space: Space) -> list[str]:
+    """Return the hosts at which an episode's faults were aimed, also by a role or an address."""
+    outcome = episode.outcome
+    holders = {name: outcome.holders.get(address) for name, address in space.cluster.holder_names().items()}
+    names = (node for fault in episode.plan.faults for node in fault.nodes)
+    nodes = (outcome.roles.get(name) or holders.get(name) or name for name in names)
+    return [node for node in dict.fromkeys(nodes) if node in space.cluster.nodes]
 
 
 def was_too_long(episode: Episode, space: Space) -> bool:
@@ -62,6 +76,8 @@ def cell_detail(episode: Episode, space: Space, repeat_words: str) -> str:
     outcome = episode.outcome
     plan = plan_words(episode.plan, space) or "no fault"
     sentences = [f"{plan}."]
+    if unnamed := [host for host in hit_hosts(episode, space) if host not in plan]:
+        sentences.append(f"That hit {listed(unnamed)}.")
     if outcome.cost:
         sentences.append(f"Longest outage: {outcome.cost.words}.")
     sentences += [outcome.describe(kind).headline for kind in outcome.failures] or [outcome.reason]

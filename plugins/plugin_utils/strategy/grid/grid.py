@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The cells of an application's grid: one plan for each fault on each unit, host and connection. Pure.
 
-The fault types list the columns, so nothing here knows a fault or a product. A cell hits one host of its
-service: the holder of a floating address if the service has one, and else any.
+The fault types list the columns, so nothing here knows a fault or a product. `rows.py` chooses the hosts.
 """
 
 from __future__ import annotations
@@ -12,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from itertools import combinations
 from typing import NamedTuple
 
-from ....module_utils.fault_variant import BOOTS, COLD, ISOLATES, ROUND, Cell
-from ....module_utils.services import short_name
+from ....module_utils.fault_variant import BOOTS, COLD, FROM_PEERS, ISOLATES, ROUND, Cell
+from ....module_utils.services import PeerGroup
 from ...inputs.printable import printable
 from ...judge.faults import UNSETTLED_S
 from ..durations import needed_ms
@@ -22,6 +21,7 @@ from ..promised_faults import is_requested
 from ..redeploying import AFTER_FAILOVER, AFTER_REBOOT, UNCHANGED, grid_action, redeploys
 from ..space import Space
 from .grid_results import Table
+from .rows import Target, busiest, host_targets, possible_names, unit_targets
 
 BEFORE_MS = 1500
 MIN_FAULT_MS = 5000
@@ -36,7 +36,7 @@ ROUND_PLACE = 21
 BAD_BOOT_PLACE = 22
 AFTER_FAILOVER_PLACE = 8
 AFTER_REBOOT_PLACE = 9
-CELL_PARAMETERS = ("unit", "twice", "peers", "call")
+CELL_PARAMETERS = ("unit", "program", "twice", "peers", "call")
 """The parameters that a cell may add to those of its variant."""
 TWICE: ExtraParameters = (("twice", True),)
 """The restore of a twin boots its hosts, so only a second run shows what changes in every run."""
@@ -60,6 +60,8 @@ class GridCell(NamedTuple):
     is_needed: bool
     hits: tuple[CellFault, ...]
     overlaps: bool = False
+    group: PeerGroup | None = None
+    """The unit that it is about, if any."""
 
     @property
     def name(self) -> str:
@@ -78,10 +80,16 @@ CellKey = tuple[tuple[str, str, ExtraParameters], ...]
 
 
 def key_of(faults: Sequence[CellFault | DrawnFault], space: Space) -> CellKey:
-    """Return the identity of a cell or its plan. It has services, as the choice of a host may change."""
-    return tuple(
-        (fault.variant, space.services.name(fault.nodes), fault.extra_parameters) for fault in faults
-    )
+    """Return the identity of a cell or its plan. It has services, as the choice of a host may change.
+
+    Only a single fault on a role, or on a host that may be a hidden leader, keeps its own target.
+    """
+    services = space.services
+    if len(faults) == 1 and len(faults[0].nodes) == 1:
+        (node,) = faults[0].nodes
+        if node in services.role_nodes or node in services.hidden_hosts:
+            return ((faults[0].variant, node, faults[0].extra_parameters),)
+    return tuple((fault.variant, services.name(fault.nodes), fault.extra_parameters) for fault in faults)
 
 
 def cells_of(space: Space) -> list[GridCell]:
@@ -96,10 +104,13 @@ def cells_of(space: Space) -> list[GridCell]:
 
 
 def possible_rows(space: Space) -> list[str]:
-    """Return the rows that the grid may have, before it is known which services talk to each other."""
+    """Return the rows that the grid may have, before its map is known."""
     services = space.services
     pairs = (services.name(pair) for pair in combinations(services.names, 2))
-    return list(dict.fromkeys([*(cell.row for cell in cells_of(space)), *pairs]))
+    rows = [cell.row for cell in cells_of(space) if cell.table in ("units", "hosts")]
+    rows += [group.name for group in services.groups]
+    named = (name for row in rows for name in possible_names(row))
+    return list(dict.fromkeys([*(cell.row for cell in cells_of(space)), *named, *pairs]))
 
 
 def possible_columns(space: Space) -> list[str]:
@@ -111,6 +122,14 @@ def possible_columns(space: Space) -> list[str]:
 def is_cold_start(cell: GridCell, space: Space) -> bool:
     """Return whether a cell starts all hosts at once."""
     return [hit.variant for hit in cell.hits] == [_by_part(space).get(COLD)]
+
+
+def awaits_takeover(cell: GridCell, space: Space) -> bool:
+    """Return whether a cell cuts an active host off from its peers until another one takes over."""
+    if not (space.profile.finishes_grid and space.profile.may_hold_faults and len(cell.hits) == 1):
+        return False
+    (hit,) = cell.hits
+    return hit.variant == _by_part(space).get(FROM_PEERS) and hit.nodes[0] in space.services.role_nodes
 
 
 def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
@@ -144,34 +163,33 @@ def plan_of(cell: GridCell, space: Space, stretch: int = 1) -> FaultPlan:
 
 
 def _single_faults(column: Cell, space: Space) -> Iterator[GridCell]:
-    def cell(table: Table, row: str, nodes: Sequence[str], own: ExtraParameters = ()) -> GridCell:
-        hit = CellFault(column.name, tuple(nodes), own)
-        is_needed = column.is_needed or (column.name in space.choices and is_requested(column.name, space))
-        return GridCell(table, row, column.title, column.place, is_needed, (hit,))
-
     services = space.services
+    table: Table
     if COLD in column.part:
-        yield cell("site", "all hosts", space.members)
-        return
-    for name, nodes in services.targets(column.is_pair).items():
-        aimed = services.aimed(nodes)
-        if column.is_pair:
-            yield cell("connections", name, aimed)
-        elif BOOTS in column.part and space.cold_starts.host in services.hosts(name):
-            yield cell("hosts", name, [space.cold_starts.host])  # it may fail to boot even alone
-        elif not column.hits_unit:
-            yield cell("hosts", name, aimed)
-        elif not space.profile.tells_units_apart:
-            yield cell("units", name, aimed)
-        else:
-            for unit in space.cluster.layout(space.system).units_on(nodes[0]):
-                yield cell("units", f"{name}/{short_name(unit)}", aimed, (("unit", unit),))
+        table = "site"
+        targets = [Target("all hosts", tuple(space.members))]
+    elif column.is_pair:
+        table = "connections"
+        targets = [
+            Target(name, busiest(pair, services)) for name, pair in services.targets(is_pair=True).items()
+        ]
+    elif column.hits_unit or FROM_PEERS in column.part:
+        table = "units"
+        targets = list(unit_targets(column, space))
+    else:
+        table = "hosts"
+        targets = list(host_targets(column, space))
+    is_needed = column.is_needed or (column.name in space.choices and is_requested(column.name, space))
+    for target in targets:
+        hits = (CellFault(column.name, target.nodes, target.extra_parameters),)
+        is_own_needed = is_needed and not target.is_optional
+        yield GridCell(table, target.row, column.title, column.place, is_own_needed, hits, group=target.group)
 
 
 def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
     """Yield the cells that run a twin's playbooks: at once, and after one host of each service was hit.
 
-    That is the holder of a floating address, or else the first host, which most roles make the primary.
+    That is the active host or the holder of a floating address, or else the first host.
     """
     action = grid_action(space.cluster, space.system)
     if not action:
@@ -180,7 +198,7 @@ def _playbook_row(column: Cell, space: Space) -> Iterator[GridCell]:
     row = printable(f"{first} and {len(further)} more" if further else first, 60)
 
     def cell(title: str, place: int, part: str = "", tiers: Sequence[list[str]] = ()) -> GridCell:
-        hits = [CellFault(_by_part(space)[part], tuple(space.services.aimed(hosts[:1]))) for hosts in tiers]
+        hits = [CellFault(_by_part(space)[part], busiest(hosts[:1], space.services)) for hosts in tiers]
         hits.append(CellFault(column.name, tuple(space.members), () if hits else TWICE))
         return GridCell("playbook", row, title, place, column.is_needed, tuple(hits))
 

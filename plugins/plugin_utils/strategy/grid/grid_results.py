@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from enum import StrEnum
 from itertools import chain
@@ -31,6 +32,7 @@ class CellState(StrEnum):
 
 
 UNANSWERED = (CellState.NOT_TRIED, CellState.UNDECIDED)
+_BADNESS = (CellState.HELD, *UNANSWERED, CellState.BROKE_ONCE, CellState.BROKEN)
 
 
 class CellResult(BaseModel):
@@ -44,6 +46,12 @@ class CellResult(BaseModel):
     state: CellState = CellState.NOT_TRIED
     text: str = ""
     detail: str = ""
+    hosts: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
+    """Those that its faults hit, in the run that it shows."""
+    longest_s: Amount = 0.0
+    """The longest outage in that run."""
+    is_unreached: bool = False
+    """Whether no request of the load reaches its unit."""
     takes_s: Amount = 0.0
     """For how long it keeps one lab busy."""
     is_open: bool = False
@@ -65,6 +73,25 @@ class CellResult(BaseModel):
         return self.state in (CellState.BROKE_ONCE, CellState.BROKEN)
 
 
+def whole_row(row: str) -> str:
+    """Return the name of a row without its role and its program: `db/patroni` for `db/patroni (active)`."""
+    return re.sub(r"(: only \S+)?( \((active|standby)( \S+)?\))?$", "", row, count=1)
+
+
+def worst_of(parts: Sequence[CellResult]) -> CellResult:
+    """Return one cell for the same fault on each of several hosts. It holds only if all of them do."""
+    possible = [part for part in parts if part.state != CellState.NOT_POSSIBLE]
+    if len(possible) <= 1:
+        return (possible or parts)[0]
+    worst = max(possible, key=lambda part: (_BADNESS.index(part.state), part.longest_s))
+    together = {
+        "is_open": any(part.is_open for part in possible),
+        "takes_s": sum(part.takes_s for part in possible if part.is_open) or worst.takes_s,
+        "detail": f"The worst of {len(possible)} hosts: {worst.detail}" if worst.detail else "",
+    }
+    return worst.model_copy(update=together)
+
+
 class GridResults(BaseModel):
     """All cells; none if the system is no application."""
 
@@ -73,6 +100,10 @@ class GridResults(BaseModel):
     """A sentence on the calls that have no row."""
     lack: str = ""
     """A sentence on the cells that `testbed grid` was asked for, but does not have."""
+    reach: Annotated[list[str], Field(max_length=MAX_CELLS)] = []
+    """Sentences on what the load does not reach, and on what the map cannot tell."""
+    is_shallow: bool = False
+    """Whether the load reaches no tier behind the first, and the user has not accepted that."""
 
     @property
     def possible(self) -> list[CellResult]:
@@ -104,4 +135,6 @@ class GridResults(BaseModel):
                 best[cell.table, cell.row, cell.column] = cell
         gap = next((shard.gap for shard in shards if shard.gap), "")
         lack = next((shard.lack for shard in shards if shard.lack), "")
-        return cls(cells=list(best.values())[:MAX_CELLS], gap=gap, lack=lack)
+        mapped = max(shards, key=lambda shard: (shard.is_shallow, len(shard.reach)), default=cls())
+        cells = list(best.values())[:MAX_CELLS]
+        return cls(cells=cells, gap=gap, lack=lack, reach=mapped.reach, is_shallow=mapped.is_shallow)

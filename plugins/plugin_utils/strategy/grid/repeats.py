@@ -13,13 +13,14 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ...records.judgement import OUTAGE, Doubt
+from ...records.site_map import Watch
 from ..fault_plan import FaultPlan
 from ..promised_faults import is_exempt, judges_outage
 from ..redeploying import redeploys
 from ..space import Space
 from ..trial import Episode, Trial
 from .cell_progress import CellProgress
-from .grid import GridCell, plan_of
+from .grid import MIN_FAULT_MS, GridCell, awaits_takeover, plan_of
 from .grid_results import CellState
 
 HELD_MS = 120_000
@@ -39,6 +40,7 @@ class CellRun(NamedTuple):
     needs_reset: bool = False
     runs_alone: bool = False
     heal_from_s: float | None = None
+    watches: Watch = ""
 
 
 def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | None:
@@ -48,14 +50,19 @@ def next_run(cell: GridCell, progress: CellProgress, space: Space) -> CellRun | 
     if plan is None:
         return None
     is_held = _is_held(plan, usual, space)
-    is_repeat = is_held or bool(progress.failed)
-    has_begun_down = any(episode.outcome.began_in_outage for episode in progress.void)
-    return CellRun(
+    is_repeat = bool(progress.failed) or (is_held and not awaits_takeover(cell, space))
+    was_unsettled = any(
+        run.outcome.began_in_outage or run.outcome.void == Doubt.NO_ROLE for run in progress.void
+    )
+    run = CellRun(
         Trial("recheck" if is_repeat else "cell", plan),
-        needs_reset=is_repeat or has_begun_down or progress.suspect is not None,
+        needs_reset=is_repeat or was_unsettled or progress.suspect is not None,
         runs_alone=progress.suspect is not None and progress.suspect.plan == plan,
         heal_from_s=(usual.end_ms + LEAST_HOLD_MS) / 1000 if is_held else None,
     )
+    if is_held and awaits_takeover(cell, space):
+        return run._replace(heal_from_s=(usual.faults[0].at_ms + MIN_FAULT_MS) / 1000, watches="takeover")
+    return run
 
 
 def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: Space) -> FaultPlan | None:
@@ -67,6 +74,8 @@ def _next_plan(cell: GridCell, usual: FaultPlan, progress: CellProgress, space: 
         return _plan_to_confirm(progress.failed[-1], usual, space) or failure.plan
     if progress.judged:
         return _plan_at_other_moment(progress, usual, space)
+    if awaits_takeover(cell, space):
+        return _held(usual, space)
     too_short = [episode for episode in progress.void if episode.outcome.void == Doubt.UNDECIDED]
     return plan_of(cell, space, stretch=1 + len(too_short))
 

@@ -12,7 +12,7 @@ from pydantic import BaseModel, Field
 
 from ....module_utils.values import not_among
 from ....module_utils.words import listed
-from .grid_results import MAX_CELLS, GridResults
+from .grid_results import MAX_CELLS, GridResults, whole_row
 
 BROKEN = "broken"
 MAX_NAMED = 5
@@ -35,15 +35,18 @@ class Selection(BaseModel):
         return not (self.rows or self.columns or self.cells)
 
     def has(self, row: str, column: str) -> bool:
-        """Return whether a cell is selected."""
-        in_row = not self.rows or row in self.rows
+        """Return whether a cell is selected. `db/patroni` covers the rows of its roles and programs."""
+        names = {row, whole_row(row)}
+        in_row = not self.rows or not names.isdisjoint(self.rows)
         in_column = not self.columns or column in self.columns
-        return in_row and in_column and (not self.cells or (row, column) in self.cells)
+        return (
+            in_row and in_column and (not self.cells or any((name, column) in self.cells for name in names))
+        )
 
     def lack(self, grid: GridResults) -> str:
         """Return a sentence on what is selected, but cannot be tried in a grid; empty if all can."""
         selected = [cell for cell in grid.possible if self.has(cell.row, cell.column)]
-        known = {(cell.row, cell.column) for cell in grid.cells}
+        known = {(row, cell.column) for cell in grid.cells for row in (cell.row, whole_row(cell.row))}
         names = [
             f"{row} {column}"
             for row, column in self.cells
@@ -78,13 +81,17 @@ def select(names: Sequence[str], rows: Collection[str], columns: Collection[str]
     selection = Selection()
     for name in names:
         wanted = _comparable(name)
-        named_rows = [row for row in rows if wanted in map(_comparable, (row, *row.split("/")))]
+        named_rows = [row for row in rows if wanted in map(_comparable, _names_of(row))]
         named_columns = [column for column in columns if _comparable(column) == wanted]
         if not (named_rows or named_columns or wanted == BROKEN):
             raise not_among("only", name, [*rows, *columns, BROKEN])
         selection.rows += named_rows
         selection.columns += [] if named_rows else named_columns
     return Selection(rows=sorted(set(selection.rows)), columns=sorted(set(selection.columns)))
+
+
+def _names_of(row: str) -> list[str]:
+    return [row, *row.split("/")] if row == whole_row(row) else [row, row.rpartition("/")[2]]
 
 
 def _comparable(name: str) -> str:

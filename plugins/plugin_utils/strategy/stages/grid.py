@@ -12,7 +12,8 @@ from ..budget import Budget
 from ..fault_plan import FaultPlan
 from ..grid.cell_progress import MAX_VOID_RUNS, CellProgress, belongs_to
 from ..grid.grid import CellKey, GridCell, cells_of, is_cold_start, key_of, plan_of
-from ..grid.grid_results import MAX_CELLS, CellResult, CellState, GridResults
+from ..grid.grid_results import MAX_CELLS, CellResult, CellState, GridResults, worst_of
+from ..grid.load_reach import is_shallow, reach_sentences, unreached_groups
 from ..grid.repeats import CellRun, next_run
 from ..space import Space
 from ..trial import Episode, Trial
@@ -36,8 +37,8 @@ class Grid:
 
     A void cell is tried again later, and for longer if that may decide it. If a starved machine has excused
     its failure, that run comes last, from a reset and with the other labs idle. Only one cell at a time runs
-    the playbooks, which fill the machine. The cells are known only after a first episode, which shows the
-    connections and the holders of floating addresses.
+    the playbooks, which fill the machine. The cell without a fault comes first, as its map decides what the
+    other cells hit.
 
     Shards divide the cells among themselves, except for the one without a fault.
     """
@@ -62,7 +63,8 @@ class Grid:
         is_redeploying = any(cell.table == "playbook" and self._key(cell) in taken for cell in self._cells())
         # A failure is a fault's own only once it is known what the system does without any.
         knows_no_fault = not self._progress[()].is_open
-        for cell in sorted(self._cells(), key=lambda cell: self._rank(cell, slot)):
+        cells = self._cells() if self.has_baseline else [cell for cell in self._cells() if not cell.hits]
+        for cell in sorted(cells, key=lambda cell: self._rank(cell, slot)):
             if self._key(cell) in taken or (is_redeploying and cell.table == "playbook"):
                 continue
             if self._progress_of(cell).failed and cell.hits and not knows_no_fault:
@@ -72,6 +74,7 @@ class Grid:
                 episode.needs_reset = run.needs_reset
                 episode.runs_alone = run.runs_alone
                 episode.heal_from_s = run.heal_from_s
+                episode.watches = run.watches
                 return episode
         return None
 
@@ -86,6 +89,12 @@ class Grid:
         self._progress[key_of(episode.plan.faults, self._space)].record(episode)
 
     @property
+    def has_baseline(self) -> bool:
+        """Whether the cell without a fault has had its answer, or will get none."""
+        without_fault = self._progress[()]
+        return bool(without_fault.judged) or not without_fault.has_tries_left
+
+    @property
     def shown(self) -> list[Episode]:
         """The episodes that the grid links to."""
         return [progress.shown for progress in self._progress.values() if progress.shown]
@@ -93,18 +102,27 @@ class Grid:
     @property
     def results(self) -> GridResults:
         """All cells, with what is known about each."""
-        return GridResults(cells=[self._result(cell) for cell in self._cells()][:MAX_CELLS])
+        unreached = unreached_groups(self._space)
+        by_place = defaultdict[tuple[str, str, str], list[CellResult]](list)
+        for cell in self._cells():
+            result = self._result(cell)
+            result.is_unreached = cell.group in unreached
+            by_place[cell.table, cell.row, cell.column].append(result)
+        cells = [worst_of(parts) for parts in by_place.values()][:MAX_CELLS]
+        return GridResults(
+            cells=cells, reach=list(reach_sentences(self._space)), is_shallow=is_shallow(self._space)
+        )
 
     def names_of(self, plan: FaultPlan) -> list[str]:
         """Return the name of the cell that a plan tries, if there is one."""
         key = key_of(plan.faults, self._space)
-        return [cell.name for cell in self._cells() if self._key(cell) == key]
+        return list(dict.fromkeys(cell.name for cell in self._cells() if self._key(cell) == key))
 
     def _cells(self) -> list[GridCell]:
         return cells_of(self._space) if self._space.columns else []
 
     def _may_begin(self, slot: Slot) -> bool:
-        """Return whether a first episode has ended; a grid without a measurement begins with a cell."""
+        """Return whether a first episode has ended; a grid that will be finished begins with a cell."""
         return bool(self._budget.spent_s) or (self._space.profile.finishes_grid and not slot.running)
 
     def _has_had_its_share(self, slot: Slot) -> bool:

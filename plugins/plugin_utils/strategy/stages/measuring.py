@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ....module_utils.fault_variant import FAILOVER, RESTART
 from ....module_utils.words import duration
@@ -37,7 +37,8 @@ class Measuring:
     episodes are judged like any other, so they can find failures too.
     """
 
-    def __init__(self, space: Space, budget: Budget):
+    def __init__(self, space: Space, budget: Budget, may_begin: Callable[[], bool] = lambda: True):
+        self._may_begin = may_begin
         self._space = space
         self._budget = budget
         self._spent_s = 0.0
@@ -47,6 +48,8 @@ class Measuring:
 
     def next_episode(self, slot: Slot) -> Episode | None:
         """Return a measurement that is still missing, if it fits into the share of this stage."""
+        if not self._may_begin():
+            return None
         share_s = self._space.profile.shares.measuring * self._budget.total_s(slot.left_s)
         for plan in self._wanted_plans():
             trial = Trial("measure", plan)

@@ -1,0 +1,166 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""This host's part of the map: what listens here, which connections last, and what calls whom.
+
+`plugin_utils/site_map/looks.py` describes the answer. A look leaves nothing behind.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, Optional
+
+from ..checks.no_client import stopped_unit
+from ..linux import service_units
+from ..linux.sockets import TCP, UDP, UNIX, Socket, is_loopback, list_sockets
+from ..packets.flow_counters import FIRST_RANDOM_PORT, MAX_FLOWS, Count, Counts, counting
+from .site_survey import addresses
+from .socket_owners import Owner, Owners, wakeups
+
+Entry = dict[str, Any]
+ANY_ADDRESS = ("*", "0.0.0.0", "::")
+NO_OWNER = Owner("", "")
+
+
+def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable[[float], int]) -> Entry:
+    """Watch for some seconds, which `meanwhile` spends; it returns how many requests it has sent.
+
+    Only a look that `counts` has flows. Raises RuntimeError or OSError.
+    """
+    states = dict(zip(units, service_units.show(units)))
+    owners = Owners({state.name: unit for unit, state in states.items()})
+    before = list_sockets()
+    owners.refresh()
+    listeners = [one for one in before if one.listens and owners.of_socket(one) and not _is_a_client(one)]
+    woken_before = wakeups(_near_unix_sockets(before, owners)) if counts else {}
+    with contextlib.ExitStack() as stack:
+        read = (
+            stack.enter_context(counting(_ports(listeners, TCP), _ports(listeners, UDP))) if counts else None
+        )
+        began_s = time.monotonic()
+        requests = meanwhile(seconds)
+        took_s = time.monotonic() - began_s
+        counted = read() if read else Counts([], [])
+    woken = {pid: now - woken_before[pid] for pid, now in wakeups(woken_before).items()}
+    still_there = {one.key for one in (list_sockets() if seconds else before)}
+    lasting = [one for one in before if not one.listens and one.key in still_there]
+    listeners = [one for one in listeners if one.key in still_there]
+    main_programs = {unit: owners.of_pid(state.main_pid) for unit, state in states.items()}
+    lists: dict[str, Iterable[Entry]] = {
+        "listeners": [_listener(one, owners, main_programs) for one in listeners],
+        "dialed": _dialed(lasting, listeners, owners),
+        "accepted": _accepted(lasting, listeners),
+        "received": [_received(count) for count in counted.received],
+        "sent": _sent(counted.sent, before, owners),
+        "local_calls": _local_calls(lasting, listeners, owners, woken),
+    }
+    return {
+        **{name: _unique(entries) for name, entries in lists.items()},
+        "seconds": round(took_s, 3),
+        "requests": requests,
+        "addresses": addresses(),
+        "running": [unit for unit in units if not stopped_unit([unit])],
+        "abandoned": [unit for unit, state in states.items() if state.is_abandoned],
+    }
+
+
+def _unique(entries: Iterable[Entry]) -> list[Entry]:
+    return list({tuple(entry.items()): entry for entry in entries}.values())[:MAX_FLOWS]
+
+
+def _is_a_client(listener: Socket) -> bool:
+    """Return whether a UDP socket only waits for answers, on a port that the kernel chose."""
+    return listener.protocol == UDP and listener.port >= FIRST_RANDOM_PORT
+
+
+def _ports(listeners: Sequence[Socket], protocol: str) -> set[int]:
+    return {listener.port for listener in listeners if listener.protocol == protocol}
+
+
+def port_name(protocol: str, port: int) -> str:
+    """Return a port as the map shows it: `5432` for TCP, and else such as `53/udp`."""
+    return str(port) if protocol == TCP else f"{port}/{protocol}"
+
+
+def _listener(socket: Socket, owners: Owners, main_programs: Mapping[str, Optional[Owner]]) -> Entry:
+    owner = owners.of_socket(socket) or NO_OWNER
+    main = main_programs.get(owner.unit)
+    return {
+        **owner._asdict(),
+        "port": socket.address if socket.protocol == UNIX else port_name(socket.protocol, socket.port),
+        "address": "" if socket.protocol == UNIX or socket.address in ANY_ADDRESS else socket.address,
+        "is_local": socket.protocol == UNIX or is_loopback(socket.address),
+        "parent": main.program if main and main.program != owner.program else "",
+    }
+
+
+def _dialed(lasting: Sequence[Socket], listeners: Sequence[Socket], owners: Owners) -> Iterator[Entry]:
+    own_ports = _ports(listeners, TCP)
+    for socket in lasting:
+        if socket.protocol == TCP and socket.port not in own_ports and (owner := owners.of_socket(socket)):
+            yield {**owner._asdict(), "address": socket.peer_address, "port": str(socket.peer_port)}
+
+
+def _accepted(lasting: Sequence[Socket], listeners: Sequence[Socket]) -> Iterator[Entry]:
+    own_ports = _ports(listeners, TCP)
+    for socket in lasting:
+        if socket.protocol == TCP and socket.port in own_ports:
+            yield {"source": socket.peer_address, "address": socket.address, "port": str(socket.port)}
+
+
+def _received(count: Count) -> Entry:
+    port = port_name(count.protocol, count.port)
+    return {"source": count.caller, "address": count.address, "port": port, "count": count.packets}
+
+
+def _sent(counts: Sequence[Count], sockets: Sequence[Socket], owners: Owners) -> Iterator[Entry]:
+    """Yield what was sent. The sender is known by its user, or else by a connection to the same port."""
+    by_user = owners.by_user() if counts else {}
+    by_target: dict[tuple[str, int], set[Owner]] = {}
+    for socket in sockets:
+        if not socket.listens and (owner := owners.of_socket(socket)):
+            by_target.setdefault((socket.peer_address, socket.peer_port), set()).add(owner)
+    for count in counts:
+        connected = by_target.get((count.address, count.port), set())
+        if count.caller == "0":  # units with a user of their own have counters of their own
+            connected -= set(by_user.values())
+        only_one = min(connected) if len({owner.unit for owner in connected}) == 1 else NO_OWNER
+        owner = by_user.get(int(count.caller), only_one)
+        port = port_name(count.protocol, count.port)
+        yield {**owner._asdict(), "address": count.address, "port": port, "count": count.packets}
+
+
+def _near_unix_sockets(sockets: Sequence[Socket], owners: Owners) -> set[int]:
+    """Return the processes at the ends of Unix sockets, and all those of a unit that listens on one."""
+    pids: set[int] = set()
+    for socket in sockets:
+        if socket.protocol == UNIX and (owner := owners.of_socket(socket)):
+            pids.update(owners.pids_of(owner.unit) if socket.listens else socket.pids)
+    return pids
+
+
+def _local_calls(
+    lasting: Sequence[Socket], listeners: Sequence[Socket], owners: Owners, woken: Mapping[int, int]
+) -> Iterator[Entry]:
+    """Yield the calls on Unix sockets.
+
+    The kernel does not count these, so a call is taken to be one wakeup at both ends. Without a lasting
+    connection the caller is unknown, and all wakeups of the listener's unit count.
+    """
+    by_inode = {socket.port: socket for socket in lasting if socket.protocol == UNIX}
+    for listener in (one for one in listeners if one.protocol == UNIX):
+        unit = (owners.of_socket(listener) or NO_OWNER).unit
+        ends: dict[Owner, tuple[set[int], set[int]]] = {}
+        for accepted in (one for one in by_inode.values() if one.address == listener.address):
+            dialing = by_inode.get(accepted.peer_port)
+            if dialing and (caller := owners.of_socket(dialing)) and caller.unit != unit:
+                callers, callees = ends.setdefault(caller, (set(), set()))
+                callers.update(dialing.pids)
+                callees.update(accepted.pids)
+        for caller, both in ends.items():
+            count = min(sum(woken.get(pid, 0) for pid in pids) for pids in both)
+            yield {**caller._asdict(), "port": listener.address, "count": count}
+        if count := sum(woken.get(pid, 0) for pid in owners.pids_of(unit)):
+            yield {**NO_OWNER._asdict(), "port": listener.address, "count": count}

@@ -1,0 +1,104 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Note what a site has before a run, and wait until it has that again."""
+
+from __future__ import annotations
+
+import json
+import time
+
+from ...module_utils.agent.comeback import TOO_LATE_S
+from ..inputs.exit_status import ExitStatus
+from ..judge.whole_site import demands_wholeness, new_differences
+from ..records.plan import Plan
+from ..records.run_state import Refused
+from ..records.site_map import RunMaps, SiteMap
+from ..site_map.wholeness import differences, has_links, stopped_units
+from .hosts import Hosts
+from .looking import WINDOW_S, Cartographer
+from .run import Run
+from .user import User
+
+LEAST_WAIT_S = 75.0
+"""Some replicas try to reconnect only once a minute."""
+AGAIN_S = 1.0
+
+
+def open_maps(run: Run, hosts: Hosts, user: User) -> bool:
+    """Record the site's baseline and its present state; returns whether the run goes on.
+
+    An episode waits until the site is whole, or is refused. Any other run is only warned.
+    """
+    plan = run.plan
+    if not plan.site.groups:
+        return True
+    cartographer = Cartographer.of_plan(plan, hosts)
+    before = cartographer.sockets()
+    baseline = hosts.deployed_map() or _first_map(run, hosts, cartographer, before)
+    deadline_s = time.monotonic() + LEAST_WAIT_S
+    while (lack := _first_lack(plan, baseline, before)) and run.state.episode:
+        if user.interrupted() or time.monotonic() >= deadline_s:
+            reason = f"The site is not as it was deployed: {lack}."
+            with run.editing() as state:
+                state.refused = Refused(reasons=[reason], status=int(ExitStatus.CLUSTER_NOT_HEALTHY))
+            return False
+        time.sleep(AGAIN_S)
+        before = cartographer.sockets()
+    if run.state.watches:
+        before = cartographer.flows()
+    RunMaps(baseline=baseline, before=before).write(run.folder)
+    return True
+
+
+def _first_map(run: Run, hosts: Hosts, cartographer: Cartographer, present: SiteMap) -> SiteMap:
+    """Return the baseline of a site that no playbook has deployed. All episodes of a lab share one."""
+    plan = run.plan
+    deployed = json.dumps([plan.scenario.system, plan.role_variables], sort_keys=True)
+    if run.state.episode and deployed in hosts.first_maps:
+        return hosts.first_maps[deployed]
+    is_quick = not (run.state.episode or has_links(present, plan.site.peer_groups))
+    first = present if is_quick else cartographer.sockets(WINDOW_S)
+    if not first.problems:
+        hosts.first_maps[deployed] = first
+    return first
+
+
+def _first_lack(plan: Plan, baseline: SiteMap, present: SiteMap) -> str:
+    found = differences(baseline, present, plan.site.peer_groups)
+    return next((one.words for one in found if not one.accepted_by(plan.site.accepted)), "")
+
+
+def await_whole(run: Run, hosts: Hosts, user: User) -> None:
+    """Look at the site until it is whole again or the time is up, and record the last map."""
+    plan = run.plan
+    maps = RunMaps.read(run.folder)
+    state = run.state
+    if not maps or state.ends_early or state.wall_s is not None or run.now_s() > plan.duration_s + TOO_LATE_S:
+        return
+    cartographer = Cartographer.of_plan(plan, hosts)
+    seconds = WINDOW_S if has_links(maps.baseline, plan.site.peer_groups) else 0.0
+    from_s = run.now_s()
+    while True:
+        maps.after = cartographer.sockets(seconds)
+        if run.now_s() - from_s >= patience_s(plan, maps, maps.after):
+            break
+        if user.interrupted():
+            return
+        time.sleep(AGAIN_S)
+    maps.waited_s = round(max(run.now_s() - plan.duration_s, 0.0), 1)
+    maps.write(run.folder)
+
+
+def patience_s(plan: Plan, maps: RunMaps, after: SiteMap) -> float:
+    """Return for how long a site in this state is waited for. Pure.
+
+    A unit that is down has only the run's `recovery_wait`, and none if nothing will start it: the hosts
+    report these themselves.
+    """
+    stopped = stopped_units(after, plan.site.peer_groups)
+    if any(unit in after.abandoned.get(node, ()) for node, unit in stopped):
+        return 0.0
+    if stopped or after.problems.keys() - maps.before.problems.keys():
+        return plan.recovery_wait_s
+    found = [one for one in new_differences(plan, maps, after) if not one.accepted_by(plan.site.accepted)]
+    return max(plan.recovery_wait_s, LEAST_WAIT_S) if found and demands_wholeness(plan) else 0.0

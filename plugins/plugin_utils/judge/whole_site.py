@@ -1,0 +1,24 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the maps of a run show about its recovery. Pure."""
+
+from __future__ import annotations
+
+from ...module_utils.faults.action import REDEPLOY
+from ..records.plan import Plan
+from ..records.site_map import RunMaps, SiteMap
+from ..site_map.wholeness import Difference, differences
+
+
+def demands_wholeness(plan: Plan) -> bool:
+    """Return whether the site must end as it began. An operator's action may change it on purpose."""
+    return all(fault.type != "action" or fault.params.get("name") == REDEPLOY for fault in plan.faults)
+
+
+def new_differences(plan: Plan, maps: RunMaps, after: SiteMap) -> list[Difference]:
+    """Return what a site lacks after a run, unless it already did before."""
+    groups = plan.site.peer_groups
+    earlier = {(one.name, one.part) for one in differences(maps.baseline, maps.before, groups)}
+    further = [one for one in differences(maps.before, after, groups) if (one.name, one.part) in earlier]
+    found = differences(maps.baseline, after, groups)
+    return [*(one for one in found if (one.name, one.part) not in earlier), *further]

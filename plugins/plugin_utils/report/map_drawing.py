@@ -1,0 +1,169 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lay a site's map out for a page: a box for each unit of each host, in the order of a request. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
+from ..records.site_map import End, Flow, SiteMap
+from ..site_map.building import is_unix
+from ..site_map.words import LOAD, OUTSIDE, Line, flow_lines, program_words
+from .short_names import short_names
+
+MAX_BOXES = 80
+"""A larger site gets only the table of its flows."""
+BOX_WIDTH = 150
+BOX_HEIGHT = 40
+COLUMN = 215
+ROW = 56
+MARGIN = 8
+BOW = 46
+"""How far an arrow between two boxes of one column bends out."""
+MAX_LETTERS = 20
+
+Place = tuple[str, str]
+"""A host and a unit."""
+
+
+class Box(NamedTuple):
+    """A unit on a host, by its upper left corner."""
+
+    x: float
+    y: float
+    host: str
+    unit: str
+    is_on_the_way: bool
+
+
+class Arrow(NamedTuple):
+    """An SVG path from a caller to a port, and the place of that port's label."""
+
+    path: str
+    x: float
+    y: float
+    port: str
+    is_on_the_way: bool
+
+
+class Drawing(NamedTuple):
+    """The picture of a map, and all its flows as text."""
+
+    width: float
+    height: float
+    boxes: list[Box]
+    arrows: list[Arrow]
+    sections: dict[str, list[Line]]
+
+
+def draw_map(site_map: SiteMap) -> Drawing:
+    """Return the way of a request, and the connections that stay open between hosts of one unit."""
+    names = short_names(list(site_map.running))
+    flows = [flow for flow in site_map.flows if _is_drawn(flow, site_map)]
+    edges = {
+        (_caller(flow, site_map), _place(flow.callee)): flow for flow in sorted(flows, key=_is_on_the_way)
+    }
+    units = [(host, unit) for host, own in site_map.running.items() for unit in own]
+    places = list(dict.fromkeys([*(place for edge in edges for place in edge), *units]))
+    sections = flow_lines(site_map, names)
+    if not 0 < len(places) <= MAX_BOXES:
+        return Drawing(0, 0, [], [], sections)
+    corners = _corners(places, edges)
+    busy = {place for edge, flow in edges.items() if flow.grows for place in edge}
+    boxes = [_box(place, corners[place], place in busy, site_map, names) for place in places]
+    arrows = [_arrow(corners[caller], corners[callee], flow) for (caller, callee), flow in edges.items()]
+    width = max(box.x for box in boxes) + BOX_WIDTH + BOW + MARGIN
+    return Drawing(width, max(box.y for box in boxes) + BOX_HEIGHT + MARGIN, boxes, arrows, sections)
+
+
+def _is_on_the_way(flow: Flow) -> bool:
+    return flow.grows
+
+
+def _is_drawn(flow: Flow, site_map: SiteMap) -> bool:
+    is_between_peers = flow.lasts and flow.caller.unit == flow.callee.unit
+    return (flow.grows or is_between_peers) and _caller(flow, site_map) != _place(flow.callee)
+
+
+def _place(end: End) -> Place:
+    return end.host, end.unit
+
+
+def _caller(flow: Flow, site_map: SiteMap) -> Place:
+    """Return the box of a caller. An unknown one is the only unit of its host that gets the load, if any."""
+    if flow.is_load:
+        return "", LOAD
+    if flow.caller.unit:
+        return _place(flow.caller)
+    busy = {one.callee.unit for one in site_map.flows if one.grows and one.callee.host == flow.caller.host}
+    if flow.callee.host == flow.caller.host:
+        busy.discard(flow.callee.unit)
+    return flow.caller.host, busy.pop() if len(busy) == 1 else ""
+
+
+def _corners(
+    places: list[Place], edges: Mapping[tuple[Place, Place], Flow]
+) -> dict[Place, tuple[float, float]]:
+    """Return the corner of each box. The hosts of a unit share a column, as peers call each other."""
+    import igraph  # slow import, only needed here
+
+    def kind(place: Place) -> str:
+        host, unit = place
+        return host if unit == CONTAINER_UNIT else unit
+
+    kinds = list(dict.fromkeys(map(kind, places)))
+    calls = {(kinds.index(kind(caller)), kinds.index(kind(callee))) for caller, callee in edges}
+    of_kinds = igraph.Graph(len(kinds), sorted(call for call in calls if call[0] != call[1]), directed=True)
+    layers = [round(layer) for _row, layer in of_kinds.layout_sugiyama()]
+    last = max(layers)
+    for number in (number for number in range(len(kinds)) if not of_kinds.degree(number)):
+        last += 1
+        layers[number] = last
+    columns = [sorted(set(layers)).index(layers[kinds.index(kind(place))]) for place in places]
+    pairs = [(places.index(caller), places.index(callee)) for caller, callee in edges]
+    between = [(one, other) for one, other in pairs if columns[one] != columns[other]]
+    rows = [row for row, _layer in igraph.Graph(len(places), between, directed=True).layout_sugiyama(columns)]
+    height = max(map(columns.count, columns))
+    corners: dict[Place, tuple[float, float]] = {}
+    for column in set(columns):
+        own = sorted(
+            (number for number in range(len(places)) if columns[number] == column), key=rows.__getitem__
+        )
+        for row, number in enumerate(own):
+            corners[places[number]] = (
+                MARGIN + COLUMN * column,
+                MARGIN + ROW * (row + (height - len(own)) / 2),
+            )
+    return corners
+
+
+def _box(
+    place: Place, corner: tuple[float, float], is_busy: bool, site_map: SiteMap, names: Mapping[str, str]
+) -> Box:
+    host, unit = place
+    ends = [one.end for one in site_map.listeners if _place(one.end) == place]
+    words = program_words(End(unit=unit)) or next((end.program for end in ends), "")
+    label = names.get(host, host) or ("" if unit == LOAD else OUTSIDE)
+    return Box(*corner, _shortened(label), _shortened(words), is_busy)
+
+
+def _shortened(text: str) -> str:
+    return text if len(text) <= MAX_LETTERS else f"{text[: MAX_LETTERS - 1]}…"
+
+
+def _arrow(caller: tuple[float, float], callee: tuple[float, float], flow: Flow) -> Arrow:
+    from_x = caller[0] + BOX_WIDTH
+    from_y = caller[1] + BOX_HEIGHT / 2
+    to_y = callee[1] + BOX_HEIGHT / 2
+    if callee[0] <= caller[0]:
+        to_x = callee[0] + BOX_WIDTH
+        from_y += BOX_HEIGHT / 6
+        to_y -= BOX_HEIGHT / 6
+        path = f"M{from_x},{from_y} C{from_x + BOW},{from_y} {to_x + BOW},{to_y} {to_x + 2},{to_y}"
+        return Arrow(path, 0, 0, "", flow.grows)
+    middle = (from_x + callee[0]) / 2
+    path = f"M{from_x},{from_y} C{middle},{from_y} {middle},{to_y} {callee[0] - 2},{to_y}"
+    port = "socket" if is_unix(flow.port) else flow.port
+    return Arrow(path, callee[0] - 6, to_y - 8, port, flow.grows)

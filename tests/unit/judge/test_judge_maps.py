@@ -1,0 +1,126 @@
+# Copyright: Foundation Testbed contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The rules that read a run's maps, and how long the engine waits for them."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.settled import has_settled
+from ansible_collections.foundation.testbed.plugins.plugin_utils.engine.wholeness import (
+    LEAST_WAIT_S,
+    patience_s,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.evidence import RunEvidence
+from ansible_collections.foundation.testbed.plugins.plugin_utils.judge.rules import (
+    dependents,
+    roles,
+    whole_again,
+)
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.run_records import RunRecords
+from ansible_collections.foundation.testbed.plugins.plugin_utils.records.site_map import RunMaps
+from ansible_collections.foundation.testbed.tests.support.applications import plan_for
+from ansible_collections.foundation.testbed.tests.support.simulated_site import site
+from ansible_collections.foundation.testbed.tests.support.site_maps import link, listener, site_map
+
+pytestmark = pytest.mark.usefixtures("project")
+STOP = {"id": "hit", "type": "process", "action": "terminate", "hold": True, "at": "2s", "for": "4s"}
+LINKED = [link("web2/nginx", "web1/nginx")]
+PORT = [listener("cache1/redis", "6379")]
+
+
+def plan_with(fault=STOP, node="web1", **keys):
+    return plan_for(site(**keys), duration="10s", recovery_wait="9s", conditions=[fault | {"nodes": [node]}])
+
+
+def map_of(plan, flows=LINKED, listeners=PORT, **keys):
+    return site_map(plan.site.peer_groups, flows, listeners, **keys)
+
+
+def verdicts(rule, plan, ledger=(), **maps):
+    own = RunMaps(**{"baseline": map_of(plan), "before": map_of(plan), **maps})
+    evidence = RunEvidence(plan, RunRecords(plan, ledger=list(ledger), maps=own))
+    return [(judgement.verdict, judgement.nodes) for judgement in rule.judge(evidence)]
+
+
+def test_a_site_with_exchanged_roles_is_whole_and_one_without_its_link_or_port_is_not():
+    plan = plan_with()
+    assert verdicts(whole_again, plan, after=map_of(plan, [link("web1/nginx", "web2/nginx")])) == []
+    assert verdicts(whole_again, plan, after=map_of(plan, [], [])) == [
+        ("fail", ["web1", "web2"]),
+        ("fail", ["cache1"]),
+    ]
+
+
+def test_a_site_that_was_not_seen_afterwards_does_not_pass():
+    plan = plan_with()
+    assert verdicts(whole_again, plan) == [("unknown", [])]
+    assert verdicts(whole_again, plan, after=map_of(plan, problems={"web1": "no answer"})) == [
+        ("unknown", [])
+    ]
+
+
+def test_what_was_missing_before_the_run_is_only_noted_but_excuses_nothing_else():
+    plan = plan_with()
+    found = verdicts(whole_again, plan, before=map_of(plan, []), after=map_of(plan, [], []))
+    assert found == [("pass", []), ("fail", ["cache1"])]
+
+
+@pytest.mark.parametrize(
+    ("name", "verdict"),
+    [
+        ("cache/redis:6379", "pass"),
+        ("cache/redis", "pass"),
+        ("cache/redis:80", "fail"),
+        ("web/nginx", "fail"),
+    ],
+)
+def test_an_accepted_difference_covers_only_its_unit_and_port(name, verdict):
+    plan = plan_with(accepted_differences={name: "it is optional"})
+    assert [own for own, _nodes in verdicts(whole_again, plan, after=map_of(plan, listeners=[]))] == [verdict]
+
+
+def test_a_server_that_has_not_come_back_explains_what_its_peers_lack():
+    plan = plan_with()
+    assert verdicts(whole_again, plan, [{"event": "unhealthy", "node": "web1"}], after=map_of(plan, [])) == []
+
+
+def test_the_engine_waits_long_for_a_link_less_for_a_unit_and_not_for_an_abandoned_one():
+    plan = plan_with()
+    maps = RunMaps(baseline=map_of(plan), before=map_of(plan))
+    down = map_of(plan, [], running=map_of(plan).running | {"web1": []})
+    abandoned = down.model_copy(update={"abandoned": {"web1": ["nginx.service"]}})
+    waits_s = [patience_s(plan, maps, after) for after in (map_of(plan), map_of(plan, []), down, abandoned)]
+    assert waits_s == [0, LEAST_WAIT_S, 9, 0]
+
+
+def test_a_site_has_settled_only_if_it_is_whole_and_nothing_has_moved():
+    plan = plan_with()
+    maps = RunMaps(baseline=map_of(plan), before=map_of(plan))
+    assert has_settled(plan, maps, map_of(plan))
+    assert not has_settled(plan, maps, map_of(plan, listeners=[]))
+    assert not has_settled(plan, maps, map_of(plan, [link("web1/nginx", "web2/nginx")]))
+    assert not has_settled(plan, maps, map_of(plan, holders={"10.1.0.100": ["lb2"]}))
+
+
+def test_a_fault_that_has_missed_the_active_host_decides_nothing():
+    plan = plan_with(node="active-web-nginx")
+    assert plan.faults[0].targets == ["web1"]
+    assert verdicts(roles, plan, at_fault=map_of(plan)) == []
+    assert verdicts(roles, plan, at_fault=map_of(plan, [link("web1/nginx", "web2/nginx")])) == [
+        ("unknown", [])
+    ]
+    assert verdicts(roles, plan) == [("unknown", [])]
+
+
+@pytest.mark.parametrize(
+    ("action", "unit", "verdict"),
+    [
+        ("terminate", "keepalived.service", "fail"),
+        ("terminate", "cron.service", "pass"),
+        ("kill", "keepalived.service", "pass"),
+    ],
+)
+def test_a_listed_dependent_that_stays_down_fails_unless_only_our_hold_has_stopped_it(action, unit, verdict):
+    plan = plan_with(STOP | {"action": action, "unit": "haproxy"}, "lb1")
+    ledger = [{"event": "revert", "fault": "hit", "node": "lb1", "t_s": 6, "left_down": [unit]}]
+    assert [own for own, _nodes in verdicts(dependents, plan, ledger)] == [verdict]
