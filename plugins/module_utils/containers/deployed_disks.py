@@ -59,6 +59,11 @@ class DeployedDisks:
         with locked(self._lab.paths):
             _on_each(self._with_observers, Node.thaw)
 
+    def switch_off(self) -> None:
+        """End all hosts ahead of a restore; raises LabError or OSError."""
+        with locked(self._lab.paths):
+            _on_each(self._nodes, lambda node: node.kill(KILL_S))
+
     def restore(self, limits: Mapping[str, Limits]) -> None:
         """Boot all hosts from their copies, and wait until they answer ssh; raises LabError or OSError."""
         with locked(self._lab.paths):

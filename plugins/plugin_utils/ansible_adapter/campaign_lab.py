@@ -113,6 +113,7 @@ def opened_lab(
             lab.twin = TwinReset(
                 restorer, repair, user.interrupted, running, partial(yielding, cluster.testbed_id)
             )
+            lab.twin.is_copy = lab.is_copy
             lab.twin.has_just_booted = has_booted
             lab.twin.is_just_deployed = lab.is_copy and not has_booted
             if has_booted:

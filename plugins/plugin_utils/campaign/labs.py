@@ -25,8 +25,6 @@ BROKEN = {
 # A lab is given up after so many episodes in a row that are void for such causes.
 MOST_BROKEN = 3
 MAX_REPLACED_COPIES = 3
-LABS_PER_PLAYBOOK = 2
-"""So many labs rest while a job runs playbooks, though one other may always work."""
 CANNOT_CARRY = "This machine cannot carry even one lab"
 
 
@@ -77,7 +75,7 @@ class _Slot:
     is_asking: bool = False
     has_company: bool = False
     """Whether another lab has been busy during its job."""
-    needs_reset: bool = True
+    needs_reset: bool = False
     """Whether its next job will probably follow a reset anyway. The lab itself decides that."""
 
     @property
@@ -178,18 +176,15 @@ class Labs:
     def _is_alone(self) -> bool:
         return any(job.runs_alone for job in self._running())
 
-    def _may_start_job(self, labs: int) -> bool:
-        running = self._running()
-        if any(job.runs_playbooks for job in running) and len(running) >= max(labs - LABS_PER_PLAYBOOK, 2):
-            return False
-        return not (self._is_resting() or self._is_alone())
+    def _is_paused(self) -> bool:
+        return self._is_resting() or self._is_alone()
 
     def _hand_out(self, work: Work, working: Sequence[_Slot]) -> None:
         """Give jobs to idle labs. As soon as all are quiet, ask a hung system again, or run a job alone."""
         for slot in sorted(working, key=lambda slot: slot.needs_reset):
             if (
                 slot.job is None
-                and self._may_start_job(len(working))
+                and not self._is_paused()
                 and (job := work.next_job(self._running(), slot.needs_reset))
             ):
                 if job.runs_alone:
@@ -224,7 +219,7 @@ class Labs:
 
     def _adapt(self, work: Work) -> int:
         """Create the labs for which there is room; returns how many should work."""
-        is_paused = self._is_resting() or self._is_alone()
+        is_paused = self._is_paused()
         is_steady = not is_paused and all(slot.is_ready for slot in self._slots.values())
         wanted = self._room.wanted(len(self._slots), is_steady, work.left_s())
         # A new number each time, as a copy that was given up may not be gone.

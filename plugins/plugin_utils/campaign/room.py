@@ -29,7 +29,7 @@ WORTH_A_LAB_S = 120.0
 
 TWIN_HOSTS_PER_CPU = 24
 """What one processor carries at most of a twin's copies, whose resets take turns."""
-TWINS_SHARE = 0.55
+TWINS_SHARE = 0.75
 """The share of the CPU time for a twin's episodes. The rest is for resets and the controller."""
 WORK_PER_COPY_S = 45.0
 """A copy that boots from the deployed disks pays if there is so much work for it."""

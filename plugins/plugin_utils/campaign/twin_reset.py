@@ -24,6 +24,9 @@ INTERRUPTED = "it was interrupted"
 class DeployedSite(Protocol):
     """What a campaign needs of a twin's `Restorer`."""
 
+    def switch_off(self) -> None:
+        """End the hosts, if they can boot from their deployed disks. Raises LabError or OSError."""
+
     def boot(self) -> str:
         """Boot from the deployed disks; returns why there are none. Raises LabError or OSError."""
 
@@ -96,6 +99,8 @@ class TwinReset:
         """Set for a copy that was created from the deployed disks; its first reset only waits."""
         self.is_just_deployed = False
         """Set for a copy that the playbooks have created; it needs no first reset."""
+        self.is_copy = False
+        """Set for a lab that is removed afterwards, so that an interrupt may leave it switched off."""
         self.is_last = False
         """Set for the reset at the end of a campaign, which no interrupt cuts short."""
 
@@ -123,6 +128,8 @@ class TwinReset:
         if self.has_just_booted:
             self.has_just_booted = False
             return ""
+        if self.is_copy:  # hosts that wait for their turn would cost as much CPU time as working ones
+            self._site.switch_off()
         with taking_turn(self._folder, self._must_stop) as has_turn, self._yielding():
             return self._site.boot() if has_turn else INTERRUPTED
 

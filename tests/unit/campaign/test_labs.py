@@ -13,7 +13,6 @@ from types import SimpleNamespace
 from unittest import mock
 
 import pytest
-from ansible_collections.foundation.testbed.plugins.module_utils.lab.command import wait_until
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign import lab_process
 from ansible_collections.foundation.testbed.plugins.plugin_utils.campaign.episode import (
     CopyLeft,
@@ -232,28 +231,7 @@ def test_no_lab_works_beside_a_job_that_runs_alone(tmp_path, monkeypatch):
         assert one[1] <= other[0] or not (one[2] or other[2])
 
 
-def test_two_labs_rest_while_a_job_runs_playbooks(tmp_path, monkeypatch):
-    def until_released():
-        wait_until((tmp_path / "released").exists, 60)
-        return Outcome()
-
-    def next_job(running, _needs_reset):
-        if not running:
-            return Job("plays", {}, None, runs_playbooks=True)
-        beside.append(len(running))
-        if len(beside) == 30:
-            (tmp_path / "released").touch()
-        return Job("passes", {}, None)
-
-    monkeypatch.setitem(EPISODES, "plays", until_released)
-    beside = []
-    script = Script(tmp_path, is_done=lambda _script: len(beside) >= 30)
-    script.next_job = next_job
-    script.run(5)
-    assert max(beside[:30]) <= 2
-
-
-def test_the_work_learns_that_a_lab_needs_a_reset_at_first_and_after_a_failure(tmp_path, monkeypatch):
+def test_the_work_learns_that_a_lab_needs_a_reset_after_a_failure(tmp_path, monkeypatch):
     def next_job(_running, needs_reset):
         asked.append(needs_reset)
         return Job(next(names, "passes"), {}, None, chain=9)
@@ -264,7 +242,7 @@ def test_the_work_learns_that_a_lab_needs_a_reset_at_first_and_after_a_failure(t
     script = Script(tmp_path, is_done=lambda _script: len(asked) >= 4)
     script.next_job = next_job
     script.run()
-    assert asked == [True, False, True, False]
+    assert asked == [False, False, True, False]
 
 
 def test_a_machine_that_starves_a_single_lab_gets_one_warning(tmp_path, monkeypatch):
