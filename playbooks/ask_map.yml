@@ -2,7 +2,6 @@
 # For `testbed status --map`: write the map of the site to `testbed_answers_file`.
 - name: Map the site
   hosts: localhost
-  connection: local
   gather_facts: false
   tasks:
     - name: Watch the hosts without and with the load

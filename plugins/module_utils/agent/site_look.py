@@ -34,7 +34,7 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
     before = list_sockets()
     owners.refresh()
     listeners = [one for one in before if one.listens and owners.of_socket(one) and not _is_a_client(one)]
-    woken_before = wakeups(_near_unix_sockets(before, owners)) if counts else {}
+    woken_before = wakeups(owners.pids) if counts else {}
     with contextlib.ExitStack() as stack:
         read = (
             stack.enter_context(counting(_ports(listeners, TCP), _ports(listeners, UDP))) if counts else None
@@ -43,8 +43,12 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         requests = meanwhile(seconds)
         took_s = time.monotonic() - began_s
         counted = read() if read else Counts([], [])
-    woken = {pid: now - woken_before[pid] for pid, now in wakeups(woken_before).items()}
-    still_there = {one.key for one in (list_sockets() if seconds else before)}
+    after = list_sockets() if seconds else before
+    owners.refresh()
+    woken_after = wakeups(owners.pids) if counts else {}
+    # A thread that ends takes its wakeups with it.
+    woken = {pid: max(count - woken_before.get(pid, 0), 0) for pid, count in woken_after.items()}
+    still_there = {one.key for one in after}
     lasting = [one for one in before if not one.listens and one.key in still_there]
     listeners = [one for one in listeners if one.key in still_there]
     main_programs = {unit: owners.of_pid(state.main_pid) for unit, state in states.items()}
@@ -53,8 +57,8 @@ def look(units: Sequence[str], seconds: float, counts: bool, meanwhile: Callable
         "dialed": _dialed(lasting, listeners, owners),
         "accepted": _accepted(lasting, listeners),
         "received": [_received(count) for count in counted.received],
-        "sent": _sent(counted.sent, before, owners),
-        "local_calls": _local_calls(lasting, listeners, owners, woken),
+        "sent": _sent(counted.sent, [*before, *after], owners),
+        "local_calls": _local_calls(after, listeners, owners, woken),
     }
     return {
         **{name: _unique(entries) for name, entries in lists.items()},
@@ -132,24 +136,15 @@ def _sent(counts: Sequence[Count], sockets: Sequence[Socket], owners: Owners) ->
         yield {**owner._asdict(), "address": count.address, "port": port, "count": count.packets}
 
 
-def _near_unix_sockets(sockets: Sequence[Socket], owners: Owners) -> set[int]:
-    """Return the processes at the ends of Unix sockets, and all those of a unit that listens on one."""
-    pids: set[int] = set()
-    for socket in sockets:
-        if socket.protocol == UNIX and (owner := owners.of_socket(socket)):
-            pids.update(owners.pids_of(owner.unit) if socket.listens else socket.pids)
-    return pids
-
-
 def _local_calls(
-    lasting: Sequence[Socket], listeners: Sequence[Socket], owners: Owners, woken: Mapping[int, int]
+    sockets: Sequence[Socket], listeners: Sequence[Socket], owners: Owners, woken: Mapping[int, int]
 ) -> Iterator[Entry]:
     """Yield the calls on Unix sockets.
 
-    The kernel does not count these, so a call is taken to be one wakeup at both ends. Without a lasting
+    The kernel does not count these, so a call is taken to be one wakeup at both ends. Without an open
     connection the caller is unknown, and all wakeups of the listener's unit count.
     """
-    by_inode = {socket.port: socket for socket in lasting if socket.protocol == UNIX}
+    by_inode = {socket.port: socket for socket in sockets if socket.protocol == UNIX and not socket.listens}
     for listener in (one for one in listeners if one.protocol == UNIX):
         unit = (owners.of_socket(listener) or NO_OWNER).unit
         ends: dict[Owner, tuple[set[int], set[int]]] = {}

@@ -39,6 +39,11 @@ class Owners:
             if process and process.unit.endswith(".service") and not _is_of_base_system(process):
                 self._by_pid[pid] = process
 
+    @property
+    def pids(self) -> list[int]:
+        """All of the processes."""
+        return list(self._by_pid)
+
     def of_pid(self, pid: int) -> Optional[Owner]:
         """Return the owner of a process."""
         process = self._by_pid.get(pid)

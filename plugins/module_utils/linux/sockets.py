@@ -53,7 +53,7 @@ def parse_socket(line: str) -> Optional[Socket]:
     """Return the socket in a line of `ss`; None unless it listens or is established. Pure."""
     if match := _UNIX_LINE.fullmatch(line):
         state, path, inode, peer_inode, users = match.groups()
-        path = "" if path.strip() == "*" else path.strip()
+        path = "" if path.strip() == "*" else path.strip().rstrip("@")  # an abstract name may be padded
         socket = Socket(UNIX, state == "LISTEN", path, int(inode), "", int(peer_inode), _pids(users))
     elif match := _IP_LINE.fullmatch(line):
         protocol, state, address, port, peer, peer_port, users = match.groups()

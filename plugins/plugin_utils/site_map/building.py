@@ -149,13 +149,36 @@ def under_load(idle: SiteMap, loaded: SiteMap, requests: float, seconds: float) 
         idle_rate = _idle_rate(flow, idle)
         flow.grows = has_load and flow.loaded >= max(idle_rate + least_growth, LEAST_FACTOR * idle_rate)
     kept = [flow for flow in flows.values() if not _is_only_a_guess(flow, flows.values())]
+    _keep_one_way([flow for flow in kept if flow.grows])
     problems = idle.problems | loaded.problems
     return loaded.model_copy(update={"flows": kept[:MAX_ENTRIES], "has_load": has_load, "problems": problems})
 
 
+def _keep_one_way(growing: list[Flow]) -> None:
+    """Unmark the flows that no chain of growing ones joins to the load: they are rare work of their own."""
+    way = [flow for flow in growing if flow.is_load]
+    if not way:  # the load goes through a router that only forwards it
+        return
+    rest = [flow for flow in growing if not flow.is_load]
+    while joined := [flow for flow in rest if any(_touch(flow, other) for other in way)]:
+        way = joined
+        rest = [flow for flow in rest if flow not in joined]
+    for flow in rest:
+        flow.grows = False
+
+
+def _touch(flow: Flow, other: Flow) -> bool:
+    """Return whether two flows have a unit in common; an unknown caller may be any unit of its host."""
+    return any(
+        end.host == known.host and (end.unit == known.unit or not (end.unit and known.unit))
+        for end in (flow.caller, flow.callee)
+        for known in (other.caller, other.callee)
+    )
+
+
 def _idle_rate(flow: Flow, idle: SiteMap) -> float:
     """Return a flow's rate without load, when its program may have been unknown."""
-    if flow.idle or not flow.caller.unit:
+    if flow.idle or not flow.caller.unit or is_unix(flow.port):
         return flow.idle
     unknown = (End(host=flow.caller.host), flow.callee, flow.port)
     return sum(one.idle for one in idle.flows if (one.caller, one.callee, one.port) == unknown)
@@ -172,4 +195,5 @@ def _is_only_a_guess(flow: Flow, flows: Collection[Flow]) -> bool:
         return False
     place = (flow.callee.host, flow.callee.unit)
     others = (other for other in flows if other.grows and (other.caller.unit or not is_unix(other.port)))
-    return not flow.grows or any((other.callee.host, other.callee.unit) == place for other in others)
+    ends = (end for other in others for end in (other.caller, other.callee))
+    return not flow.grows or any((end.host, end.unit) == place for end in ends)

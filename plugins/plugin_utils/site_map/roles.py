@@ -69,6 +69,15 @@ def _on_the_way(site_map: SiteMap, group: PeerGroup) -> tuple[str, ...]:
     return tuple(node for node in group.nodes if node in growth and growth[node] >= least)
 
 
+def _exchanges_datagrams(site_map: SiteMap, group: PeerGroup) -> bool:
+    """Return whether the hosts of a group talk over UDP, which has no direction that would name a leader."""
+    between = (flow for flow in site_map.flows if flow.caller.host != flow.callee.host)
+    return any(
+        flow.port.endswith("/udp") and is_in(flow.callee, group) and flow.caller.host in group.nodes
+        for flow in between
+    )
+
+
 def roles_of(site_map: SiteMap, group: PeerGroup) -> Roles:
     """Return the roles in a group. If the map cannot tell, the leader counts as hidden."""
     if len(group.nodes) == 1:
@@ -82,7 +91,7 @@ def roles_of(site_map: SiteMap, group: PeerGroup) -> Roles:
     called = tuple({flow.callee.host for flow in peer_links(site_map, group)})
     if len(called) == 1 and (not loaded or called[0] in loaded):
         return Roles(Kind.SPLIT, called, has_peers=True)
-    if called:
+    if called or _exchanges_datagrams(site_map, group):
         return Roles(Kind.HIDDEN, loaded, has_peers=True)
     if not site_map.has_load and any(is_in(listener.end, group) for listener in site_map.listeners):
         return Roles(Kind.HIDDEN)

@@ -11,6 +11,7 @@ from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
 from ...module_utils.services import PeerGroup, short_name
 from ...module_utils.words import listed
 from ..records.site_map import End, Flow, SiteMap
+from .building import is_unix
 from .reach import unreached
 from .roles import Kind, is_in, roles_of
 
@@ -89,6 +90,10 @@ def _place(ends: Sequence[End], names: Mapping[str, str]) -> str:
     return f"{hosts}/{program}" if program else hosts
 
 
+def _by_number(port: str) -> tuple[int, str]:
+    return len(port.partition("/")[0]), port
+
+
 def role_words(site_map: SiteMap, group: PeerGroup, names: Mapping[str, str]) -> str:
     """Return what a map shows about the hosts of a group."""
     roles = roles_of(site_map, group)
@@ -102,6 +107,14 @@ def role_words(site_map: SiteMap, group: PeerGroup, names: Mapping[str, str]) ->
 
 def text_lines(site_map: SiteMap, groups: Sequence[PeerGroup], names: Mapping[str, str]) -> Iterator[str]:
     """Yield a map for the terminal: its flows, and then its units."""
+    if site_map.running:
+        yield from _answered_lines(site_map, groups, names)
+    yield from (f"{host} is missing: {problem}" for host, problem in site_map.problems.items())
+
+
+def _answered_lines(
+    site_map: SiteMap, groups: Sequence[PeerGroup], names: Mapping[str, str]
+) -> Iterator[str]:
     sections = flow_lines(site_map, names)
     if sections:
         yield "  idle loaded  packets a second"
@@ -112,13 +125,12 @@ def text_lines(site_map: SiteMap, groups: Sequence[PeerGroup], names: Mapping[st
     without_load = unreached(site_map, groups)
     width = max((len(group.name) for group in groups), default=0)
     for group in groups:
-        ports = dict.fromkeys(one.port for one in site_map.listeners if is_in(one.end, group))
+        ports = {one.port for one in site_map.listeners if is_in(one.end, group) and not is_unix(one.port)}
         parts = [role_words(site_map, group, names)]
         parts += ["no request reaches it"] if group in without_load else []
-        parts += [f"listens on {', '.join(sorted(ports))}"] if ports else []
+        parts += [f"listens on {', '.join(sorted(ports, key=_by_number))}"] if ports else []
         yield f"{group.name:<{width}}  {'; '.join(parts)}"
     for address, holders in site_map.holders.items():
         yield f"{address} is held by {listed([names.get(host, host) for host in holders]) or 'no host'}."
     if not site_map.has_load:
         yield "Too few requests of the load succeeded to show their way; none are sent during a run."
-    yield from (f"{host} is missing: {problem}" for host, problem in site_map.problems.items())

@@ -141,6 +141,21 @@ def test_a_connection_lasts_only_if_both_ends_have_it(dials, accepts):
     assert joined(0, dials=dials, accepts=accepts).flows[-1].lasts == (dials and accepts)
 
 
+def test_the_wakeups_of_a_replica_are_explained_by_its_calls_to_the_primary():
+    replica = site_map([], [request("b/store", "a/store"), request("b/", "b/store", "/run/store")])
+    for flow in replica.flows:
+        flow.idle = 50
+    assert growing(site_map([]), replica, 60) == ["80"]
+
+
+def test_a_burst_that_no_request_leads_to_is_not_on_the_way():
+    flows = [request("load", "a/proxy"), request("a/", "b/store", "81"), request("c/worker", "b/store", "82")]
+    loaded = site_map([], [*flows, request("b/quorum", "c/quorum", "83")])
+    for flow in loaded.flows:
+        flow.idle = 50
+    assert growing(site_map([]), loaded, 60) == ["80", "81", "82"]
+
+
 def test_two_programs_on_one_port_are_told_apart_by_their_addresses():
     listeners = [
         program("proxy", port="80", address="10.0.0.100"),
