@@ -158,11 +158,11 @@ def terminal_text(summary: Summary) -> str:
 
 
 def text_rows(table: GridTable) -> list[list[str]]:
-    """Return the head and the rows of a table as text; the last column has the hosts that were hit."""
+    """Return the head and the rows of a table as text; the second column has the hosts that were hit."""
     hosts = {row: table.hosts_of(*cells) for row, cells in table.rows.items()}
-    rows = [[row, *map(cell_words, cells), hosts[row]] for row, cells in table.rows.items()]
-    lines = [[table.head, *table.columns, "on"], *rows]
-    return lines if any(hosts.values()) else [line[:-1] for line in lines]
+    rows = [[row, hosts[row], *map(cell_words, cells)] for row, cells in table.rows.items()]
+    lines = [[table.head, "on", *table.columns], *rows]
+    return lines if any(hosts.values()) else [[line[0], *line[2:]] for line in lines]
 
 
 def _blocks(rows: Sequence[Sequence[str]]) -> Iterator[str]:
