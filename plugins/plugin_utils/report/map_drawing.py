@@ -15,14 +15,14 @@ from .short_names import short_names
 
 MAX_BOXES = 80
 """A larger site gets only the table of its flows."""
-BOX_WIDTH = 150
+BOX_WIDTH = 136
 BOX_HEIGHT = 40
-COLUMN = 215
+COLUMN = 196
 ROW = 56
 MARGIN = 8
 BOW = 46
 """How far an arrow between two boxes of one column bends out."""
-MAX_LETTERS = 20
+MAX_LETTERS = 18
 
 Place = tuple[str, str]
 """A host and a unit."""
@@ -123,7 +123,9 @@ def _corners(
         layers[number] = last
     columns = [sorted(set(layers)).index(layers[kinds.index(kind(place))]) for place in places]
     pairs = [(places.index(caller), places.index(callee)) for caller, callee in edges]
-    between = [(one, other) for one, other in pairs if columns[one] != columns[other]]
+    # Each edge goes from left to right: the library may crash on any other if it is given the layers.
+    between = sorted({tuple(sorted(pair, key=columns.__getitem__)) for pair in pairs})
+    between = [pair for pair in between if columns[pair[0]] != columns[pair[1]]]
     rows = [row for row, _layer in igraph.Graph(len(places), between, directed=True).layout_sugiyama(columns)]
     height = max(map(columns.count, columns))
     corners: dict[Place, tuple[float, float]] = {}

@@ -29,6 +29,7 @@ from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.subjec
 from ansible_collections.foundation.testbed.plugins.plugin_utils.strategy.timing import Timing
 from ansible_collections.foundation.testbed.tests.support.own_files import read_view
 from ansible_collections.foundation.testbed.tests.support.simulated_campaign import simulate
+from ansible_collections.foundation.testbed.tests.support.site_maps import end, request, site_map
 
 HOSTS = ("db1", "lb1", "lb2", "web1", "web2", "ci1")
 KILL = {"type": "process", "action": "kill"}
@@ -218,10 +219,9 @@ def test_a_search_fills_the_allowed_cells_and_draws_only_plans_that_compile():
 
 
 def test_the_answers_of_a_floating_address_to_the_load_are_no_connection_of_the_site():
-    plan = SimpleNamespace(members=HOSTS, load=[SimpleNamespace(host="db1")])
-    sent = [("lb1", "db1"), ("web1", "db1"), ("db1", "web1")]
-    ledger = [{"event": "connection", "node": node, "to": to} for node, to in sent]
-    assert _connections(SimpleNamespace(plan=plan, ledger=ledger)) == [("db1", "web1")]
+    of_load = request("load", "lb1/haproxy").model_copy(update={"caller": end("db1/"), "via": "10.0.0.100"})
+    maps = SimpleNamespace(loaded=site_map([], [of_load, request("web1/nginx", "db1/postgres")]))
+    assert _connections(SimpleNamespace(plan=SimpleNamespace(members=HOSTS), maps=maps)) == [("db1", "web1")]
 
 
 def test_a_named_playbook_needs_no_request_but_runs_beside_no_fault_and_in_no_search():

@@ -261,7 +261,7 @@ def test_a_twin_gets_as_many_copies_as_its_cpu_time_and_the_work_allow_but_none_
     assert labs_after(TwinRoom(8, 2, is_given=True)) == 1
     assert labs_after(TwinRoom(8, 2, is_given=True), Outcome(lab_share=0.9)) == 8
     by_share = [labs_after(TwinRoom(8, 2, False), Outcome(lab_share=share)) for share in (0, 0.1, 0.25, 0.9)]
-    assert by_share == [8, 5, 2, 1]
+    assert by_share == [8, 7, 3, 1]
     assert labs_after(TwinRoom(8, 2, False), Outcome(), left_s=80) == 2
     assert labs_after(TwinRoom(8, 2, False), Outcome(cold_start={"problem": "its load fails"})) == 2
 

@@ -44,7 +44,7 @@ def node(tmp_path, monkeypatch):
     node = Node()
     monkeypatch.setattr(_process_markers.ACTIVE, "folder", tmp_path)
     monkeypatch.setattr(service_units, "systemctl", node.systemctl)
-    monkeypatch.setattr(processes, "of_units", lambda _units: [SERVER])
+    monkeypatch.setattr(processes, "of_units", lambda *_: [SERVER])
     monkeypatch.setattr(processes, "lives", lambda _process: True)
     monkeypatch.setattr(processes, "send", lambda _process, _number: node.delivers)
     return node

@@ -119,8 +119,8 @@ def test_every_cell_compiles_and_those_of_the_balancers_hit_whichever_holds_the_
 
 def test_four_mistakes_are_four_findings_before_any_certificate():
     campaign = campaign_of(site())
-    episodes = simulate(campaign, system(campaign, four_mistakes), 48)
-    assert {episode.trial.purpose for episode in episodes[4:]} == {"cell", "recheck"}
+    episodes = simulate(campaign, system(campaign, four_mistakes), 52)
+    assert {episode.trial.purpose for episode in episodes[8:]} == {"cell", "recheck"}
     names = sorted(finding.name for finding in results(campaign).findings)
     assert names == ["not-restarted", "outage", "outage-partition-lb", "server-down"]
     assert cell(campaign, "cache", "rebooted").text == "never came back"
@@ -269,7 +269,7 @@ def test_shards_divide_the_cells_and_their_merge_has_all():
     summaries = {}
     for number in (1, 2):
         campaign = campaign_of(site(), (number, 2))
-        simulate(campaign, system(campaign), 32)
+        simulate(campaign, system(campaign), 36)
         assert campaign.grid.results.untried
         summaries[Path(str(number))] = results(campaign, shard=(number, 2))
     assert merged(summaries).grid.untried == []

@@ -257,8 +257,9 @@ def test_a_lab_that_is_reset_anyway_gets_the_playbooks_and_the_repeats_and_anoth
 def test_only_one_cell_at_a_time_runs_the_playbooks():
     class Watching(Simulation):
         def carry_out(self, work, _interrupted):
-            job = work.next_job([])
-            work.record(job, self.outcome(job), None)
+            for _first in ("no fault", "measure"):
+                job = work.next_job([])
+                work.record(job, self.outcome(job), None)
             while job := work.next_job(self.jobs):
                 self.jobs.append(job)
 
