@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from ...module_utils.oci.installed import UNIT as CONTAINER_UNIT
@@ -103,42 +103,37 @@ def _caller(flow: Flow, site_map: SiteMap) -> Place:
     return flow.caller.host, busy.pop() if len(busy) == 1 else ""
 
 
-def _corners(
-    places: list[Place], edges: Mapping[tuple[Place, Place], Flow]
-) -> dict[Place, tuple[float, float]]:
+def _corners(places: list[Place], edges: Iterable[tuple[Place, Place]]) -> dict[Place, tuple[float, float]]:
     """Return the corner of each box. The hosts of a unit share a column, as peers call each other."""
-    import igraph  # slow import, only needed here
+    import networkx  # slow import, only needed here
 
-    def kind(place: Place) -> str:
-        host, unit = place
-        return host if unit == CONTAINER_UNIT else unit
+    calls = networkx.DiGraph()
+    calls.add_nodes_from(map(_kind, places))
+    calls.add_edges_from((_kind(caller), _kind(callee)) for caller, callee in edges)
+    calls.remove_edges_from(list(networkx.selfloop_edges(calls)))
+    alone = list(networkx.isolates(calls))
+    calls.remove_nodes_from(alone)
+    without_cycles = networkx.condensation(calls)
+    layers = [
+        {kind for part in generation for kind in without_cycles.nodes[part]["members"]}
+        for generation in networkx.topological_generations(without_cycles)
+    ]
+    columns = [
+        sorted((place for place in places if _kind(place) in layer), key=lambda place: place[::-1])
+        for layer in (*layers, *({kind} for kind in alone))
+    ]
+    height = max(map(len, columns))
+    return {
+        place: (MARGIN + COLUMN * number, MARGIN + ROW * (row + (height - len(column)) / 2))
+        for number, column in enumerate(columns)
+        for row, place in enumerate(column)
+    }
 
-    kinds = list(dict.fromkeys(map(kind, places)))
-    calls = {(kinds.index(kind(caller)), kinds.index(kind(callee))) for caller, callee in edges}
-    of_kinds = igraph.Graph(len(kinds), sorted(call for call in calls if call[0] != call[1]), directed=True)
-    layers = [round(layer) for _row, layer in of_kinds.layout_sugiyama()]
-    last = max(layers)
-    for number in (number for number in range(len(kinds)) if not of_kinds.degree(number)):
-        last += 1
-        layers[number] = last
-    columns = [sorted(set(layers)).index(layers[kinds.index(kind(place))]) for place in places]
-    pairs = [(places.index(caller), places.index(callee)) for caller, callee in edges]
-    # Each edge goes from left to right: the library may crash on any other if it is given the layers.
-    between = sorted({tuple(sorted(pair, key=columns.__getitem__)) for pair in pairs})
-    between = [pair for pair in between if columns[pair[0]] != columns[pair[1]]]
-    rows = [row for row, _layer in igraph.Graph(len(places), between, directed=True).layout_sugiyama(columns)]
-    height = max(map(columns.count, columns))
-    corners: dict[Place, tuple[float, float]] = {}
-    for column in set(columns):
-        own = sorted(
-            (number for number in range(len(places)) if columns[number] == column), key=rows.__getitem__
-        )
-        for row, number in enumerate(own):
-            corners[places[number]] = (
-                MARGIN + COLUMN * column,
-                MARGIN + ROW * (row + (height - len(own)) / 2),
-            )
-    return corners
+
+def _kind(place: Place) -> str:
+    """Return what the boxes of one column share. Every service of a Compose file has the same unit."""
+    host, unit = place
+    return host if unit == CONTAINER_UNIT else unit
 
 
 def _box(

@@ -44,5 +44,5 @@ def test_the_correct_site_passes_and_its_failovers_have_a_length(tmp_path):
     folder = write_twin(tmp_path / "site", NAME, "10.103.251.0/24", has_mistakes=False)
     with cluster(folder, NAME):
         cells = {(cell.row, cell.column): cell for cell in grid(folder, status=0).grid.cells}
-    assert re.match(r"[1-4]\.\d", cells["lb/haproxy", "paused"].text)
+    assert re.match(r"[1-4]\.\d", cells["lb/haproxy (active)", "paused"].text)
     assert {cells["web", "disk full"].state, cells["all hosts", "cold start"].state} == {"held"}
