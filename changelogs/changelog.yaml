@@ -1654,3 +1654,47 @@ releases:
         name: twin_kept
         namespace: ''
     release_date: '2027-01-01'
+  0.25.0:
+    changes:
+      bugfixes:
+        - The heal restarts a unit from an init script that has no process left, and
+          a socket that has failed meanwhile.
+        - The heal starts the dependents that a stop has taken down. A listed one
+          still fails the run, except after a ``kill`` with ``hold``.
+        - '``testbed new --attach`` finds a floating address that is alone on an interface
+          of its own.'
+      major_changes:
+        - A run of a site or an application fails as ``not whole`` if a port no longer
+          listens, or a peer has not rejoined. ``accepted_differences`` in ``system.yml``
+          accepts that.
+        - The grid has rows for the active and the standby hosts of a unit, and for
+          a child that listens on a port of its own. If a leader may be hidden, it
+          crashes and pauses each host. Each cell names its host.
+        - '``testbed status --map`` shows who listens and who calls whom, idle and
+          under load. The grid''s page draws the way of a request.'
+      minor_changes:
+        - A cell whose fault has left no mark ends its load 15 s after the heal.
+        - Of several groups with the same hosts, a new tier is named after the program
+          that was started last.
+        - Scenarios can aim at ``active-TIER-UNIT`` and ``standby-TIER-UNIT``, and
+          at one ``program`` of a unit.
+        - The column ``cut from peers`` cuts a host off from its peers but not from
+          its clients, until another one has taken over.
+        - The grid gives repeats to labs that are reset anyway, and switches a copy
+          off while it waits for its reset.
+        - The grid marks the units that no request reaches. It is ``unknown`` if the
+          load reaches no tier behind the first, unless ``accepted_reach`` gives a
+          reason.
+        - The ledger no longer has ``connection`` events; ``map.json`` has the flows.
+        - '``managed`` in ``system.yml`` lists the units that a cluster manager moves.
+          No heal starts them. The first ``testbed up`` of a twin and ``testbed new
+          --attach`` propose it.'
+      release_summary: The testbed maps the running site, hits its active hosts, and
+        demands that it becomes whole again.
+    fragments:
+      - map.yml
+    modules:
+      - description: Record who listens and who calls whom (internal)
+        name: site_map
+        namespace: ''
+    release_date: '2027-01-01'
