@@ -49,8 +49,9 @@ def process(action, unit, node, **keys):
 def run(site, *conditions, status=0, duration="8s"):
     """Run a scenario; returns its failed judgements as their rules and nodes."""
     scenario = {"name": "own", "system": "site", "duration": duration, "conditions": conditions}
-    (site / "own.yml").write_text(json.dumps(scenario))
-    call(site, "run", "own.yml", status=status)
+    (site / "scenarios").mkdir(exist_ok=True)  # a file elsewhere would count as a change of the site
+    (site / "scenarios/own.yml").write_text(json.dumps(scenario))
+    call(site, "run", "own", status=status)
     judgements = record(site / "runs/latest", "results.json")["judgements"]
     return [(one["rule"], one["nodes"]) for one in judgements if one["verdict"] == "fail"]
 
